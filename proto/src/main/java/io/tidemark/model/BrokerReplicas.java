@@ -1,0 +1,51 @@
+package io.tidemark.model;
+
+import java.util.List;
+
+/** What one broker holds, by its own word: the sizes that plans and progress are made of. */
+public record BrokerReplicas(int brokerId, List<Directory> directories, List<Replica> replicas) {
+    public BrokerReplicas {
+        directories = List.copyOf(directories);
+        replicas = List.copyOf(replicas);
+    }
+
+    /** A log directory, and the size and the free space of the file system that it is on. */
+    public record Directory(String path, long totalBytes, long usableBytes) {}
+
+    /** What a copy is to its partition. */
+    public enum Role {
+        LEADER,
+        FOLLOWER,
+        /** On the disk, and not assigned to this broker. */
+        STRAY
+    }
+
+    /**
+     * One copy.
+     *
+     * @param endPosition rises by the bytes that are appended; two readings of one process give the partition's inflow
+     * @param throttled whether this broker holds a copy of the partition to a rate now, as source or as target
+     * @param followers as the leader knows them; empty in other roles
+     */
+    public record Replica(
+            TopicPartition partition,
+            String directory,
+            Role role,
+            long sizeBytes,
+            long endPosition,
+            long logEndOffset,
+            long highWatermark,
+            boolean throttled,
+            List<FollowerLag> followers) {
+        public Replica {
+            followers = List.copyOf(followers);
+        }
+    }
+
+    /**
+     * How far a follower is behind its leader's log end; by the whole log if it has not fetched in this leader epoch.
+     *
+     * @param millis since it was last caught up
+     */
+    public record FollowerLag(int brokerId, long offsets, long bytes, long millis) {}
+}

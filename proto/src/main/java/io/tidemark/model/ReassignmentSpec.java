@@ -1,0 +1,22 @@
+package io.tidemark.model;
+
+import java.util.List;
+
+/**
+ * What an operator asks to be moved, and how fast. The controller accepts all of it or nothing.
+ *
+ * @param id chosen by the caller, so that a call whose outcome is unknown may be repeated; letters, digits and dashes
+ * @param owner who asked, for people
+ * @param throttleBytesPerSecond what each broker may send, and receive, for replicas that are being added; or {@link #UNTHROTTLED}
+ * @param batchSize how many partitions move at once, at least 1
+ * @param moves in the order in which they begin
+ */
+public record ReassignmentSpec(
+        String id, String owner, long throttleBytesPerSecond, int batchSize, List<PartitionMove> moves) {
+    /** The throttle of copies that go as fast as they can. */
+    public static final long UNTHROTTLED = 0;
+
+    public ReassignmentSpec {
+        moves = List.copyOf(moves);
+    }
+}

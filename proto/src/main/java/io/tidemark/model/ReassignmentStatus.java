@@ -1,0 +1,56 @@
+package io.tidemark.model;
+
+import java.util.List;
+
+/**
+ * A reassignment as the controller sees it. The controller knows no sizes: those are asked of the brokers.
+ *
+ * @param throttleBytesPerSecond as {@link ReassignmentSpec#throttleBytesPerSecond}; none once the reassignment has ended
+ * @param acceptedAtMs wall time, milliseconds since the epoch
+ * @param moves in the order in which they begin
+ */
+public record ReassignmentStatus(
+        String id,
+        String owner,
+        State state,
+        long throttleBytesPerSecond,
+        int batchSize,
+        long acceptedAtMs,
+        List<Move> moves) {
+    public ReassignmentStatus {
+        moves = List.copyOf(moves);
+    }
+
+    /** How far the whole is. */
+    public enum State {
+        RUNNING,
+        PAUSED,
+        HARD_PAUSED,
+        /** Running, and nothing that is left can go on. */
+        BLOCKED,
+        CANCELLING,
+        COMPLETED,
+        CANCELLED;
+
+        /** Whether nothing more will happen. */
+        public boolean hasEnded() {
+            return this == COMPLETED || this == CANCELLED;
+        }
+    }
+
+    /** How far one partition is. */
+    public enum Step {
+        QUEUED,
+        /** Replicas of the target are not in sync yet. */
+        COPYING,
+        /** The target is reached; a live broker has yet to confirm that its old copy is gone. */
+        DELETING_OLD,
+        DONE,
+        BLOCKED,
+        /** At its origin again, or its topic is deleted. */
+        CANCELLED
+    }
+
+    /** @param reason why it is blocked or was cancelled, for people; else empty */
+    public record Move(PartitionMove move, Step step, String reason) {}
+}
