@@ -43,7 +43,11 @@ public enum ErrorCode {
     THROTTLED(Outcome.FAILED_RETRY),
     BROKER_SHUTTING_DOWN(Outcome.FAILED_RETRY),
     INVALID_TIMESTAMP(Outcome.FAILED),
-    POLICY_VIOLATION(Outcome.FAILED);
+    POLICY_VIOLATION(Outcome.FAILED),
+    INVALID_REPLICA_ASSIGNMENT(Outcome.FAILED),
+    REASSIGNMENT_IN_PROGRESS(Outcome.FAILED),
+    NO_REASSIGNMENT_IN_PROGRESS(Outcome.FAILED),
+    UNKNOWN_REASSIGNMENT(Outcome.FAILED);
 
     /** What an error says about the write that it answers. */
     public enum Outcome {

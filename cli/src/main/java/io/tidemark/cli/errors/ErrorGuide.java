@@ -155,6 +155,22 @@ public final class ErrorGuide {
                     "the topic's settings forbid it: records of a topic that is only compacted are not deleted by offset",
                     "Set cleanup.policy=compact,delete when the topic is made, or write tombstones for the keys that are to go."),
             entry(
+                    ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+                    "a list of replicas is empty, names a broker twice, or names one that cannot take a copy",
+                    "Name distinct brokers that are alive and not drained."),
+            entry(
+                    ErrorCode.REASSIGNMENT_IN_PROGRESS,
+                    "another reassignment moves the partition, or too many are under way",
+                    "Wait until it has ended, or cancel it."),
+            entry(
+                    ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
+                    "the reassignment, or the partition's move, has ended",
+                    "To undo a completed move, plan its reverse."),
+            entry(
+                    ErrorCode.UNKNOWN_REASSIGNMENT,
+                    "no reassignment has this id",
+                    "Check the id. Of the reassignments that have ended only the latest are kept."),
+            entry(
                     ErrorCode.INVALID_REQUEST,
                     "the request is malformed, or contradicts itself",
                     "See that client and brokers are of the same version."),

@@ -2,6 +2,7 @@ package io.tidemark.coordination.cluster;
 
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
@@ -46,4 +47,11 @@ public sealed interface Answer {
 
     /** The wanted broker leads, since this leader epoch. */
     record LeaderTransferred(int leaderEpoch) implements Answer {}
+
+    /** @param statuses the oldest first */
+    record Reassignments(List<ReassignmentStatus> statuses) implements Answer {
+        public Reassignments {
+            statuses = List.copyOf(statuses);
+        }
+    }
 }

@@ -1,6 +1,8 @@
 package io.tidemark.coordination.cluster;
 
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ReassignmentAction;
+import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
@@ -135,4 +137,24 @@ public sealed interface ClusterEvent {
 
     /** An operator wants another leader. Answered by {@link Answer.LeaderTransferred}. */
     record LeaderTransferRequested(long token, TopicPartition partition, int toBroker) implements Request {}
+
+    /**
+     * An operator wants partitions moved: all of them are accepted or none. The same id with the same moves may be asked for
+     * again. Answered by {@link Answer.Reassignments} with this one.
+     *
+     * @param nowMs wall time, milliseconds since the epoch
+     */
+    record ReassignmentRequested(long token, ReassignmentSpec spec, long nowMs, TopicConfigsRequested.Effect effect)
+            implements Request {}
+
+    /** An operator steers a reassignment. Answered by {@link Answer.Reassignments} with this one. */
+    record ReassignmentAltered(long token, String id, ReassignmentAction action, TopicConfigsRequested.Effect effect)
+            implements Request {}
+
+    /**
+     * Answered by {@link Answer.Reassignments}.
+     *
+     * @param id empty for all that are under way or remembered
+     */
+    record ReassignmentsAsked(long token, String id) implements Request {}
 }
