@@ -16,7 +16,7 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Override
     protected String[] visiblePackages() {
-        return new String[0];
+        return new String[] {"io.tidemark.mapping.."};
     }
 
     @Override

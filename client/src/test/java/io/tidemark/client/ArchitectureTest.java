@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected String[] visiblePackages() {
-        return new String[] {"io.tidemark.client.."};
+        return new String[] {"io.tidemark.client..", "io.tidemark.mapping.."};
     }
 
     @Override

@@ -9,7 +9,7 @@ public record BrokerReplicas(int brokerId, List<Directory> directories, List<Rep
         replicas = List.copyOf(replicas);
     }
 
-    /** A log directory, and the size and the free space of the file system that it is on. */
+    /** A log directory, and the size and the free space of the file system that it is on; -1 if they cannot be told. */
     public record Directory(String path, long totalBytes, long usableBytes) {}
 
     /** What a copy is to its partition. */
@@ -45,7 +45,7 @@ public record BrokerReplicas(int brokerId, List<Directory> directories, List<Rep
     /**
      * How far a follower is behind its leader's log end; by the whole log if it has not fetched in this leader epoch.
      *
-     * @param millis since it was last caught up
+     * @param millis since it was last caught up; 0 while it has everything
      */
     public record FollowerLag(int brokerId, long offsets, long bytes, long millis) {}
 }

@@ -53,6 +53,7 @@ public final class ReplicationAssembly {
     private final IsrProposals proposals;
     private final ReplicationThrottle throttle;
     private final DeleteRecordsHandler deletions;
+    private final ReplicaInventory inventory;
 
     /**
      * Time, threads and chance, and who is told when something breaks.
@@ -119,6 +120,7 @@ public final class ReplicationAssembly {
                 waitingProduces,
                 world.clock(),
                 settings.replica().rules());
+        inventory = new ReplicaInventory(self.brokerId(), data.logs(), table, throttle, world.clock());
         LiveBrokers live = liveBrokers(table, waitingDeletions);
         deletions = new DeleteRecordsHandler(
                 local, data.topics(), waitingDeletions, live, world.loops().open("delete-records"));
@@ -217,6 +219,10 @@ public final class ReplicationAssembly {
 
     public DeleteRecordsHandler deletions() {
         return deletions;
+    }
+
+    public ReplicaInventory inventory() {
+        return inventory;
     }
 
     public FetcherPool fetchers() {

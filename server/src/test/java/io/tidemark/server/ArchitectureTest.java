@@ -15,6 +15,7 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected String[] visiblePackages() {
         return new String[] {
+            "io.tidemark.mapping..",
             "io.tidemark.core..",
             "io.tidemark.replication..",
             "io.tidemark.coordination..",

@@ -13,6 +13,7 @@ import io.tidemark.coordination.controller.BrokerCommands.LogEnds;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.fetch.ReplicaFetch;
@@ -119,8 +120,8 @@ public final class FakeBroker implements AutoCloseable {
                 Duration.ofSeconds(2));
         this.peerSettings = new PeerSettings(1, limits.peerMaxBytes(), 1 << 20, usual.reconnectPause(), timeouts);
         this.connections = new PeerConnections(peerSettings, loop, new SeededRandomness(id));
-        LocalController local =
-                new LocalController((request, to) -> controller.request(request, to), new SeededRandomness(id));
+        LocalController local = new LocalController(
+                (request, to) -> controller.request(request, to), new ManualClock(), new SeededRandomness(id));
         this.controllerChannel = new GrpcControllerChannel(
                 new GrpcControllerChannel.Self(id, () -> 100 + id), local, connections, peerSettings, loop);
         StreamContext clients = context(new InFlightBytes(64 << 20));
@@ -145,7 +146,8 @@ public final class FakeBroker implements AutoCloseable {
                                 new ReplicaFetchService(
                                         (request, answer) -> replicaFetch.fetch(request, answer), peers),
                                 commands,
-                                new ControllerService(local, peers)),
+                                new ControllerService(local, peers),
+                                new ControllerService(local, peers).adminCalls()),
                         peers),
                 health,
                 registry);
@@ -172,6 +174,8 @@ public final class FakeBroker implements AutoCloseable {
                             answer.accept(new Forwarded.NotSent<>("nobody leads"));
                             return () -> {};
                         },
+                        () -> new BrokerReplicas(id, List.of(), List.of()),
+                        loop,
                         loop,
                         clients));
     }

@@ -143,6 +143,11 @@ final class CrashingFiles implements Files {
     }
 
     @Override
+    public long totalSpaceBytes(Path path) throws IOException {
+        return looking().totalSpaceBytes(path);
+    }
+
+    @Override
     public DirectoryLock lock(Path file) throws IOException {
         return changing().lock(file);
     }

@@ -94,6 +94,11 @@ public final class DiskFiles implements Files {
     }
 
     @Override
+    public long totalSpaceBytes(Path path) throws IOException {
+        return java.nio.file.Files.getFileStore(path).getTotalSpace();
+    }
+
+    @Override
     public DirectoryLock lock(Path file) throws IOException {
         Path key = lockKey(file);
         if (!LOCKED_BY_THIS_PROCESS.add(key)) {

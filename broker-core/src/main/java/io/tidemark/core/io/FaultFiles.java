@@ -93,6 +93,12 @@ public final class FaultFiles implements Files {
     }
 
     @Override
+    public long totalSpaceBytes(Path path) throws IOException {
+        pass(FileOperation.FREE_SPACE, path);
+        return delegate.totalSpaceBytes(path);
+    }
+
+    @Override
     public DirectoryLock lock(Path file) throws IOException {
         pass(FileOperation.LOCK, file);
         return delegate.lock(file);

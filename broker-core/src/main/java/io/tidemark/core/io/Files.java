@@ -79,6 +79,9 @@ public interface Files {
     /** Bytes that can still be written to the file system of the path. */
     long freeSpaceBytes(Path path) throws IOException;
 
+    /** The size of the file system of the path, in bytes. */
+    long totalSpaceBytes(Path path) throws IOException;
+
     /**
      * Takes the exclusive lock that {@code file} stands for, creating it when it is missing; it ends with the process
      * or with {@link DirectoryLock#close()}.

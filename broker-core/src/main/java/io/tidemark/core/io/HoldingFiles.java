@@ -153,6 +153,11 @@ public final class HoldingFiles implements Files {
     }
 
     @Override
+    public long totalSpaceBytes(Path path) throws IOException {
+        return delegate.totalSpaceBytes(path);
+    }
+
+    @Override
     public DirectoryLock lock(Path file) throws IOException {
         return delegate.lock(file);
     }

@@ -172,6 +172,12 @@ public final class SimDisk implements Files {
     }
 
     @Override
+    public synchronized long totalSpaceBytes(Path path) throws IOException {
+        existing(path);
+        return capacityBytes;
+    }
+
+    @Override
     public synchronized DirectoryLock lock(Path file) throws IOException {
         Path key = file.normalize();
         if (locks.containsKey(key)) {

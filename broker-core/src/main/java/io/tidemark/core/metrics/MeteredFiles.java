@@ -86,6 +86,11 @@ public final class MeteredFiles implements Files {
     }
 
     @Override
+    public long totalSpaceBytes(Path path) throws IOException {
+        return delegate.totalSpaceBytes(path);
+    }
+
+    @Override
     public DirectoryLock lock(Path file) throws IOException {
         return delegate.lock(file);
     }

@@ -319,7 +319,7 @@ abstract class FilesContractTest {
 
     @Test
     void shouldTellFreeSpace() throws IOException {
-        assertThat(files.freeSpaceBytes(root)).isPositive();
+        assertThat(files.freeSpaceBytes(root)).isPositive().isLessThanOrEqualTo(files.totalSpaceBytes(root));
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.tidemark.cli.OutputOption;
 import io.tidemark.cli.TopicLookup;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Wire;
-import io.tidemark.client.net.Wire.TopicAlteration.Effect;
+import io.tidemark.client.net.Wire.Effect;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.tidemark.client.admin;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.net.AdminRequest;
+import io.tidemark.client.net.AdminRequests;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientTransport;
@@ -9,8 +11,12 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.RetryRules;
 import io.tidemark.client.net.Wire;
+import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.ReassignmentAction;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
@@ -72,22 +78,22 @@ public final class Admin implements AutoCloseable {
 
     /** Creates a topic; answers its id when it is durable. */
     public CompletableFuture<String> createTopic(Wire.TopicCreation topic) {
-        return attempt(Kind.CHANGE, (broker, answer) -> broker.createTopic(topic, answer));
+        return change(AdminRequests.createTopic(topic));
     }
 
     /** Deletes a topic and its data; answers when its name is free. */
     public CompletableFuture<String> deleteTopic(String topic) {
-        return attempt(Kind.CHANGE, (broker, answer) -> broker.deleteTopic(topic, answer));
+        return change(AdminRequests.deleteTopic(topic));
     }
 
     /** Changes a topic's overrides; answers all that it has afterwards, when that is durable. */
     public CompletableFuture<SortedMap<String, String>> alterTopic(Wire.TopicAlteration topic) {
-        return attempt(Kind.CHANGE, (broker, answer) -> broker.alterTopic(topic, answer));
+        return change(AdminRequests.alterTopic(topic));
     }
 
     /** Moves a partition's leadership to an in-sync replica; answers the new leader epoch. */
     public CompletableFuture<Integer> transferLeader(TopicPartition partition, int toBroker) {
-        return attempt(Kind.CHANGE, (broker, answer) -> broker.transferLeader(partition, toBroker, answer));
+        return change(AdminRequests.transferLeader(partition, toBroker));
     }
 
     /**
@@ -97,7 +103,50 @@ public final class Admin implements AutoCloseable {
      * @param beforeOffset first offset to keep, at most the high watermark, or {@link #TO_HIGH_WATERMARK}
      */
     public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset) {
-        return attempt(Kind.CHANGE, (broker, answer) -> broker.deleteRecords(partition, beforeOffset, answer));
+        return send(Kind.CHANGE_AT_LEADER, AdminRequests.deleteRecords(partition, beforeOffset));
+    }
+
+    /** What the broker at one address holds: asked once, and nobody else is in its place. */
+    public CompletableFuture<BrokerReplicas> describeReplicas(Endpoint broker) {
+        CompletableFuture<BrokerReplicas> future = new CompletableFuture<>();
+        cluster.loop()
+                .execute(() ->
+                        cluster.at(broker).admin(AdminRequests.describeReplicas(), reply -> complete(future, reply)));
+        return future;
+    }
+
+    /** Has all moves accepted or none; answers when that is durable, and the cluster carries them out on its own. */
+    public CompletableFuture<ReassignmentStatus> startReassignment(ReassignmentSpec spec) {
+        return ask(AdminRequests.startReassignment(spec, Wire.Effect.APPLIED));
+    }
+
+    /** Answers or fails as {@link #startReassignment} would, and changes nothing. */
+    public CompletableFuture<ReassignmentStatus> checkReassignment(ReassignmentSpec spec) {
+        return ask(AdminRequests.startReassignment(spec, Wire.Effect.SAID));
+    }
+
+    /** Pauses, resumes, throttles or cancels a reassignment; answers when that is durable. */
+    public CompletableFuture<ReassignmentStatus> alterReassignment(String id, ReassignmentAction action) {
+        return alterReassignment(id, action, Wire.Effect.APPLIED);
+    }
+
+    /** The same, or only its check. */
+    public CompletableFuture<ReassignmentStatus> alterReassignment(
+            String id, ReassignmentAction action, Wire.Effect effect) {
+        return ask(AdminRequests.alterReassignment(id, action, effect));
+    }
+
+    /** One reassignment; fails if the controller knows none of that id. */
+    public CompletableFuture<ReassignmentStatus> describeReassignment(String id) {
+        return id.isEmpty()
+                ? CompletableFuture.failedFuture(
+                        new TidemarkException(ErrorCode.INVALID_REQUEST, "a reassignment's id is needed"))
+                : ask(AdminRequests.describeReassignment(id));
+    }
+
+    /** All reassignments that the controller keeps, those that have ended too. */
+    public CompletableFuture<List<ReassignmentStatus>> listReassignments() {
+        return ask(AdminRequests.listReassignments());
     }
 
     /** Releases connections; what is open fails. */
@@ -110,6 +159,20 @@ public final class Admin implements AutoCloseable {
         });
         done.join();
         releaseRuntime.run();
+    }
+
+    /** A call to the controller that does no harm when it is repeated. */
+    private <T> CompletableFuture<T> ask(AdminRequest<?, ?, T> request) {
+        return send(Kind.QUESTION, request);
+    }
+
+    /** One that is not repeated if it may have been carried out. */
+    private <T> CompletableFuture<T> change(AdminRequest<?, ?, T> request) {
+        return send(Kind.CHANGE, request);
+    }
+
+    private <T> CompletableFuture<T> send(Kind kind, AdminRequest<?, ?, T> request) {
+        return attempt(kind, (broker, answer) -> broker.admin(request, answer));
     }
 
     private CompletableFuture<Metadata> metadata(Wire.MetadataCall call) {
@@ -139,9 +202,15 @@ public final class Admin implements AutoCloseable {
         /** Whatever a further attempt may mend: to ask twice does no harm. */
         QUESTION,
         /** Only what was certainly not carried out: these calls are not idempotent. */
-        CHANGE;
+        CHANGE,
+        /** Likewise; but a leader's refusal is not the last word, as the controller's is: it may not have heard the news. */
+        CHANGE_AT_LEADER;
 
-        boolean mayRepeatAfter(ErrorCode error) {
+        boolean mayRepeatAfter(Reply.Failure<?> failure) {
+            ErrorCode error = failure.error();
+            if (failure.isVerdict() && this != CHANGE_AT_LEADER) {
+                return error == ErrorCode.NOT_CONTROLLER || error == ErrorCode.THROTTLED;
+            }
             boolean harmless = this == QUESTION && error.isRetriable() && error != ErrorCode.UNKNOWN_SERVER_ERROR;
             return harmless || error.outcome() == ErrorCode.Outcome.FAILED_RETRY;
         }
@@ -170,7 +239,7 @@ public final class Admin implements AutoCloseable {
                                 return;
                             }
                             Reply.Failure<T> failure = (Reply.Failure<T>) reply;
-                            boolean again = each.kind().mayRepeatAfter(failure.error())
+                            boolean again = each.kind().mayRepeatAfter(failure)
                                     && each.deadlineNs() - cluster.clock().monotonicNs() > 0;
                             if (again) {
                                 Duration pause = cluster.retries().pause(number, cluster.randomness());

@@ -1,9 +1,8 @@
 package io.tidemark.client.net;
 
-import io.tidemark.model.TopicPartition;
+import com.google.protobuf.Message;
 import io.tidemark.runtime.Cancellable;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
@@ -27,23 +26,8 @@ public interface BrokerConnection extends AutoCloseable {
      */
     Cancellable listOffsets(List<Wire.OffsetQuery> queries, Consumer<Reply<List<Wire.OffsetResult>>> answer);
 
-    /** Answers the topic's id. */
-    void createTopic(Wire.TopicCreation topic, Consumer<Reply<String>> answer);
-
-    void deleteTopic(String topic, Consumer<Reply<String>> answer);
-
-    /** Answers all overrides that the topic has afterwards. */
-    void alterTopic(Wire.TopicAlteration topic, Consumer<Reply<SortedMap<String, String>>> answer);
-
-    /** Answers the new leader epoch. */
-    void transferLeader(TopicPartition partition, int toBroker, Consumer<Reply<Integer>> answer);
-
-    /**
-     * Deletes a partition's records; any broker passes it on to the leader. Answers the first offset that is left.
-     *
-     * @param beforeOffset first offset to keep, or -1 for the high watermark
-     */
-    void deleteRecords(TopicPartition partition, long beforeOffset, Consumer<Reply<Long>> answer);
+    /** Any of {@link AdminRequests}; the broker passes it on to whoever decides. */
+    <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer);
 
     /** The broker is up, by the news: if the connection is broken it is tried at once, whatever pause it is in. */
     void reconnect();

@@ -1,5 +1,6 @@
 package io.tidemark.client.net;
 
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -9,15 +10,6 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
-import io.tidemark.wire.v1.AdminServiceGrpc;
-import io.tidemark.wire.v1.AlterTopicRequest;
-import io.tidemark.wire.v1.AlterTopicResponse;
-import io.tidemark.wire.v1.CreateTopicRequest;
-import io.tidemark.wire.v1.CreateTopicResponse;
-import io.tidemark.wire.v1.DeleteRecordsRequest;
-import io.tidemark.wire.v1.DeleteRecordsResponse;
-import io.tidemark.wire.v1.DeleteTopicRequest;
-import io.tidemark.wire.v1.DeleteTopicResponse;
 import io.tidemark.wire.v1.FetchRequest;
 import io.tidemark.wire.v1.FetchResponse;
 import io.tidemark.wire.v1.FetchServiceGrpc;
@@ -30,13 +22,9 @@ import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
-import io.tidemark.wire.v1.TransferLeaderRequest;
-import io.tidemark.wire.v1.TransferLeaderResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -129,64 +117,12 @@ final class GrpcBrokerConnection implements BrokerConnection {
     }
 
     @Override
-    public void createTopic(Wire.TopicCreation topic, Consumer<Reply<String>> answer) {
-        CreateTopicRequest request = CreateTopicRequest.newBuilder()
-                .setName(topic.name())
-                .setPartitions(topic.partitions())
-                .setReplicationFactor(topic.replicationFactor())
-                .putAllConfigs(topic.configs())
-                .build();
-        admin().createTopic(
-                        request,
-                        new Once<CreateTopicResponse, String>(
-                                answer, r -> checked(r.getError(), r.getErrorMessage(), r.getTopicId())));
-    }
-
-    @Override
-    public void deleteTopic(String topic, Consumer<Reply<String>> answer) {
-        admin().deleteTopic(
-                        DeleteTopicRequest.newBuilder().setName(topic).build(),
-                        new Once<DeleteTopicResponse, String>(
-                                answer, r -> checked(r.getError(), r.getErrorMessage(), topic)));
-    }
-
-    @Override
-    public void alterTopic(Wire.TopicAlteration topic, Consumer<Reply<SortedMap<String, String>>> answer) {
-        AlterTopicRequest request = AlterTopicRequest.newBuilder()
-                .setName(topic.name())
-                .putAllSet(topic.set())
-                .addAllUnset(topic.unset())
-                .setValidateOnly(topic.effect() == Wire.TopicAlteration.Effect.SAID)
-                .build();
-        admin().alterTopic(
-                        request,
-                        new Once<AlterTopicResponse, SortedMap<String, String>>(
-                                answer,
-                                r -> checked(r.getError(), r.getErrorMessage(), new TreeMap<>(r.getConfigsMap()))));
-    }
-
-    @Override
-    public void transferLeader(TopicPartition partition, int toBroker, Consumer<Reply<Integer>> answer) {
-        TransferLeaderRequest request = TransferLeaderRequest.newBuilder()
-                .setPartition(WireMapper.partition(partition))
-                .setToBroker(toBroker)
-                .build();
-        admin().transferLeader(
-                        request,
-                        new Once<TransferLeaderResponse, Integer>(
-                                answer, r -> checked(r.getError(), r.getErrorMessage(), r.getLeaderEpoch())));
-    }
-
-    @Override
-    public void deleteRecords(TopicPartition partition, long beforeOffset, Consumer<Reply<Long>> answer) {
-        DeleteRecordsRequest request = DeleteRecordsRequest.newBuilder()
-                .setPartition(WireMapper.partition(partition))
-                .setBeforeOffset(beforeOffset)
-                .build();
-        admin().deleteRecords(
-                        request,
-                        new Once<DeleteRecordsResponse, Long>(
-                                answer, r -> checked(r.getError(), r.getErrorMessage(), r.getLogStartOffset())));
+    public <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
+        ClientCalls.asyncUnaryCall(
+                channel.newCall(
+                        request.method(), CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)),
+                request.message(),
+                new Once<A, T>(answer, response -> request.reply(response, broker.toString())));
     }
 
     @Override
@@ -199,10 +135,6 @@ final class GrpcBrokerConnection implements BrokerConnection {
         produces.close();
         List.copyOf(lanes).forEach(Lane::close);
         channel.shutdownNow();
-    }
-
-    private AdminServiceGrpc.AdminServiceStub admin() {
-        return AdminServiceGrpc.newStub(channel).withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     /** What the broker refused names the broker, so that a person knows whose word it is. */

@@ -14,8 +14,9 @@ public sealed interface Reply<T> {
      *
      * @param error BROKER_NOT_AVAILABLE when the call was certainly not sent, REQUEST_TIMED_OUT when its outcome is
      *     unknown, or what the broker said
+     * @param isVerdict whether this is the response to an admin call, not a failure on its way
      */
-    record Failure<T>(ErrorCode error, String message) implements Reply<T> {
+    record Failure<T>(ErrorCode error, String message, boolean isVerdict) implements Reply<T> {
         public TidemarkException exception() {
             return new TidemarkException(error, message);
         }
@@ -26,7 +27,7 @@ public sealed interface Reply<T> {
     }
 
     static <T> Reply<T> failed(ErrorCode error, String message) {
-        return new Failure<>(error, message);
+        return new Failure<>(error, message, false);
     }
 
     /** The value, or null. */

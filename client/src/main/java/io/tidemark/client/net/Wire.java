@@ -90,12 +90,12 @@ public final class Wire {
      * @param set overrides to set
      * @param unset overrides to take away
      */
-    public record TopicAlteration(String name, SortedMap<String, String> set, List<String> unset, Effect effect) {
-        /** Whether something is changed, or only said. */
-        public enum Effect {
-            APPLIED,
-            SAID
-        }
+    public record TopicAlteration(String name, SortedMap<String, String> set, List<String> unset, Effect effect) {}
+
+    /** Whether a call changes something, or is only checked and answered as if it did. */
+    public enum Effect {
+        APPLIED,
+        SAID
     }
 
     /** @param configs overrides */

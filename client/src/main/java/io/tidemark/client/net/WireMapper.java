@@ -18,7 +18,6 @@ import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.PartitionProduceResult;
 import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.TopicMetadata;
-import io.tidemark.wire.v1.TopicPartition;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +32,6 @@ final class WireMapper {
     static ErrorCode error(io.tidemark.wire.v1.ErrorCode code) {
         boolean known = code != io.tidemark.wire.v1.ErrorCode.UNRECOGNIZED && code.getNumber() < ERRORS.length;
         return known ? ERRORS[code.getNumber()] : ErrorCode.UNKNOWN_SERVER_ERROR;
-    }
-
-    static TopicPartition partition(io.tidemark.model.TopicPartition partition) {
-        return TopicPartition.newBuilder()
-                .setTopic(partition.topic())
-                .setPartition(partition.partition())
-                .build();
     }
 
     static ProduceRequest produce(long correlation, Wire.ProduceCall call) {

@@ -2,7 +2,9 @@ package io.tidemark.client.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientTransport;
@@ -12,13 +14,16 @@ import io.tidemark.client.net.NoJitter;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.Wire;
 import io.tidemark.client.producer.ManualLoop;
+import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.CreateTopicResponse;
+import io.tidemark.wire.v1.DeleteRecordsResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -91,9 +96,23 @@ final class AdminTest {
 
     @Test
     void shouldAnswerTheFirstOffsetThatIsLeft() {
+        broker.response =
+                DeleteRecordsResponse.newBuilder().setLogStartOffset(7).build();
         CompletableFuture<Long> left = admin.deleteRecords(new TopicPartition("orders", 0), Admin.TO_HIGH_WATERMARK);
         loop.advance(Duration.ofSeconds(1));
         assertThat(left).isCompletedWithValue(7L);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = ErrorCode.class,
+            names = {"UNKNOWN_TOPIC_OR_PARTITION", "BROKER_NOT_AVAILABLE", "INCONSISTENT_TOPIC_ID"})
+    void shouldTakeTheControllersRefusalAtOnce(ErrorCode error) {
+        broker.response = AdminMapper.refusal(AdminServiceGrpc.getTransferLeaderMethod(), error, "no");
+        CompletableFuture<Integer> moved = admin.transferLeader(new TopicPartition("orders", 0), 2);
+        loop.advance(TIMEOUT);
+        assertThat(broker.calls).isEqualTo(1);
+        assertThat(errorOf(moved)).isEqualTo(error);
     }
 
     private static ErrorCode errorOf(CompletableFuture<?> failed) {
@@ -112,6 +131,8 @@ final class AdminTest {
     private static final class Broker implements ClientTransport, BrokerConnection {
         private ErrorCode failure = ErrorCode.NONE;
         private int calls;
+        private Message response =
+                CreateTopicResponse.newBuilder().setTopicId("topic-id").build();
 
         private <T> void answer(Consumer<Reply<T>> answer, T value) {
             calls++;
@@ -131,28 +152,14 @@ final class AdminTest {
         }
 
         @Override
-        public void createTopic(Wire.TopicCreation topic, Consumer<Reply<String>> answer) {
-            answer(answer, "topic-id");
-        }
-
-        @Override
-        public void deleteTopic(String topic, Consumer<Reply<String>> answer) {
-            answer(answer, topic);
-        }
-
-        @Override
-        public void deleteRecords(TopicPartition partition, long beforeOffset, Consumer<Reply<Long>> answer) {
-            answer(answer, 7L);
-        }
-
-        @Override
-        public void alterTopic(Wire.TopicAlteration topic, Consumer<Reply<SortedMap<String, String>>> answer) {
-            answer(answer, topic.set());
-        }
-
-        @Override
-        public void transferLeader(TopicPartition partition, int toBroker, Consumer<Reply<Integer>> answer) {
-            answer(answer, 1);
+        public <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
+            if (failure == ErrorCode.NONE) {
+                calls++;
+                answer.accept(request.reply(
+                        request.method().parseResponse(response.toByteString().newInput()), "1"));
+            } else {
+                answer(answer, null);
+            }
         }
 
         @Override

@@ -1,5 +1,7 @@
 package io.tidemark.client.consumer;
 
+import com.google.protobuf.Message;
+import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.FetchLane;
@@ -243,27 +245,7 @@ final class FakeLeaders implements ClientTransport {
         }
 
         @Override
-        public void createTopic(Wire.TopicCreation topic, Consumer<Reply<String>> answer) {
-            throw notAsked();
-        }
-
-        @Override
-        public void deleteTopic(String topic, Consumer<Reply<String>> answer) {
-            throw notAsked();
-        }
-
-        @Override
-        public void deleteRecords(TopicPartition partition, long beforeOffset, Consumer<Reply<Long>> answer) {
-            throw notAsked();
-        }
-
-        @Override
-        public void alterTopic(Wire.TopicAlteration topic, Consumer<Reply<SortedMap<String, String>>> answer) {
-            throw notAsked();
-        }
-
-        @Override
-        public void transferLeader(TopicPartition partition, int toBroker, Consumer<Reply<Integer>> answer) {
+        public <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
             throw notAsked();
         }
 

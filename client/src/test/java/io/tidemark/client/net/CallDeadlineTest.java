@@ -35,10 +35,11 @@ final class CallDeadlineTest {
         PRODUCER_ID(to -> to.initProducerId(reply -> {})),
         OFFSETS(to ->
                 to.listOffsets(List.of(new Wire.OffsetQuery(PARTITION, -1, Wire.LogPosition.LATEST)), reply -> {})),
-        CREATE(to -> to.createTopic(new Wire.TopicCreation("orders", 1, 1, new TreeMap<>()), reply -> {})),
-        DELETE(to -> to.deleteTopic("orders", reply -> {})),
-        TRANSFER(to -> to.transferLeader(PARTITION, 1, reply -> {})),
-        DELETE_RECORDS(to -> to.deleteRecords(PARTITION, 1, reply -> {}));
+        CREATE(to -> to.admin(
+                AdminRequests.createTopic(new Wire.TopicCreation("orders", 1, 1, new TreeMap<>())), reply -> {})),
+        DELETE(to -> to.admin(AdminRequests.deleteTopic("orders"), reply -> {})),
+        TRANSFER(to -> to.admin(AdminRequests.transferLeader(PARTITION, 1), reply -> {})),
+        DELETE_RECORDS(to -> to.admin(AdminRequests.deleteRecords(PARTITION, 1), reply -> {}));
 
         private final Consumer<BrokerConnection> call;
 

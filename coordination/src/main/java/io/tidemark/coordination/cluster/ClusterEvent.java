@@ -21,6 +21,12 @@ public sealed interface ClusterEvent {
         long token();
     }
 
+    /** Whether a request changes something, or is only answered as if it did. */
+    enum Effect {
+        APPLIED,
+        SAID
+    }
+
     /**
      * The broker nodes as read; the first event of a controller's term, and again at each change. The machine itself finds
      * who is new, who vanished and who registered again (same id, other broker epoch; KAFKA-7235).
@@ -118,11 +124,6 @@ public sealed interface ClusterEvent {
     record TopicConfigsRequested(
             long token, String topic, SortedMap<String, String> set, SortedSet<String> unset, Effect effect)
             implements Request {
-        /** Whether something is changed, or only said. */
-        public enum Effect {
-            APPLIED,
-            SAID
-        }
 
         public TopicConfigsRequested {
             set = Collections.unmodifiableSortedMap(new TreeMap<>(set));
@@ -144,12 +145,10 @@ public sealed interface ClusterEvent {
      *
      * @param nowMs wall time, milliseconds since the epoch
      */
-    record ReassignmentRequested(long token, ReassignmentSpec spec, long nowMs, TopicConfigsRequested.Effect effect)
-            implements Request {}
+    record ReassignmentRequested(long token, ReassignmentSpec spec, long nowMs, Effect effect) implements Request {}
 
     /** An operator steers a reassignment. Answered by {@link Answer.Reassignments} with this one. */
-    record ReassignmentAltered(long token, String id, ReassignmentAction action, TopicConfigsRequested.Effect effect)
-            implements Request {}
+    record ReassignmentAltered(long token, String id, ReassignmentAction action, Effect effect) implements Request {}
 
     /**
      * Answered by {@link Answer.Reassignments}.

@@ -1,7 +1,7 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested;
-import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested.Effect;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicCreationRequested;
 import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;

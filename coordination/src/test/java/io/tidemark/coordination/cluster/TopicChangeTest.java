@@ -10,8 +10,8 @@ import static io.tidemark.coordination.cluster.ClusterFixture.writes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.ClusterEvent.DeletionApplied;
+import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested;
-import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested.Effect;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicCreationRequested;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicDeletionRequested;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;

@@ -95,6 +95,9 @@ final class FollowerProgress {
             clockRuns = true;
             caughtUpNs = nowNs;
         }
+        if (!clockRuns && !assigned) {
+            caughtUpNs = nowNs;
+        }
         boolean staysOutside = isAssigned && !isMember && !confirmed;
         joining &= staysOutside;
         asksToJoin &= staysOutside;
@@ -125,6 +128,11 @@ final class FollowerProgress {
     /** Whether this is a member that was not caught up for too long. */
     boolean lags(long nowNs) {
         return confirmed && IsrRules.lags(caughtUpNs, nowNs, lagTimeMaxNs);
+    }
+
+    /** How long ago it was last caught up; if it never was, how long ago this leader learned of it. */
+    long behindNs(long nowNs) {
+        return Math.max(0, nowNs - caughtUpNs);
     }
 
     /** Another life of the broker: what the earlier one proved says nothing about its log. */

@@ -2,12 +2,14 @@ package io.tidemark.replication.partition;
 
 import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.runtime.Invariant;
+import io.tidemark.model.BrokerReplicas.FollowerLag;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.partition.IsrProposal.ProposedMember;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -123,6 +125,21 @@ final class LeaderRole {
             }
         });
         return offsets;
+    }
+
+    /** How far each follower is behind {@code end}; at most by the whole log, which is taken for one that has not fetched. */
+    List<FollowerLag> lags(long startOffset, LogEnd end, long sizeBytes, long nowNs) {
+        List<FollowerLag> lags = new ArrayList<>();
+        for (FollowerProgress follower : followers.values()) {
+            LogOffset at = follower.proved();
+            long offsets = end.offset() - (at == null ? startOffset : Math.max(startOffset, at.offset()));
+            long bytes = at == null ? sizeBytes : Math.min(sizeBytes, end.position() - at.position());
+            long millis = at != null && offsets == 0
+                    ? 0
+                    : Duration.ofNanos(follower.behindNs(nowNs)).toMillis();
+            lags.add(new FollowerLag(follower.brokerId(), offsets, bytes, millis));
+        }
+        return lags;
     }
 
     /** Takes over what a follower proved in an earlier epoch: what PROGRESS_OF_THIS_EPOCH forbids. */

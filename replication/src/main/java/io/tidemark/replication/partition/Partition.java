@@ -8,6 +8,7 @@ import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.TimeSearch;
 import io.tidemark.core.runtime.Invariant;
 import io.tidemark.model.Acks;
+import io.tidemark.model.BrokerReplicas.FollowerLag;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
@@ -17,6 +18,7 @@ import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Became.Change;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -204,6 +206,14 @@ public final class Partition {
         return locked(() -> {
             LeaderRole role = replica.leader();
             return role != null && role.waitsFor(followerId);
+        });
+    }
+
+    /** How far the other replicas are behind, ordered by broker; empty unless this leads. */
+    public List<FollowerLag> followerLags(long nowNs) {
+        return locked(() -> {
+            LeaderRole role = replica.leader();
+            return role == null ? List.of() : role.lags(log.startOffset(), log.end(), log.sizeBytes(), nowNs);
         });
     }
 

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.http.HttpEndpoint;
 import io.tidemark.server.http.JvmMeters;
 import io.tidemark.server.http.PageSource;
@@ -52,6 +53,7 @@ final class Doors {
     private final HttpEndpoint http;
     private final JvmMeters jvmMeters;
     private final TimeSearches timeSearches;
+    private final EventLoops.Loop describer;
 
     /** What the services answer from. */
     record Inside(
@@ -76,6 +78,7 @@ final class Doors {
                 meters(foundation),
                 foundation.storageFailures()::isTripped);
         timeSearches = timeSearches(foundation, inside);
+        describer = foundation.loops().open("describe-replicas");
         health = inside.health();
         plainAccess = new PlainAccess(plainLimits(config, foundation, inside.metadata()), foundation.registry());
         plain = plainService(foundation, clients);
@@ -117,19 +120,27 @@ final class Doors {
                                 config.requests().fetchMaxBytes(),
                                 clients),
                         new MetadataService(inside.metadata(), inside.clusterId(), config.brokerId(), clients),
-                        new AdminService(inside.route(), inside.leaders(), foundation.scheduler(), clients),
+                        new AdminService(
+                                inside.route(),
+                                inside.leaders(),
+                                () -> replicas.inventory().take(foundation.files()),
+                                describer,
+                                foundation.scheduler(),
+                                clients),
                         plain),
                 clients);
     }
 
     private static GrpcListeners.Services forPeers(Inside inside) {
         StreamContext peers = inside.peers();
+        ControllerService controller = new ControllerService(inside.controller(), peers);
         return new GrpcListeners.Services(
                 List.of(
                         new ReplicaFetchService(
                                 inside.topics().replicaFetches(inside.replicas().fetches()::fetchAsReplica), peers),
                         inside.commands(),
-                        new ControllerService(inside.controller(), peers),
+                        controller,
+                        controller.adminCalls(),
                         new LeaderService(inside.leader(), peers)),
                 peers);
     }
@@ -196,6 +207,7 @@ final class Doors {
         closeClients();
         listeners.stopPeers(GRACE);
         timeSearches.close();
+        describer.close();
         http.close();
         jvmMeters.close();
     }

@@ -226,6 +226,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                         loop.request(request, answer);
                     }
                 },
+                foundation.clock(),
                 foundation.randomness());
     }
 

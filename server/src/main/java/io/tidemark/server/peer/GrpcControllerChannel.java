@@ -1,5 +1,6 @@
 package io.tidemark.server.peer;
 
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.model.Endpoint;
@@ -12,6 +13,7 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.peer.UnaryCall.Unreachable;
 import io.tidemark.server.rpc.AdminRoute;
+import io.tidemark.server.rpc.ControllerCall;
 import io.tidemark.server.rpc.ControllerMapper;
 import io.tidemark.server.rpc.Forwarded;
 import io.tidemark.server.rpc.LocalController;
@@ -24,14 +26,6 @@ import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
-import io.tidemark.wire.v1.AlterTopicRequest;
-import io.tidemark.wire.v1.AlterTopicResponse;
-import io.tidemark.wire.v1.CreateTopicRequest;
-import io.tidemark.wire.v1.CreateTopicResponse;
-import io.tidemark.wire.v1.DeleteTopicRequest;
-import io.tidemark.wire.v1.DeleteTopicResponse;
-import io.tidemark.wire.v1.TransferLeaderRequest;
-import io.tidemark.wire.v1.TransferLeaderResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -133,31 +127,9 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
     }
 
     @Override
-    public void createTopic(
-            CreateTopicRequest request, Duration timeout, Consumer<Forwarded<CreateTopicResponse>> answer) {
-        call(new Route<>(ControllerServiceGrpc.getCreateTopicMethod(), local::createTopic), request, timeout, answer);
-    }
-
-    @Override
-    public void deleteTopic(
-            DeleteTopicRequest request, Duration timeout, Consumer<Forwarded<DeleteTopicResponse>> answer) {
-        call(new Route<>(ControllerServiceGrpc.getDeleteTopicMethod(), local::deleteTopic), request, timeout, answer);
-    }
-
-    @Override
-    public void alterTopic(
-            AlterTopicRequest request, Duration timeout, Consumer<Forwarded<AlterTopicResponse>> answer) {
-        Route<AlterTopicRequest, AlterTopicResponse> route =
-                new Route<>(ControllerServiceGrpc.getAlterTopicMethod(), local::alterTopic);
-        call(route, request, timeout, answer);
-    }
-
-    @Override
-    public void transferLeader(
-            TransferLeaderRequest request, Duration timeout, Consumer<Forwarded<TransferLeaderResponse>> answer) {
-        Route<TransferLeaderRequest, TransferLeaderResponse> route =
-                new Route<>(ControllerServiceGrpc.getTransferLeaderMethod(), local::transferLeader);
-        call(route, request, timeout, answer);
+    public <Q, A extends Message> void forward(
+            ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> answer) {
+        call(new Route<>(call.method(), (asked, to) -> local.decide(call, asked, to)), request, timeout, answer);
     }
 
     private <Q, A> void call(Route<Q, A> route, Q request, Duration timeout, Consumer<Forwarded<A>> answer) {

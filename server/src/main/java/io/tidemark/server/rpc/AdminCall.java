@@ -1,5 +1,7 @@
 package io.tidemark.server.rpc;
 
+import com.google.protobuf.Message;
+import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
@@ -14,7 +16,7 @@ import java.util.concurrent.TimeoutException;
  * carried out, the call fails with DEADLINE_EXCEEDED, which means "outcome unknown". A refusal after such an attempt says so, for
  * the refusal may be the attempt's own effect (a topic that exists already).
  */
-final class AdminCall<Q, A> {
+final class AdminCall<Q, A extends Message> {
     private static final Duration WITHOUT_DEADLINE = Duration.ofSeconds(30);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
@@ -24,24 +26,22 @@ final class AdminCall<Q, A> {
     private final AdminOperation<Q, A> operation;
     private final Q request;
     private final UnaryAnswer<A> caller;
-    private final AdminRoute route;
     private final Scheduler scheduler;
 
     private Duration pause = FIRST_PAUSE;
     private Duration leftWithoutDeadline = WITHOUT_DEADLINE;
     private boolean mayBeDone;
 
-    AdminCall(AdminOperation<Q, A> operation, Q request, UnaryAnswer<A> caller, AdminRoute route, Scheduler scheduler) {
+    AdminCall(AdminOperation<Q, A> operation, Q request, UnaryAnswer<A> caller, Scheduler scheduler) {
         this.operation = operation;
         this.request = request;
         this.caller = caller;
-        this.route = route;
         this.scheduler = scheduler;
     }
 
     void attempt() {
         if (caller.isWanted()) {
-            Cancellable underWay = operation.attempt().send(route, request, timeLeft(), this::onReply);
+            Cancellable underWay = operation.attempt().send(request, timeLeft(), this::onReply);
             caller.whenGone(underWay::cancel);
         }
     }
@@ -49,13 +49,13 @@ final class AdminCall<Q, A> {
     private void onReply(Forwarded<A> reply) {
         if (reply instanceof Forwarded.Answered<A> answered) {
             A message = answered.message();
-            if (operation.error().apply(message) != operation.overtaken()) {
+            if (AdminMapper.error(message) != operation.overtaken()) {
                 finish(message);
                 return;
             }
             // One that is deposed answers so for what it had begun.
             mayBeDone = true;
-            again(operation.message().apply(message));
+            again(AdminMapper.errorMessage(message));
         } else if (reply instanceof Forwarded.NotSent<A> notSent) {
             again(notSent.reason());
         } else if (reply instanceof Forwarded.Unknown<A> unknown) {
@@ -65,10 +65,10 @@ final class AdminCall<Q, A> {
     }
 
     private void finish(A message) {
-        ErrorCode error = operation.error().apply(message);
+        ErrorCode error = AdminMapper.error(message);
         boolean ownEffect = mayBeDone && error != ErrorCode.NONE;
         String text =
-                operation.message().apply(message) + " (an earlier attempt of this call may have been carried out)";
+                AdminMapper.errorMessage(message) + " (an earlier attempt of this call may have been carried out)";
         caller.answer(ownEffect ? operation.refusal().apply(error, text) : message, error);
     }
 

@@ -1,13 +1,6 @@
 package io.tidemark.server.rpc;
 
-import io.tidemark.wire.v1.AlterTopicRequest;
-import io.tidemark.wire.v1.AlterTopicResponse;
-import io.tidemark.wire.v1.CreateTopicRequest;
-import io.tidemark.wire.v1.CreateTopicResponse;
-import io.tidemark.wire.v1.DeleteTopicRequest;
-import io.tidemark.wire.v1.DeleteTopicResponse;
-import io.tidemark.wire.v1.TransferLeaderRequest;
-import io.tidemark.wire.v1.TransferLeaderResponse;
+import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -16,12 +9,7 @@ import java.util.function.Consumer;
  * thread, at most {@code timeout} from now.
  */
 public interface AdminRoute {
-    void createTopic(CreateTopicRequest request, Duration timeout, Consumer<Forwarded<CreateTopicResponse>> answer);
-
-    void deleteTopic(DeleteTopicRequest request, Duration timeout, Consumer<Forwarded<DeleteTopicResponse>> answer);
-
-    void alterTopic(AlterTopicRequest request, Duration timeout, Consumer<Forwarded<AlterTopicResponse>> answer);
-
-    void transferLeader(
-            TransferLeaderRequest request, Duration timeout, Consumer<Forwarded<TransferLeaderResponse>> answer);
+    /** Passes an operator's call on. */
+    <Q, A extends Message> void forward(
+            ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> answer);
 }

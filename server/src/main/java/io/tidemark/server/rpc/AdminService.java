@@ -1,67 +1,108 @@
 package io.tidemark.server.rpc;
 
+import com.google.protobuf.Message;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.mapping.ReplicasMapper;
+import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.wire.v1.AdminServiceGrpc;
-import io.tidemark.wire.v1.AlterTopicRequest;
-import io.tidemark.wire.v1.AlterTopicResponse;
-import io.tidemark.wire.v1.CreateTopicRequest;
-import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
-import io.tidemark.wire.v1.DeleteTopicRequest;
-import io.tidemark.wire.v1.DeleteTopicResponse;
-import io.tidemark.wire.v1.TransferLeaderRequest;
-import io.tidemark.wire.v1.TransferLeaderResponse;
+import io.tidemark.wire.v1.DescribeReplicasResponse;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /** Passes changes of the cluster to the controller and deletions of records to the partition's leader, wherever they are. */
-public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
+public final class AdminService implements BindableService {
+    /** Descriptions that are made or wait for it; those beyond are refused. */
+    static final int MAX_DESCRIPTIONS = 16;
+
     private final AdminRoute route;
-    private final AdminOperation<DeleteRecordsRequest, DeleteRecordsResponse> deleteRecords;
+    private final LeaderRoute leaders;
+    private final Supplier<BrokerReplicas> held;
+    private final Executor describer;
     private final Scheduler scheduler;
     private final RequestMeters meters;
+    private final Semaphore descriptions = new Semaphore(MAX_DESCRIPTIONS);
 
-    /** @param scheduler for pauses between attempts */
-    public AdminService(AdminRoute route, LeaderRoute leaders, Scheduler scheduler, StreamContext context) {
+    /**
+     * @param held what this broker holds; may wait for locks and disks
+     * @param describer where {@code held} is asked
+     * @param scheduler for pauses between attempts
+     */
+    public AdminService(
+            AdminRoute route,
+            LeaderRoute leaders,
+            Supplier<BrokerReplicas> held,
+            Executor describer,
+            Scheduler scheduler,
+            StreamContext context) {
         this.route = route;
-        this.deleteRecords = AdminOperation.deleteRecords(leaders);
+        this.leaders = leaders;
+        this.held = held;
+        this.describer = describer;
         this.scheduler = scheduler;
         this.meters = context.meters();
     }
 
+    /** Throws if an rpc of the contract is not served. */
     @Override
-    public void createTopic(CreateTopicRequest request, StreamObserver<CreateTopicResponse> observer) {
-        run(AdminOperation.CREATE_TOPIC, request, new UnaryAnswer<>(observer, meters.of("CreateTopic")));
+    public ServerServiceDefinition bindService() {
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(
+                        AdminServiceGrpc.getServiceDescriptor())
+                .addMethod(AdminServiceGrpc.getDeleteRecordsMethod(), ServerCalls.asyncUnaryCall(this::deleteRecords))
+                .addMethod(
+                        AdminServiceGrpc.getDescribeReplicasMethod(),
+                        ServerCalls.asyncUnaryCall((request, observer) -> describeReplicas(observer)));
+        ControllerCalls.ALL.forEach(call -> bind(service, call));
+        return service.build();
     }
 
-    @Override
-    public void deleteTopic(DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> observer) {
-        run(AdminOperation.DELETE_TOPIC, request, new UnaryAnswer<>(observer, meters.of("DeleteTopic")));
+    private <Q, A extends Message> void bind(ServerServiceDefinition.Builder service, ControllerCall<Q, A> call) {
+        AdminOperation<Q, A> operation = AdminOperation.ofController(call, route);
+        service.addMethod(call.method(), ServerCalls.asyncUnaryCall((request, observer) -> {
+            UnaryAnswer<A> caller = new UnaryAnswer<>(observer, meters.of(call.name()));
+            new AdminCall<>(operation, request, caller, scheduler).attempt();
+        }));
     }
 
-    @Override
-    public void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> observer) {
-        run(AdminOperation.ALTER_TOPIC, request, new UnaryAnswer<>(observer, meters.of("AlterTopic")));
-    }
-
-    @Override
-    public void transferLeader(TransferLeaderRequest request, StreamObserver<TransferLeaderResponse> observer) {
-        run(AdminOperation.TRANSFER_LEADER, request, new UnaryAnswer<>(observer, meters.of("TransferLeader")));
-    }
-
-    @Override
-    public void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> observer) {
+    private void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> observer) {
         UnaryAnswer<DeleteRecordsResponse> caller = new UnaryAnswer<>(observer, meters.of("DeleteRecords"));
         String objection = DeleteRecordsMapper.objection(request);
         if (objection.isEmpty()) {
-            run(deleteRecords, request, caller);
+            new AdminCall<>(AdminOperation.deleteRecords(leaders), request, caller, scheduler).attempt();
         } else {
             caller.answer(DeleteRecordsMapper.refused(ErrorCode.INVALID_REQUEST, objection), ErrorCode.INVALID_REQUEST);
         }
     }
 
-    private <Q, A> void run(AdminOperation<Q, A> operation, Q request, UnaryAnswer<A> caller) {
-        new AdminCall<>(operation, request, caller, route, scheduler).attempt();
+    void describeReplicas(StreamObserver<DescribeReplicasResponse> observer) {
+        UnaryAnswer<DescribeReplicasResponse> caller = new UnaryAnswer<>(observer, meters.of("DescribeReplicas"));
+        if (!descriptions.tryAcquire()) {
+            caller.answer(
+                    AdminMapper.refusal(
+                            AdminServiceGrpc.getDescribeReplicasMethod(),
+                            ErrorCode.THROTTLED,
+                            MAX_DESCRIPTIONS + " such calls are waiting"),
+                    ErrorCode.THROTTLED);
+            return;
+        }
+        describer.execute(() -> {
+            try {
+                if (caller.isWanted()) {
+                    caller.answer(ReplicasMapper.toWire(held.get()), ErrorCode.NONE);
+                }
+            } catch (RuntimeException e) {
+                caller.fail(e);
+            } finally {
+                descriptions.release();
+            }
+        });
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.server.rpc;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.IsrProposal;
-import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -15,14 +14,8 @@ import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
-import io.tidemark.wire.v1.AlterTopicResponse;
-import io.tidemark.wire.v1.CreateTopicRequest;
-import io.tidemark.wire.v1.CreateTopicResponse;
-import io.tidemark.wire.v1.DeleteTopicResponse;
-import io.tidemark.wire.v1.TransferLeaderResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
  * Requests to the controller between values and messages. Malformed messages raise {@link IllegalArgumentException}; an answer
@@ -33,77 +26,6 @@ public final class ControllerMapper {
             new Answer.Refused(ErrorCode.UNKNOWN_SERVER_ERROR, "the controller answered another question");
 
     private ControllerMapper() {}
-
-    static TopicSpec fromWire(CreateTopicRequest wire) {
-        return new TopicSpec(
-                wire.getName(), wire.getPartitions(), wire.getReplicationFactor(), new TreeMap<>(wire.getConfigsMap()));
-    }
-
-    static CreateTopicResponse topicCreated(Answer answer) {
-        if (answer instanceof Answer.TopicCreated created) {
-            return CreateTopicResponse.newBuilder()
-                    .setTopicId(created.topicId().toString())
-                    .build();
-        }
-        Answer.Refused refused = refused(answer);
-        return createRefused(refused.error(), refused.message());
-    }
-
-    static CreateTopicResponse createRefused(ErrorCode error, String message) {
-        return CreateTopicResponse.newBuilder()
-                .setError(ErrorCodes.toWire(error))
-                .setErrorMessage(Errors.brief(message))
-                .build();
-    }
-
-    static DeleteTopicResponse topicDeleted(Answer answer) {
-        if (answer instanceof Answer.Done) {
-            return DeleteTopicResponse.getDefaultInstance();
-        }
-        Answer.Refused refused = refused(answer);
-        return deleteRefused(refused.error(), refused.message());
-    }
-
-    static DeleteTopicResponse deleteRefused(ErrorCode error, String message) {
-        return DeleteTopicResponse.newBuilder()
-                .setError(ErrorCodes.toWire(error))
-                .setErrorMessage(Errors.brief(message))
-                .build();
-    }
-
-    static AlterTopicResponse topicAltered(Answer answer) {
-        if (answer instanceof Answer.TopicConfigs altered) {
-            return AlterTopicResponse.newBuilder()
-                    .putAllConfigs(altered.configs())
-                    .build();
-        }
-        Answer.Refused refused = refused(answer);
-        return alterRefused(refused.error(), refused.message());
-    }
-
-    static AlterTopicResponse alterRefused(ErrorCode error, String message) {
-        return AlterTopicResponse.newBuilder()
-                .setError(ErrorCodes.toWire(error))
-                .setErrorMessage(Errors.brief(message))
-                .build();
-    }
-
-    static TransferLeaderResponse leaderTransferred(Answer answer) {
-        if (answer instanceof Answer.LeaderTransferred transferred) {
-            return TransferLeaderResponse.newBuilder()
-                    .setLeaderEpoch(transferred.leaderEpoch())
-                    .build();
-        }
-        Answer.Refused refused = refused(answer);
-        return transferRefused(refused.error(), refused.message());
-    }
-
-    static TransferLeaderResponse transferRefused(ErrorCode error, String message) {
-        return TransferLeaderResponse.newBuilder()
-                .setError(ErrorCodes.toWire(error))
-                .setErrorMessage(Errors.brief(message))
-                .build();
-    }
 
     /** @param brokerEpoch under which the proposing broker is registered */
     public static ProposeIsrRequest toWire(
@@ -224,7 +146,7 @@ public final class ControllerMapper {
                 ErrorCodes.fromWire(wire.getError()), wire.getFirstId(), wire.getCount());
     }
 
-    private static Answer.Refused refused(Answer answer) {
+    static Answer.Refused refused(Answer answer) {
         return answer instanceof Answer.Refused refused ? refused : WRONG_KIND;
     }
 }

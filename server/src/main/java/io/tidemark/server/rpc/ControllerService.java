@@ -1,6 +1,11 @@
 package io.tidemark.server.rpc;
 
+import com.google.protobuf.Message;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.mapping.AdminMapper;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
 import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
@@ -10,14 +15,7 @@ import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
-import io.tidemark.wire.v1.AlterTopicRequest;
-import io.tidemark.wire.v1.AlterTopicResponse;
-import io.tidemark.wire.v1.CreateTopicRequest;
-import io.tidemark.wire.v1.CreateTopicResponse;
-import io.tidemark.wire.v1.DeleteTopicRequest;
-import io.tidemark.wire.v1.DeleteTopicResponse;
-import io.tidemark.wire.v1.TransferLeaderRequest;
-import io.tidemark.wire.v1.TransferLeaderResponse;
+import io.tidemark.wire.v1.AdminServiceGrpc;
 
 /** What brokers ask of the controller, if this one is it; else the answer is NOT_CONTROLLER. On the peers' listener only. */
 public final class ControllerService extends ControllerServiceGrpc.ControllerServiceImplBase {
@@ -55,28 +53,18 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
         controller.allocateProducerIds(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
     }
 
-    @Override
-    public void createTopic(CreateTopicRequest request, StreamObserver<CreateTopicResponse> observer) {
-        UnaryAnswer<CreateTopicResponse> answer = answer(observer, "ControllerCreateTopic");
-        controller.createTopic(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+    /** The operators' calls that other brokers pass on; they go no further from here. */
+    public BindableService adminCalls() {
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(AdminServiceGrpc.SERVICE_NAME);
+        ControllerCalls.ALL.forEach(call -> bind(service, call));
+        return service::build;
     }
 
-    @Override
-    public void deleteTopic(DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> observer) {
-        UnaryAnswer<DeleteTopicResponse> answer = answer(observer, "ControllerDeleteTopic");
-        controller.deleteTopic(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
-    }
-
-    @Override
-    public void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> observer) {
-        UnaryAnswer<AlterTopicResponse> answer = answer(observer, "ControllerAlterTopic");
-        controller.alterTopic(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
-    }
-
-    @Override
-    public void transferLeader(TransferLeaderRequest request, StreamObserver<TransferLeaderResponse> observer) {
-        UnaryAnswer<TransferLeaderResponse> answer = answer(observer, "ControllerTransferLeader");
-        controller.transferLeader(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+    private <Q, A extends Message> void bind(ServerServiceDefinition.Builder service, ControllerCall<Q, A> call) {
+        service.addMethod(call.method(), ServerCalls.asyncUnaryCall((request, observer) -> {
+            UnaryAnswer<A> answer = answer(observer, "Controller" + call.name());
+            controller.decide(call, request, reply -> answer.answer(reply, AdminMapper.error(reply)));
+        }));
     }
 
     private <A> UnaryAnswer<A> answer(StreamObserver<A> observer, String rpc) {

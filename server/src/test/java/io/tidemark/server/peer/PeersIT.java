@@ -25,8 +25,10 @@ import io.tidemark.replication.partition.DamageReport;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.server.FakeBroker;
+import io.tidemark.server.rpc.ControllerCalls;
 import io.tidemark.server.rpc.Forwarded;
 import io.tidemark.server.rpc.MessageLimits;
+import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import java.nio.ByteBuffer;
@@ -396,19 +398,21 @@ final class PeersIT extends TwoBrokers {
     @Test
     void shouldTellALostAttemptFromOneThatWasNeverMade() throws Exception {
         // given
+        var create =
+                ControllerCalls.find(AdminServiceGrpc.getCreateTopicMethod()).orElseThrow();
         BlockingQueue<Forwarded<CreateTopicResponse>> answers = new LinkedBlockingQueue<>();
         CreateTopicRequest request =
                 CreateTopicRequest.newBuilder().setName("a").build();
 
         // when
-        one.controllerChannel.createTopic(request, Duration.ofSeconds(5), answers::add);
+        one.controllerChannel.forward(create, request, Duration.ofSeconds(5), answers::add);
         assertThat(next(answers)).isInstanceOf(Forwarded.NotSent.class);
         one.controllerChannel.controllerIs(2, two.peerEndpoint());
         two.close();
-        one.controllerChannel.createTopic(request, Duration.ofSeconds(5), answers::add);
+        one.controllerChannel.forward(create, request, Duration.ofSeconds(5), answers::add);
         assertThat(next(answers)).isInstanceOf(Forwarded.Unknown.class);
         one.controllerChannel.noController();
-        one.controllerChannel.createTopic(request, Duration.ofSeconds(5), answers::add);
+        one.controllerChannel.forward(create, request, Duration.ofSeconds(5), answers::add);
 
         // then
         assertThat(next(answers)).isInstanceOf(Forwarded.NotSent.class);

@@ -2,20 +2,16 @@ package io.tidemark.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.wire.v1.AlterTopicRequest;
-import io.tidemark.wire.v1.AlterTopicResponse;
+import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
-import io.tidemark.wire.v1.DeleteTopicRequest;
-import io.tidemark.wire.v1.DeleteTopicResponse;
-import io.tidemark.wire.v1.TransferLeaderRequest;
-import io.tidemark.wire.v1.TransferLeaderResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,12 +19,14 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class AdminCallTest {
+    private static final ControllerCall<CreateTopicRequest, CreateTopicResponse> CREATE =
+            ControllerCalls.find(AdminServiceGrpc.getCreateTopicMethod()).orElseThrow();
     private static final Forwarded<CreateTopicResponse> CREATED = new Forwarded.Answered<>(
             CreateTopicResponse.newBuilder().setTopicId("id").build());
     private static final Forwarded<CreateTopicResponse> EXISTS =
-            new Forwarded.Answered<>(ControllerMapper.createRefused(ErrorCode.TOPIC_ALREADY_EXISTS, "topic a exists"));
+            new Forwarded.Answered<>(CREATE.refusal(ErrorCode.TOPIC_ALREADY_EXISTS, "topic a exists"));
     private static final Forwarded<CreateTopicResponse> DEPOSED =
-            new Forwarded.Answered<>(ControllerMapper.createRefused(ErrorCode.NOT_CONTROLLER, "not the controller"));
+            new Forwarded.Answered<>(CREATE.refusal(ErrorCode.NOT_CONTROLLER, "not the controller"));
     private static final Forwarded<CreateTopicResponse> NOBODY = new Forwarded.NotSent<>("no controller is known");
     private static final Forwarded<CreateTopicResponse> LOST = new Forwarded.Unknown<>("connection broke");
 
@@ -41,29 +39,12 @@ final class AdminCallTest {
         private final Deque<Forwarded<CreateTopicResponse>> script = new ArrayDeque<>();
         private int attempts;
 
+        @SuppressWarnings("unchecked") // Only topics are created here.
         @Override
-        public void createTopic(
-                CreateTopicRequest request, Duration timeout, Consumer<Forwarded<CreateTopicResponse>> answer) {
+        public <Q, A extends Message> void forward(
+                ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> answer) {
             attempts++;
-            answer.accept(script.size() > 1 ? script.remove() : script.element());
-        }
-
-        @Override
-        public void deleteTopic(
-                DeleteTopicRequest request, Duration timeout, Consumer<Forwarded<DeleteTopicResponse>> answer) {
-            throw new UnsupportedOperationException("not in these tests");
-        }
-
-        @Override
-        public void alterTopic(
-                AlterTopicRequest request, Duration timeout, Consumer<Forwarded<AlterTopicResponse>> answer) {
-            throw new UnsupportedOperationException("not in these tests");
-        }
-
-        @Override
-        public void transferLeader(
-                TransferLeaderRequest request, Duration timeout, Consumer<Forwarded<TransferLeaderResponse>> answer) {
-            throw new UnsupportedOperationException("not in these tests");
+            answer.accept((Forwarded<A>) (script.size() > 1 ? script.remove() : script.element()));
         }
     }
 
@@ -72,7 +53,11 @@ final class AdminCallTest {
         route.script.add(then);
         RequestMeters meters = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock());
         UnaryAnswer<CreateTopicResponse> caller = new UnaryAnswer<>(call, meters.of("CreateTopic"));
-        new AdminCall<>(AdminOperation.CREATE_TOPIC, CreateTopicRequest.getDefaultInstance(), caller, route, scheduler)
+        new AdminCall<>(
+                        AdminOperation.ofController(CREATE, route),
+                        CreateTopicRequest.getDefaultInstance(),
+                        caller,
+                        scheduler)
                 .attempt();
         scheduler.advance(Duration.ofMinutes(2));
     }
@@ -141,7 +126,7 @@ final class AdminCallTest {
         RequestMeters meters = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock());
         UnaryAnswer<CreateTopicResponse> caller = new UnaryAnswer<>(call, meters.of("CreateTopic"));
         AdminCall<CreateTopicRequest, CreateTopicResponse> admin = new AdminCall<>(
-                AdminOperation.CREATE_TOPIC, CreateTopicRequest.getDefaultInstance(), caller, route, scheduler);
+                AdminOperation.ofController(CREATE, route), CreateTopicRequest.getDefaultInstance(), caller, scheduler);
         admin.attempt();
 
         // when

@@ -9,22 +9,13 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.deletion.DeleteRecords;
-import io.tidemark.wire.v1.AlterTopicRequest;
-import io.tidemark.wire.v1.AlterTopicResponse;
-import io.tidemark.wire.v1.CreateTopicRequest;
-import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
-import io.tidemark.wire.v1.DeleteTopicRequest;
-import io.tidemark.wire.v1.DeleteTopicResponse;
-import io.tidemark.wire.v1.TransferLeaderRequest;
-import io.tidemark.wire.v1.TransferLeaderResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,33 +112,6 @@ final class DeleteRecordsCallTest {
         assertThat(asked).extracting(DeleteRecords.Request::timeoutMs).containsExactly(900);
     }
 
-    /** Nobody asks it. */
-    private static final class NoController implements AdminRoute {
-        @Override
-        public void createTopic(
-                CreateTopicRequest request, Duration timeout, Consumer<Forwarded<CreateTopicResponse>> answer) {
-            throw new UnsupportedOperationException("not in these tests");
-        }
-
-        @Override
-        public void deleteTopic(
-                DeleteTopicRequest request, Duration timeout, Consumer<Forwarded<DeleteTopicResponse>> answer) {
-            throw new UnsupportedOperationException("not in these tests");
-        }
-
-        @Override
-        public void alterTopic(
-                AlterTopicRequest request, Duration timeout, Consumer<Forwarded<AlterTopicResponse>> answer) {
-            throw new UnsupportedOperationException("not in these tests");
-        }
-
-        @Override
-        public void transferLeader(
-                TransferLeaderRequest request, Duration timeout, Consumer<Forwarded<TransferLeaderResponse>> answer) {
-            throw new UnsupportedOperationException("not in these tests");
-        }
-    }
-
     private static DeleteRecordsRequest request(String topic, int partition, long before) {
         return DeleteRecordsRequest.newBuilder()
                 .setPartition(io.tidemark.wire.v1.TopicPartition.newBuilder()
@@ -171,7 +135,7 @@ final class DeleteRecordsCallTest {
         RequestMeters meters = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock());
         UnaryAnswer<DeleteRecordsResponse> caller = new UnaryAnswer<>(call, meters.of("DeleteRecords"));
         AdminOperation<DeleteRecordsRequest, DeleteRecordsResponse> operation = AdminOperation.deleteRecords(route);
-        new AdminCall<>(operation, request("t", 0, 5), caller, new NoController(), scheduler).attempt();
+        new AdminCall<>(operation, request("t", 0, 5), caller, scheduler).attempt();
     }
 
     private DeleteRecordsResponse answer() {

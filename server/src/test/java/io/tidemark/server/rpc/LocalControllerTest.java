@@ -2,8 +2,11 @@ package io.tidemark.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
@@ -20,6 +23,7 @@ import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
+import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
 import io.tidemark.wire.v1.CreateTopicRequest;
@@ -33,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class LocalControllerTest {
@@ -52,7 +57,12 @@ final class LocalControllerTest {
                 asked.add(request.apply(42));
                 to.accept(answer);
             },
+            new ManualClock(),
             new SeededRandomness(1));
+
+    private <Q, A extends Message> void decide(MethodDescriptor<Q, A> method, Q request, Consumer<A> to) {
+        controller.decide(ControllerCalls.find(method).orElseThrow(), request, to);
+    }
 
     @Test
     void shouldCreateATopicUnderAFreshId() {
@@ -67,8 +77,8 @@ final class LocalControllerTest {
                 .build();
 
         // when
-        controller.createTopic(request, got::add);
-        controller.createTopic(request, got::add);
+        decide(AdminServiceGrpc.getCreateTopicMethod(), request, got::add);
+        decide(AdminServiceGrpc.getCreateTopicMethod(), request, got::add);
 
         // then
         ClusterEvent.TopicCreationRequested first = (ClusterEvent.TopicCreationRequested) asked.get(0);
@@ -90,7 +100,10 @@ final class LocalControllerTest {
         answer = new Answer.Refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no topic b");
 
         // when
-        controller.deleteTopic(DeleteTopicRequest.newBuilder().setName("b").build(), got::add);
+        decide(
+                AdminServiceGrpc.getDeleteTopicMethod(),
+                DeleteTopicRequest.newBuilder().setName("b").build(),
+                got::add);
 
         // then
         assertThat(((ClusterEvent.TopicDeletionRequested) asked.get(0)).topic()).isEqualTo("b");
@@ -111,7 +124,7 @@ final class LocalControllerTest {
                 .build();
 
         // when
-        controller.alterTopic(request, got::add);
+        decide(AdminServiceGrpc.getAlterTopicMethod(), request, got::add);
 
         // then
         assertThat(asked)
@@ -120,7 +133,7 @@ final class LocalControllerTest {
                         "a",
                         new TreeMap<>(Map.of("retention.ms", "7")),
                         new TreeSet<>(List.of("segment.bytes")),
-                        ClusterEvent.TopicConfigsRequested.Effect.SAID));
+                        ClusterEvent.Effect.SAID));
         assertThat(got.get(0).getConfigsMap()).containsExactly(Map.entry("retention.ms", "7"));
     }
 
@@ -137,7 +150,7 @@ final class LocalControllerTest {
                 .build();
 
         // when
-        controller.transferLeader(request, got::add);
+        decide(AdminServiceGrpc.getTransferLeaderMethod(), request, got::add);
 
         // then
         assertThat(asked).containsExactly(new ClusterEvent.LeaderTransferRequested(42, PARTITION, 2));
@@ -154,7 +167,7 @@ final class LocalControllerTest {
         // when
         controller.reportDamage(
                 ReportDamageRequest.newBuilder().setTopic("a").setTopicId("xyz").build(), damages::add);
-        controller.transferLeader(TransferLeaderRequest.getDefaultInstance(), transfers::add);
+        decide(AdminServiceGrpc.getTransferLeaderMethod(), TransferLeaderRequest.getDefaultInstance(), transfers::add);
         controller.proposeIsr(
                 ProposeIsrRequest.newBuilder().setTopic("a").setTopicId("xyz").build(), proposals::add);
 
@@ -247,7 +260,7 @@ final class LocalControllerTest {
         answer = new Answer.LeaderTransferred(1);
 
         // when
-        controller.createTopic(CreateTopicRequest.getDefaultInstance(), got::add);
+        decide(AdminServiceGrpc.getCreateTopicMethod(), CreateTopicRequest.getDefaultInstance(), got::add);
 
         // then
         assertThat(ErrorCodes.fromWire(got.get(0).getError())).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);

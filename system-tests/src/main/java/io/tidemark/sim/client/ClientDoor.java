@@ -1,24 +1,26 @@
 package io.tidemark.sim.client;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.Wire;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
-import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.LocalReplicas;
-import io.tidemark.replication.deletion.DeleteRecords;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.replication.produce.Produce;
+import io.tidemark.server.rpc.ControllerCall;
+import io.tidemark.server.rpc.ControllerCalls;
 import io.tidemark.server.rpc.OffsetsPort;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.ProcessThreads;
@@ -42,9 +44,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientDoor {
     private static final Duration CONTROLLER_TIMEOUT = Duration.ofMillis(1_500);
-
-    /** For replicas to follow a deletion: what is left of a call to tell it is enough. */
-    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(1);
 
     private final SimHost host;
     private final SortedMap<Integer, SimHost> hosts;
@@ -188,54 +187,25 @@ final class ClientDoor {
         return new Wire.OffsetResult(partition, ((OffsetLookup.Refused) lookup).error(), "", -1);
     }
 
-    void createTopic(TopicSpec spec, Consumer<@Nullable Answer> answer) {
-        TopicId id = TopicId.random(threads().randomness());
-        long random = threads().randomness().nextLong();
-        admin(token -> new ClusterEvent.TopicCreationRequested(token, spec, id, random), answer);
-    }
-
-    /** Passes an operator's request on to whom this broker takes for the controller. */
-    void admin(LongFunction<ClusterEvent.Request> request, Consumer<@Nullable Answer> answer) {
+    /** Passes an operator's call on to whom this broker takes for the controller; no other admin call is served here. */
+    <Q, A extends Message> void admin(MethodDescriptor<Q, A> method, Q request, Consumer<@Nullable A> answer) {
+        ControllerCall<Q, A> call = ControllerCalls.find(method)
+                .orElseThrow(() -> new IllegalArgumentException(method.getFullMethodName() + " is not simulated"));
+        LongFunction<ClusterEvent.Request> event = call.event()
+                .read(
+                        request,
+                        new ControllerCall.Context(
+                                threads().clock().wallMs(), threads().randomness()));
         SimHost office = hosts.get(host.running().metadata().view().controllerId());
         if (office == null) {
-            answer.accept(new Answer.Refused(ErrorCode.NOT_CONTROLLER, "no controller is known"));
+            answer.accept(AdminMapper.refusal(method, ErrorCode.NOT_CONTROLLER, "no controller is known"));
             return;
         }
         network.<Answer>call(
                 new SimNetwork.Route(MessageKind.ADMIN, threads(), office, CONTROLLER_TIMEOUT),
-                reply -> office.running().ask(request, reply),
-                answer);
-    }
-
-    /** Passes a deletion of records on to whom this broker takes for the partition's leader. */
-    void deleteRecords(TopicPartition partition, long beforeOffset, Consumer<@Nullable Reply<Long>> answer) {
-        SimHost leader = host.running()
-                .metadata()
-                .view()
-                .partition(partition)
-                .map(state -> hosts.get(state.leader()))
-                .orElse(null);
-        if (leader == null) {
-            answer.accept(Reply.failed(ErrorCode.LEADER_NOT_AVAILABLE, partition + " has no leader that is known"));
-            return;
-        }
-        int waitMs = Math.toIntExact(LEADER_TIMEOUT.toMillis());
-        DeleteRecords.Request request = new DeleteRecords.Request(partition, beforeOffset, waitMs);
-        network.<Reply<Long>>call(
-                new SimNetwork.Route(MessageKind.ADMIN, threads(), leader, CONTROLLER_TIMEOUT),
-                reply -> {
-                    var unused = leader.running()
-                            .replication()
-                            .deletions()
-                            .delete(request, result -> reply.accept(told(result)));
-                },
-                answer);
-    }
-
-    private static Reply<Long> told(DeleteRecords.Result result) {
-        return result.error() == ErrorCode.NONE
-                ? Reply.of(result.logStartOffset())
-                : Reply.failed(result.error(), result.message());
+                reply -> office.running().ask(event, reply),
+                decided ->
+                        answer.accept(decided == null ? null : call.response().apply(decided)));
     }
 
     private ProcessThreads threads() {

@@ -1,16 +1,13 @@
 package io.tidemark.sim.client;
 
+import com.google.protobuf.Message;
+import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.FetchLane;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.Wire;
-import io.tidemark.coordination.cluster.Answer;
-import io.tidemark.coordination.cluster.ClusterEvent;
-import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested.Effect;
-import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.ProcessThreads;
@@ -21,10 +18,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,51 +99,11 @@ final class SimBrokerConnection implements BrokerConnection {
     }
 
     @Override
-    public void createTopic(Wire.TopicCreation topic, Consumer<Reply<String>> answer) {
-        TopicSpec spec = new TopicSpec(topic.name(), topic.partitions(), topic.replicationFactor(), topic.configs());
-        admin(
-                reply -> door.createTopic(spec, reply),
-                decided -> decided instanceof Answer.TopicCreated created
-                        ? created.topicId().toString()
-                        : null,
-                answer);
-    }
-
-    @Override
-    public void deleteTopic(String topic, Consumer<Reply<String>> answer) {
-        admin(
-                reply -> door.admin(token -> new ClusterEvent.TopicDeletionRequested(token, topic), reply),
-                decided -> decided instanceof Answer.Done ? topic : null,
-                answer);
-    }
-
-    @Override
-    public void alterTopic(Wire.TopicAlteration topic, Consumer<Reply<SortedMap<String, String>>> answer) {
-        Effect effect = topic.effect() == Wire.TopicAlteration.Effect.SAID ? Effect.SAID : Effect.APPLIED;
-        admin(
-                reply -> door.admin(
-                        token -> new ClusterEvent.TopicConfigsRequested(
-                                token, topic.name(), topic.set(), new TreeSet<>(topic.unset()), effect),
-                        reply),
-                decided -> decided instanceof Answer.TopicConfigs altered ? altered.configs() : null,
-                answer);
-    }
-
-    @Override
-    public void transferLeader(TopicPartition partition, int toBroker, Consumer<Reply<Integer>> answer) {
-        admin(
-                reply -> door.admin(
-                        token -> new ClusterEvent.LeaderTransferRequested(token, partition, toBroker), reply),
-                decided -> decided instanceof Answer.LeaderTransferred transferred ? transferred.leaderEpoch() : null,
-                answer);
-    }
-
-    @Override
-    public void deleteRecords(TopicPartition partition, long beforeOffset, Consumer<Reply<Long>> answer) {
-        this.<Reply<Long>, Long>call(
+    public <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
+        this.<A, T>call(
                 MessageKind.ADMIN,
-                reply -> door.deleteRecords(partition, beforeOffset, reply),
-                told -> answer.accept(flat(told)),
+                reply -> door.admin(request.method(), request.message(), reply),
+                told -> answer.accept(told == null ? unanswered() : request.reply(told, String.valueOf(broker.id()))),
                 answer);
     }
 
@@ -162,26 +116,6 @@ final class SimBrokerConnection implements BrokerConnection {
         closed = true;
         produces.close();
         List.copyOf(lanes).forEach(Lane::close);
-    }
-
-    private <T> void admin(
-            Consumer<Consumer<@Nullable Answer>> serve,
-            Function<Answer, @Nullable T> value,
-            Consumer<Reply<T>> answer) {
-        this.<Answer, T>call(MessageKind.ADMIN, serve, decided -> answer.accept(decision(decided, value)), answer);
-    }
-
-    private <T> Reply<T> decision(@Nullable Answer decided, Function<Answer, @Nullable T> value) {
-        if (decided == null) {
-            return unanswered();
-        }
-        if (decided instanceof Answer.Refused refused) {
-            return Reply.failed(refused.error(), refused.message());
-        }
-        T given = value.apply(decided);
-        return given == null
-                ? Reply.failed(ErrorCode.UNKNOWN_SERVER_ERROR, "the controller answered " + decided)
-                : Reply.of(given);
     }
 
     /** @param answer told if the call is not made at all */

@@ -2,6 +2,7 @@ package io.tidemark.sim.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.client.net.AdminRequests;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.Wire;
@@ -63,8 +64,8 @@ final class ClientRun {
         cluster.await("brokers know their controller", this::isControllerKnown, PATIENCE);
         SortedMap<String, String> configs = new TreeMap<>();
         configs.put("min.insync.replicas", "2");
-        Reply<String> created = ask((broker, answer) ->
-                broker.createTopic(new Wire.TopicCreation(TOPIC, PARTITIONS, BROKERS, configs), answer));
+        Reply<String> created = ask((broker, answer) -> broker.admin(
+                AdminRequests.createTopic(new Wire.TopicCreation(TOPIC, PARTITIONS, BROKERS, configs)), answer));
         assertThat(created).isInstanceOf(Reply.Value.class);
         for (int number = 0; number < PARTITIONS; number++) {
             int partition = number;

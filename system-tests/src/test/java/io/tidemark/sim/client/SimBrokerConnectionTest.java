@@ -2,6 +2,7 @@ package io.tidemark.sim.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.client.net.AdminRequests;
 import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.FetchLane;
 import io.tidemark.client.net.Metadata;
@@ -193,10 +194,12 @@ final class SimBrokerConnectionTest {
     void shouldDeleteATopicAndMoveALeaderAsAnOperatorDoes() {
         int other = run.others(leader).get(0);
 
-        Reply<Integer> moved = run.ask((broker, answer) -> broker.transferLeader(FIRST, other, answer));
+        Reply<Integer> moved =
+                run.ask((broker, answer) -> broker.admin(AdminRequests.transferLeader(FIRST, other), answer));
         run.cluster.await(
                 "another leads", () -> run.leader(0).filter(id -> id == other).isPresent(), ClientRun.PATIENCE);
-        Reply<String> deleted = run.ask((broker, answer) -> broker.deleteTopic("no-such-topic", answer));
+        Reply<String> deleted =
+                run.ask((broker, answer) -> broker.admin(AdminRequests.deleteTopic("no-such-topic"), answer));
 
         assertThat(moved.orNull()).isPositive();
         assertThat(errorOf(List.of(deleted))).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);

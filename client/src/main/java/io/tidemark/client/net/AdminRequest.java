@@ -1,0 +1,30 @@
+package io.tidemark.client.net;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.model.ErrorCode;
+import java.util.function.Function;
+
+/**
+ * One admin call, ready to be sent to any broker, any number of times. Made by {@link AdminRequests}.
+ *
+ * @param value of a response without an error; throws {@link IllegalArgumentException} if that is malformed
+ */
+public record AdminRequest<Q, A extends Message, T>(MethodDescriptor<Q, A> method, Q message, Function<A, T> value) {
+    /** What a response means. A refusal names the broker, so that a person knows whose word it is. */
+    public Reply<T> reply(A response, String broker) {
+        ErrorCode error = AdminMapper.error(response);
+        if (error != ErrorCode.NONE) {
+            return new Reply.Failure<>(
+                    error, AdminMapper.errorMessage(response) + " (said broker " + broker + ")", true);
+        }
+        try {
+            return Reply.of(value.apply(response));
+        } catch (IllegalArgumentException e) {
+            return Reply.failed(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "the answer of broker " + broker + " is not understood: " + e.getMessage());
+        }
+    }
+}

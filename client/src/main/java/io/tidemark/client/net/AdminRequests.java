@@ -1,0 +1,139 @@
+package io.tidemark.client.net;
+
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.mapping.ReassignmentMapper;
+import io.tidemark.mapping.ReplicasMapper;
+import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.ReassignmentAction;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AlterTopicRequest;
+import io.tidemark.wire.v1.CreateTopicRequest;
+import io.tidemark.wire.v1.CreateTopicResponse;
+import io.tidemark.wire.v1.DeleteRecordsRequest;
+import io.tidemark.wire.v1.DeleteRecordsResponse;
+import io.tidemark.wire.v1.DeleteTopicRequest;
+import io.tidemark.wire.v1.DescribeReplicasRequest;
+import io.tidemark.wire.v1.ListReassignmentsRequest;
+import io.tidemark.wire.v1.ReassignmentsResponse;
+import io.tidemark.wire.v1.TransferLeaderRequest;
+import io.tidemark.wire.v1.TransferLeaderResponse;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The admin calls, between values and messages: one method for each. {@code Admin} says what they do. Pure. */
+public final class AdminRequests {
+    private AdminRequests() {}
+
+    /** Answers the topic's id. */
+    public static AdminRequest<?, ?, String> createTopic(Wire.TopicCreation topic) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getCreateTopicMethod(),
+                CreateTopicRequest.newBuilder()
+                        .setName(topic.name())
+                        .setPartitions(topic.partitions())
+                        .setReplicationFactor(topic.replicationFactor())
+                        .putAllConfigs(topic.configs())
+                        .build(),
+                CreateTopicResponse::getTopicId);
+    }
+
+    /** Answers the topic's name. */
+    public static AdminRequest<?, ?, String> deleteTopic(String topic) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getDeleteTopicMethod(),
+                DeleteTopicRequest.newBuilder().setName(topic).build(),
+                response -> topic);
+    }
+
+    /** Answers all overrides that the topic has afterwards. */
+    public static AdminRequest<?, ?, SortedMap<String, String>> alterTopic(Wire.TopicAlteration topic) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getAlterTopicMethod(),
+                AlterTopicRequest.newBuilder()
+                        .setName(topic.name())
+                        .putAllSet(topic.set())
+                        .addAllUnset(topic.unset())
+                        .setValidateOnly(topic.effect() == Wire.Effect.SAID)
+                        .build(),
+                response -> new TreeMap<>(response.getConfigsMap()));
+    }
+
+    /** Answers the new leader epoch. */
+    public static AdminRequest<?, ?, Integer> transferLeader(TopicPartition partition, int toBroker) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getTransferLeaderMethod(),
+                TransferLeaderRequest.newBuilder()
+                        .setPartition(AdminMapper.toWire(partition))
+                        .setToBroker(toBroker)
+                        .build(),
+                TransferLeaderResponse::getLeaderEpoch);
+    }
+
+    /** Answers the first offset that is left. */
+    public static AdminRequest<?, ?, Long> deleteRecords(TopicPartition partition, long beforeOffset) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getDeleteRecordsMethod(),
+                DeleteRecordsRequest.newBuilder()
+                        .setPartition(AdminMapper.toWire(partition))
+                        .setBeforeOffset(beforeOffset)
+                        .build(),
+                DeleteRecordsResponse::getLogStartOffset);
+    }
+
+    /** Answers what the broker that is asked holds. */
+    public static AdminRequest<?, ?, BrokerReplicas> describeReplicas() {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getDescribeReplicasMethod(),
+                DescribeReplicasRequest.getDefaultInstance(),
+                ReplicasMapper::fromWire);
+    }
+
+    /** Answers the reassignment as accepted. */
+    public static AdminRequest<?, ?, ReassignmentStatus> startReassignment(ReassignmentSpec spec, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getStartReassignmentMethod(),
+                ReassignmentMapper.toWire(spec)
+                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .build(),
+                AdminRequests::only);
+    }
+
+    /** Answers the reassignment afterwards. */
+    public static AdminRequest<?, ?, ReassignmentStatus> alterReassignment(
+            String id, ReassignmentAction action, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getAlterReassignmentMethod(),
+                ReassignmentMapper.toWire(action)
+                        .setId(id)
+                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .build(),
+                AdminRequests::only);
+    }
+
+    /** Answers one reassignment. */
+    public static AdminRequest<?, ?, ReassignmentStatus> describeReassignment(String id) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getListReassignmentsMethod(),
+                ListReassignmentsRequest.newBuilder().setId(id).build(),
+                AdminRequests::only);
+    }
+
+    /** Answers all reassignments. */
+    public static AdminRequest<?, ?, List<ReassignmentStatus>> listReassignments() {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getListReassignmentsMethod(),
+                ListReassignmentsRequest.getDefaultInstance(),
+                ReassignmentMapper::fromWire);
+    }
+
+    private static ReassignmentStatus only(ReassignmentsResponse response) {
+        if (response.getReassignmentsCount() != 1) {
+            throw new IllegalArgumentException(response.getReassignmentsCount() + " reassignments instead of one");
+        }
+        return ReassignmentMapper.fromWire(response).get(0);
+    }
+}

@@ -1,0 +1,67 @@
+package io.tidemark.mapping;
+
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import java.util.Objects;
+
+/** What all admin calls have in common; every response has the fields {@code error} and {@code error_message}. */
+public final class AdminMapper {
+    private static final String ERROR = "error";
+    private static final String ERROR_MESSAGE = "error_message";
+
+    private AdminMapper() {}
+
+    /** Of any response; one that this version does not know is UNKNOWN_SERVER_ERROR. */
+    public static ErrorCode error(Message response) {
+        int number = ((EnumValueDescriptor) response.getField(field(response, ERROR))).getNumber();
+        ErrorCode[] known = ErrorCode.values();
+        return number >= 0 && number < known.length ? known[number] : ErrorCode.UNKNOWN_SERVER_ERROR;
+    }
+
+    /** Of any response; empty without an error. */
+    public static String errorMessage(Message response) {
+        return (String) response.getField(field(response, ERROR_MESSAGE));
+    }
+
+    /** The response of that method which says no. */
+    public static <A extends Message> A refusal(MethodDescriptor<?, A> method, ErrorCode error, String message) {
+        var responses = (MethodDescriptor.PrototypeMarshaller<A>) method.getResponseMarshaller();
+        Message empty = Objects.requireNonNull(responses.getMessagePrototype());
+        FieldDescriptor code = field(empty, ERROR);
+        return responses
+                .getMessageClass()
+                .cast(empty.toBuilder()
+                        .setField(code, code.getEnumType().findValueByName("ERROR_CODE_" + error.name()))
+                        .setField(field(empty, ERROR_MESSAGE), message)
+                        .build());
+    }
+
+    /** The message of a partition. */
+    public static io.tidemark.wire.v1.TopicPartition toWire(TopicPartition partition) {
+        return io.tidemark.wire.v1.TopicPartition.newBuilder()
+                .setTopic(partition.topic())
+                .setPartition(partition.partition())
+                .build();
+    }
+
+    /** The partition that a message names. */
+    public static TopicPartition fromWire(io.tidemark.wire.v1.TopicPartition wire) {
+        if (wire.getTopic().isEmpty() || wire.getPartition() < 0) {
+            throw new IllegalArgumentException("a topic's name and a partition from 0 are needed");
+        }
+        return new TopicPartition(wire.getTopic(), wire.getPartition());
+    }
+
+    /** The constant that has the name of the wire's, without that one's first word. */
+    static <E extends Enum<E>> E constant(Class<E> type, Enum<?> wire) {
+        return Enum.valueOf(type, wire.name().substring(wire.name().indexOf('_') + 1));
+    }
+
+    private static FieldDescriptor field(Message response, String name) {
+        return response.getDescriptorForType().findFieldByName(name);
+    }
+}

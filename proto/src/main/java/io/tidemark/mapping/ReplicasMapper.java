@@ -1,0 +1,67 @@
+package io.tidemark.mapping;
+
+import io.tidemark.model.BrokerReplicas;
+import io.tidemark.wire.v1.DescribeReplicasResponse;
+
+/** What a broker holds, between value and message. */
+public final class ReplicasMapper {
+    private ReplicasMapper() {}
+
+    /** The broker's answer. */
+    public static DescribeReplicasResponse toWire(BrokerReplicas held) {
+        DescribeReplicasResponse.Builder wire =
+                DescribeReplicasResponse.newBuilder().setBrokerId(held.brokerId());
+        for (BrokerReplicas.Directory each : held.directories()) {
+            wire.addDirectoriesBuilder()
+                    .setPath(each.path())
+                    .setTotalBytes(each.totalBytes())
+                    .setUsableBytes(each.usableBytes());
+        }
+        for (BrokerReplicas.Replica each : held.replicas()) {
+            DescribeReplicasResponse.Replica.Builder replica = wire.addReplicasBuilder()
+                    .setPartition(AdminMapper.toWire(each.partition()))
+                    .setDirectory(each.directory())
+                    .setRole(DescribeReplicasResponse.Role.valueOf("ROLE_" + each.role()))
+                    .setSizeBytes(each.sizeBytes())
+                    .setEndPosition(each.endPosition())
+                    .setLogEndOffset(each.logEndOffset())
+                    .setHighWatermark(each.highWatermark())
+                    .setThrottled(each.throttled());
+            for (BrokerReplicas.FollowerLag lag : each.followers()) {
+                replica.addFollowersBuilder()
+                        .setBrokerId(lag.brokerId())
+                        .setOffsets(lag.offsets())
+                        .setBytes(lag.bytes())
+                        .setMillis(lag.millis());
+            }
+        }
+        return wire.build();
+    }
+
+    /** What an answer without an error says. */
+    public static BrokerReplicas fromWire(DescribeReplicasResponse wire) {
+        return new BrokerReplicas(
+                wire.getBrokerId(),
+                wire.getDirectoriesList().stream()
+                        .map(each -> new BrokerReplicas.Directory(
+                                each.getPath(), each.getTotalBytes(), each.getUsableBytes()))
+                        .toList(),
+                wire.getReplicasList().stream().map(ReplicasMapper::replica).toList());
+    }
+
+    private static BrokerReplicas.Replica replica(DescribeReplicasResponse.Replica wire) {
+        return new BrokerReplicas.Replica(
+                AdminMapper.fromWire(wire.getPartition()),
+                wire.getDirectory(),
+                AdminMapper.constant(BrokerReplicas.Role.class, wire.getRole()),
+                wire.getSizeBytes(),
+                wire.getEndPosition(),
+                wire.getLogEndOffset(),
+                wire.getHighWatermark(),
+                wire.getThrottled(),
+                wire.getFollowersList().stream()
+                        .map(lag -> new BrokerReplicas.FollowerLag(
+                                lag.getBrokerId(), lag.getOffsets(), lag.getBytes(), lag.getMillis()))
+                        .toList());
+    }
+}

@@ -1,0 +1,124 @@
+package io.tidemark.server.rpc;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.tidemark.coordination.cluster.Answer;
+import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.coordination.cluster.TopicSpec;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.mapping.ReassignmentMapper;
+import io.tidemark.model.ReassignmentAction;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AlterReassignmentRequest;
+import io.tidemark.wire.v1.AlterTopicResponse;
+import io.tidemark.wire.v1.CreateTopicRequest;
+import io.tidemark.wire.v1.CreateTopicResponse;
+import io.tidemark.wire.v1.DeleteTopicResponse;
+import io.tidemark.wire.v1.ReassignmentsResponse;
+import io.tidemark.wire.v1.StartReassignmentRequest;
+import io.tidemark.wire.v1.TransferLeaderRequest;
+import io.tidemark.wire.v1.TransferLeaderResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongFunction;
+
+/**
+ * The admin calls that the controller decides. Both listeners, the way between brokers and the simulator work from this table: a
+ * new rpc of {@code admin.proto} needs a row here and nothing else in the broker.
+ */
+public final class ControllerCalls {
+    static final List<ControllerCall<?, ?>> ALL = List.of(
+            ControllerCall.of(
+                    AdminServiceGrpc.getCreateTopicMethod(),
+                    ControllerCalls::createTopic,
+                    Answer.TopicCreated.class,
+                    created -> CreateTopicResponse.newBuilder()
+                            .setTopicId(created.topicId().toString())
+                            .build()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getDeleteTopicMethod(),
+                    (request, context) -> token -> new ClusterEvent.TopicDeletionRequested(token, request.getName()),
+                    Answer.Done.class,
+                    done -> DeleteTopicResponse.getDefaultInstance()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getAlterTopicMethod(),
+                    (request, context) -> token -> new ClusterEvent.TopicConfigsRequested(
+                            token,
+                            request.getName(),
+                            new TreeMap<>(request.getSetMap()),
+                            new TreeSet<>(request.getUnsetList()),
+                            effect(request.getValidateOnly())),
+                    Answer.TopicConfigs.class,
+                    altered -> AlterTopicResponse.newBuilder()
+                            .putAllConfigs(altered.configs())
+                            .build()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getTransferLeaderMethod(),
+                    (request, context) -> transferLeader(request),
+                    Answer.LeaderTransferred.class,
+                    moved -> TransferLeaderResponse.newBuilder()
+                            .setLeaderEpoch(moved.leaderEpoch())
+                            .build()),
+            ofReassignments(AdminServiceGrpc.getStartReassignmentMethod(), ControllerCalls::startReassignment),
+            ofReassignments(
+                    AdminServiceGrpc.getAlterReassignmentMethod(), (request, context) -> alterReassignment(request)),
+            ofReassignments(
+                    AdminServiceGrpc.getListReassignmentsMethod(),
+                    (request, context) -> token -> new ClusterEvent.ReassignmentsAsked(token, request.getId())));
+
+    private ControllerCalls() {}
+
+    /** The row of a method; empty if the controller does not decide it. */
+    @SuppressWarnings("unchecked") // A row has the types of its method.
+    public static <Q, A extends Message> Optional<ControllerCall<Q, A>> find(MethodDescriptor<Q, A> method) {
+        return ALL.stream()
+                .filter(call -> call.method().equals(method))
+                .findFirst()
+                .map(call -> (ControllerCall<Q, A>) call);
+    }
+
+    private static LongFunction<ClusterEvent.Request> createTopic(
+            CreateTopicRequest request, ControllerCall.Context context) {
+        TopicSpec spec = new TopicSpec(
+                request.getName(),
+                request.getPartitions(),
+                request.getReplicationFactor(),
+                new TreeMap<>(request.getConfigsMap()));
+        TopicId id = TopicId.random(context.randomness());
+        long start = context.randomness().nextLong();
+        return token -> new ClusterEvent.TopicCreationRequested(token, spec, id, start);
+    }
+
+    private static LongFunction<ClusterEvent.Request> transferLeader(TransferLeaderRequest request) {
+        TopicPartition partition = AdminMapper.fromWire(request.getPartition());
+        return token -> new ClusterEvent.LeaderTransferRequested(token, partition, request.getToBroker());
+    }
+
+    private static <Q> ControllerCall<Q, ReassignmentsResponse> ofReassignments(
+            MethodDescriptor<Q, ReassignmentsResponse> method, ControllerCall.EventMapper<Q> event) {
+        return ControllerCall.of(
+                method, event, Answer.Reassignments.class, told -> ReassignmentMapper.toWire(told.statuses()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> startReassignment(
+            StartReassignmentRequest request, ControllerCall.Context context) {
+        ReassignmentSpec spec = ReassignmentMapper.fromWire(request);
+        return token ->
+                new ClusterEvent.ReassignmentRequested(token, spec, context.nowMs(), effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> alterReassignment(AlterReassignmentRequest request) {
+        ReassignmentAction action = ReassignmentMapper.fromWire(request);
+        return token ->
+                new ClusterEvent.ReassignmentAltered(token, request.getId(), action, effect(request.getValidateOnly()));
+    }
+
+    private static ClusterEvent.Effect effect(boolean validateOnly) {
+        return validateOnly ? ClusterEvent.Effect.SAID : ClusterEvent.Effect.APPLIED;
+    }
+}
