@@ -2,6 +2,7 @@ package io.tidemark.cli.topic;
 
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.Confirmation;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.OutputOption;
