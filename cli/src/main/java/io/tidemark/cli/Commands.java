@@ -12,6 +12,7 @@ import io.tidemark.cli.topic.BrokerCommand;
 import io.tidemark.cli.topic.ClusterCommand;
 import io.tidemark.cli.topic.PartitionCommand;
 import io.tidemark.cli.topic.TopicCommand;
+import io.tidemark.cli.zk.ZkCommand;
 import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -53,6 +54,7 @@ final class Commands {
             new Entry("consume", "Read committed records of a topic.", () -> ConsumeCommand.class),
             new Entry("perf", "Measure producers and consumers.", () -> PerfCommand.class),
             new Entry("log", "Look into log files, without a cluster.", () -> LogCommand.class),
+            new Entry("zk", "Read the cluster's nodes in ZooKeeper.", () -> ZkCommand.class),
             new Entry("error", "Explain an error code.", () -> ErrorCommand.class),
             new Entry("completion", "Print a completion script for a shell.", () -> CompletionCommand.class));
 

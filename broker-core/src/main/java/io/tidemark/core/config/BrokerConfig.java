@@ -133,7 +133,11 @@ public final class BrokerConfig {
 
     public ZooKeeperConfig zooKeeper() {
         return new ZooKeeperConfig(
-                config.value(BrokerKeys.ZOOKEEPER_CONNECT), config.value(BrokerKeys.ZOOKEEPER_SESSION_TIMEOUT));
+                config.value(BrokerKeys.ZOOKEEPER_CONNECT),
+                config.value(BrokerKeys.ZOOKEEPER_SESSION_TIMEOUT),
+                Optional.of(config.value(BrokerKeys.ZOOKEEPER_DIGEST_FILE))
+                        .filter(name -> !name.isEmpty())
+                        .map(Path::of));
     }
 
     /** Whether ended processes are noticed before their sessions end ({@code controller.fast.detection}). */

@@ -24,6 +24,10 @@ final class BrokerKeys {
             .withDefault("6000")
             .doc("How long a broker that is silent keeps its registration.");
 
+    static final ConfigKey<String> ZOOKEEPER_DIGEST_FILE = ConfigKey.string("zookeeper.digest.file")
+            .withDefault("")
+            .doc(
+                    "File with one line, user:password, for digest authentication; nodes are then created for that user alone. Needs a chroot.");
     static final ConfigKey<Boolean> CONTROLLER_FAST_DETECTION = ConfigKey.bool("controller.fast.detection")
             .withDefault("true")
             .doc(
@@ -236,6 +240,7 @@ final class BrokerKeys {
             LOG_DIRS,
             ZOOKEEPER_CONNECT,
             ZOOKEEPER_SESSION_TIMEOUT,
+            ZOOKEEPER_DIGEST_FILE,
             CONTROLLER_FAST_DETECTION,
             AUTO_LEADER_REBALANCE,
             LEADER_IMBALANCE_CHECK_INTERVAL,

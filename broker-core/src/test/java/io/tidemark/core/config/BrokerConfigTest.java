@@ -65,7 +65,8 @@ final class BrokerConfigTest {
         assertThat(config.brokerId()).isEqualTo(1);
         assertThat(config.rack()).isEmpty();
         assertThat(config.log()).isEqualTo(LogConfig.DEFAULTS);
-        assertThat(config.zooKeeper()).isEqualTo(new ZooKeeperConfig("localhost:2181", Duration.ofSeconds(6)));
+        assertThat(config.zooKeeper())
+                .isEqualTo(new ZooKeeperConfig("localhost:2181", Duration.ofSeconds(6), Optional.empty()));
         assertThat(config.storage())
                 .isEqualTo(new StorageConfig(
                         List.of(Path.of("/data/1")), 1, Optional.empty(), Duration.ofMinutes(1), "", false));

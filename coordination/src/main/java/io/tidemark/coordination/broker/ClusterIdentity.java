@@ -130,7 +130,10 @@ public final class ClusterIdentity {
 
     private void giveUpOrRetry(Kind kind) {
         if (kind == Kind.NOT_AUTHORISED) {
-            finish(new Resolved(null, "ZooKeeper refuses access to " + ZkPaths.CLUSTER_ID));
+            finish(new Resolved(
+                    null,
+                    "ZooKeeper refuses access to " + ZkPaths.CLUSTER_ID
+                            + ": zookeeper.digest.file must hold the credentials that the cluster was created with"));
             return;
         }
         running = false;

@@ -208,8 +208,31 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
         // After a loss the next connection tries again; other failures show in the operations that follow.
         if (outcome != Kind.CONNECTION_LOST && outcome != Kind.SESSION_EXPIRED && handle == current && !closed) {
             chrootReady = true;
+            warnIfOpen(handle);
             onConnected(handle, id);
         }
+    }
+
+    /** Credentials protect only what is created with them; an operator who adds them later may believe otherwise. */
+    private void warnIfOpen(ZooKeeper handle) {
+        if (settings.digest().isEmpty()) {
+            return;
+        }
+        handle.getACL(
+                absolute("/"),
+                null,
+                (code, path, context, entries, stat) -> {
+                    if (entries != null && entries.stream().anyMatch(CuratorZkSession::letsAnybodyChange)) {
+                        LOG.warn(
+                                "anybody may change {} in ZooKeeper: it was created without credentials; set its ACLs",
+                                path);
+                    }
+                },
+                null);
+    }
+
+    private static boolean letsAnybodyChange(ACL entry) {
+        return entry.getId().equals(ZooDefs.Ids.ANYONE_ID_UNSAFE) && entry.getPerms() != ZooDefs.Perms.READ;
     }
 
     private void onExpired() {

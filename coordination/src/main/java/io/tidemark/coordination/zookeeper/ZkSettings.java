@@ -1,7 +1,13 @@
 package io.tidemark.coordination.zookeeper;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.zookeeper.client.ConnectStringParser;
@@ -17,6 +23,8 @@ import org.apache.zookeeper.client.ConnectStringParser;
  */
 public record ZkSettings(
         String connect, Duration sessionTimeout, SortedMap<String, String> clientProperties, String digest) {
+    private static final int MAX_DIGEST_BYTES = 1_024;
+
     /** Throws {@link IllegalArgumentException} that quotes what is wrong. */
     public ZkSettings {
         clientProperties = Collections.unmodifiableSortedMap(new TreeMap<>(clientProperties));
@@ -37,6 +45,31 @@ public record ZkSettings(
     /** Without authentication or encryption. */
     public static ZkSettings plain(String connect, Duration sessionTimeout) {
         return new ZkSettings(connect, sessionTimeout, new TreeMap<>(), "");
+    }
+
+    /**
+     * With the credentials in {@code digestFile}, if there is one: one line, {@code user:password}.
+     *
+     * @throws IOException if the file cannot be read or holds something else; the message never quotes its content
+     */
+    public static ZkSettings of(String connect, Duration sessionTimeout, Optional<Path> digestFile) throws IOException {
+        String digest = digestFile.isPresent() ? readDigest(digestFile.get()) : "";
+        return new ZkSettings(connect, sessionTimeout, new TreeMap<>(), digest);
+    }
+
+    private static String readDigest(Path file) throws IOException {
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(MAX_DIGEST_BYTES + 1);
+        } catch (IOException e) {
+            throw new IOException("cannot read the ZooKeeper credentials in " + file + ": " + e, e);
+        }
+        String digest = new String(content, StandardCharsets.UTF_8).strip();
+        if (content.length > MAX_DIGEST_BYTES || !digest.matches("[^:\\s]+:.+")) {
+            throw new IOException(
+                    file + " must hold one line, user:password, of at most " + MAX_DIGEST_BYTES + " bytes");
+        }
+        return digest;
     }
 
     /** The hosts and ports alone. */

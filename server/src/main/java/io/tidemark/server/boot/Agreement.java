@@ -15,8 +15,10 @@ import io.tidemark.coordination.zookeeper.CuratorZkSession;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSettings;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.ZooKeeperConfig;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.runtime.EventLoops;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,14 +42,11 @@ final class Agreement {
     private final Foundation foundation;
     private volatile ZkSession.State state = ZkSession.State.SUSPENDED;
 
-    Agreement(BrokerConfig config, Foundation foundation) {
+    Agreement(BrokerConfig config, Foundation foundation) throws StartFailure {
         this.config = config;
         this.foundation = foundation;
         this.loop = foundation.loops().open("tidemark-agreement");
-        this.session = CuratorZkSession.open(
-                ZkSettings.plain(
-                        config.zooKeeper().connect(), config.zooKeeper().sessionTimeout()),
-                loop);
+        this.session = CuratorZkSession.open(sessionSettings(config.zooKeeper()), loop);
         Counter expirations = Counter.builder("tidemark.zk.session.expirations")
                 .description("ZooKeeper sessions that ended while this broker lived")
                 .register(foundation.registry());
@@ -57,6 +56,21 @@ final class Agreement {
                 expirations.increment();
             }
         });
+    }
+
+    private static ZkSettings sessionSettings(ZooKeeperConfig config) throws StartFailure {
+        try {
+            ZkSettings settings = ZkSettings.of(config.connect(), config.sessionTimeout(), config.digestFile());
+            if (config.digestFile().isPresent() && settings.chroot().isEmpty()) {
+                throw new StartFailure(
+                        ExitStatus.CONFIGURATION,
+                        "zookeeper.digest.file needs a chroot in zookeeper.connect, such as " + settings.servers()
+                                + "/tidemark: anybody may delete the nodes directly below ZooKeeper's root");
+            }
+            return settings;
+        } catch (IOException e) {
+            throw new StartFailure(ExitStatus.CONFIGURATION, "zookeeper.digest.file: " + e.getMessage());
+        }
     }
 
     /** State of the ZooKeeper session, as last told. Thread-safe. */

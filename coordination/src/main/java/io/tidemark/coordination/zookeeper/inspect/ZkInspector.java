@@ -6,9 +6,10 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.tidemark.coordination.zookeeper.ZkSettings;
-import io.tidemark.coordination.zookeeper.ZkStat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,9 +54,23 @@ public final class ZkInspector implements AutoCloseable {
                 false);
     }
 
-    /** Connects, for at most the session timeout of {@code settings}. */
-    public static ZkInspector open(ZkSettings settings) throws IOException, InterruptedException {
-        ZkInspector inspector = new ZkInspector(settings);
+    /** No server answered in time. */
+    public static final class UnreachableException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private UnreachableException(String connect) {
+            super("no ZooKeeper answers at " + connect);
+        }
+    }
+
+    /**
+     * Connects, for at most {@code timeout}; the arguments are those of {@link ZkSettings#of}.
+     *
+     * @throws IllegalArgumentException if {@code connect} is malformed
+     */
+    public static ZkInspector open(String connect, Duration timeout, Optional<Path> digestFile)
+            throws IOException, InterruptedException {
+        ZkInspector inspector = new ZkInspector(ZkSettings.of(connect, timeout, digestFile));
         try {
             inspector.connect();
             return inspector;
@@ -72,10 +87,13 @@ public final class ZkInspector implements AutoCloseable {
         try {
             byte[] data = handle().getData(path, false, stat);
             String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
-            ZkStat told = new ZkStat(stat.getVersion(), stat.getCzxid(), stat.getEphemeralOwner());
-            return Optional.of(new ZkEntry(path, readable(text), told, stat.getNumChildren()));
+
+            return Optional.of(new ZkEntry(
+                    path, readable(text), stat.getVersion(), stat.getEphemeralOwner(), stat.getNumChildren()));
         } catch (KeeperException.NoNodeException e) {
             return Optional.empty();
+        } catch (KeeperException.NoAuthException e) {
+            throw new IOException("ZooKeeper refuses access to " + path + ": the credentials are missing or wrong", e);
         } catch (KeeperException e) {
             throw new IOException("cannot read " + path + ": " + e.code(), e);
         }
@@ -112,7 +130,7 @@ public final class ZkInspector implements AutoCloseable {
             throw new IOException("cannot connect to ZooKeeper at " + settings.connect(), e);
         }
         if (!client.blockUntilConnectedOrTimedOut()) {
-            throw new IOException("no ZooKeeper answers at " + settings.connect());
+            throw new UnreachableException(settings.connect());
         }
         if (!settings.digest().isEmpty()) {
             handle().addAuthInfo("digest", settings.digest().getBytes(StandardCharsets.UTF_8));

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -51,7 +52,8 @@ final class ZkInspectorIT {
 
     @Test
     void shouldShowNodesParentsFirstWithReadableContent() throws Exception {
-        try (ZkInspector inspector = ZkInspector.open(settings)) {
+        try (ZkInspector inspector =
+                ZkInspector.open(settings.connect(), settings.sessionTimeout(), Optional.empty())) {
             List<ZkEntry> tree = inspector.tree("/a", 100);
 
             assertThat(tree).extracting(ZkEntry::path).containsExactly("/a", "/a/b", "/a/b/d", "/a/c");
@@ -70,7 +72,7 @@ final class ZkInspectorIT {
         server.close();
         ZkSettings nobody = ZkSettings.plain("127.0.0.1:" + server.port(), Duration.ofSeconds(1));
 
-        assertThatThrownBy(() -> ZkInspector.open(nobody))
+        assertThatThrownBy(() -> ZkInspector.open(nobody.connect(), nobody.sessionTimeout(), Optional.empty()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(nobody.connect());
     }

@@ -1,0 +1,146 @@
+package io.tidemark.cli.zk;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Listing;
+import io.tidemark.cli.OutputOption;
+import io.tidemark.coordination.zookeeper.inspect.ZkEntry;
+import io.tidemark.coordination.zookeeper.inspect.ZkInspector;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark zk}. It needs no broker and writes nothing. */
+@Command(
+        name = "zk",
+        description = "Read the cluster's nodes in ZooKeeper.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark zk tree -z zk1:2181/tidemark", "  tidemark zk get /controller -z zk1:2181/tidemark"},
+        subcommands = {ZkCommand.Tree.class, ZkCommand.Get.class})
+public final class ZkCommand {
+    private ZkCommand() {}
+
+    /** Where ZooKeeper is, and who asks. */
+    static final class Ensemble {
+        private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+        @Option(
+                names = {"-z", "--zookeeper"},
+                required = true,
+                paramLabel = "CONNECT",
+                description = "host:port,host:port/chroot, as the brokers' zookeeper.connect")
+        private String connect = "";
+
+        @Option(
+                names = "--digest-file",
+                paramLabel = "FILE",
+                description = "holds user:password, as the brokers' zookeeper.digest.file; default: no authentication")
+        private @Nullable Path digestFile;
+
+        /** The node and those below it, parents first: at least one, at most {@code maxNodes}. */
+        List<ZkEntry> read(String path, int maxNodes) throws IOException, InterruptedException {
+            try (ZkInspector inspector = ZkInspector.open(connect, TIMEOUT, Optional.ofNullable(digestFile))) {
+                List<ZkEntry> nodes = inspector.tree(path, maxNodes);
+                if (nodes.isEmpty()) {
+                    throw new CommandFailure(ExitCode.FAILED, "there is no node " + path + " in " + connect);
+                }
+                return nodes;
+            } catch (ZkInspector.UnreachableException e) {
+                throw new CommandFailure(ExitCode.CANNOT_CONNECT, String.valueOf(e.getMessage()));
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(ExitCode.USAGE, "--zookeeper: " + e.getMessage());
+            }
+        }
+    }
+
+    @Command(
+            name = "tree",
+            description = {
+                "List a node and all below it; JSON includes their content.",
+                "It is no snapshot: the nodes are read one after the other."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark zk tree /brokers -z zk1:2181/tidemark",
+                "  tidemark zk tree -z zk1:2181/tidemark --digest-file zk.digest -o jsonl"
+            })
+    static final class Tree implements Callable<Integer> {
+        private static final int MAX_NODES = 250_000;
+        private static final Listing<ZkEntry> LISTING = Listing.<ZkEntry>of(ZkCommand::json, ZkEntry::path)
+                .text("PATH", ZkEntry::path)
+                .number("VERSION", ZkEntry::version)
+                .number("CHILDREN", ZkEntry::childCount)
+                .text("SESSION", node -> session(node).orElse("-"));
+
+        @Parameters(arity = "0..1", paramLabel = "PATH", description = "below the chroot; default: /")
+        private String path = "/";
+
+        @Mixin
+        private Ensemble ensemble = new Ensemble();
+
+        @Mixin
+        private OutputOption output = new OutputOption();
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            List<ZkEntry> nodes = ensemble.read(path, MAX_NODES + 1);
+            if (nodes.size() > MAX_NODES) {
+                throw new CommandFailure(
+                        ExitCode.FAILED, path + " has more than " + MAX_NODES + " nodes", "name a path below it");
+            }
+            output.output().list(LISTING, nodes);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "get",
+            description = "Print the content of a node.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark zk get /controller -z zk1:2181/tidemark",
+                "  tidemark zk get /topics/orders/partitions/0/state -z zk1:2181 -o json"
+            })
+    static final class Get implements Callable<Integer> {
+        @Parameters(paramLabel = "PATH", description = "below the chroot")
+        private String path = "/";
+
+        @Mixin
+        private Ensemble ensemble = new Ensemble();
+
+        @Mixin
+        private OutputOption output = new OutputOption();
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            ZkEntry node = ensemble.read(path, 1).get(0);
+            output.output().sentence(json(node), node.path(), node.content());
+            return ExitCode.OK;
+        }
+    }
+
+    private static Optional<String> session(ZkEntry node) {
+        return node.ephemeralOwner() == 0
+                ? Optional.empty()
+                : Optional.of("0x" + Long.toHexString(node.ephemeralOwner()));
+    }
+
+    private static JsonObject json(ZkEntry node) {
+        JsonObject json = new JsonObject();
+        json.addProperty("path", node.path());
+        json.addProperty("version", node.version());
+        json.addProperty("children", node.childCount());
+        json.addProperty("session", session(node).orElse(null));
+        json.addProperty("content", node.content());
+        return json;
+    }
+}
