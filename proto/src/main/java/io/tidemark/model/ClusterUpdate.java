@@ -14,17 +14,29 @@ import java.util.TreeMap;
  * @param controllerId the sender
  * @param topics topics of which at least one partition is named here, with only those partitions
  * @param deletedTopics topics to delete, by id: the only command that removes data
+ * @param policy complete in every update
  */
 public record ClusterUpdate(
         boolean full,
         SortedMap<Integer, BrokerRegistration> brokers,
         int controllerId,
         List<TopicState> topics,
-        List<DeletedTopic> deletedTopics) {
+        List<DeletedTopic> deletedTopics,
+        BrokerPolicy policy) {
     public ClusterUpdate {
         brokers = Collections.unmodifiableSortedMap(new TreeMap<>(brokers));
         topics = List.copyOf(topics);
         deletedTopics = List.copyOf(deletedTopics);
+    }
+
+    /** Of a cluster about whose brokers operators have decided nothing. */
+    public ClusterUpdate(
+            boolean full,
+            SortedMap<Integer, BrokerRegistration> brokers,
+            int controllerId,
+            List<TopicState> topics,
+            List<DeletedTopic> deletedTopics) {
+        this(full, brokers, controllerId, topics, deletedTopics, BrokerPolicy.NONE);
     }
 
     /** A topic that is no more. */

@@ -102,7 +102,7 @@ public final class SimProcess {
         this.storageFailures = new StorageLatch(halt);
         this.storage = new ProcessStorage(place, threads, around.settings(), storageFailures);
         halt.guard(List.of(storage.epochFile()));
-        this.topics = new TopicSettings(around.settings().log(), metadata);
+        this.topics = new TopicSettings(place.brokerId(), around.settings().log(), metadata);
         threads.onTaskFailure(this::onTaskFailure);
     }
 

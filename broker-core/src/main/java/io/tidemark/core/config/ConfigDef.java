@@ -23,21 +23,34 @@ public final class ConfigDef {
 
     /** Reads the values; adds a line to {@code errors} for each that is unknown, missing or wrong. */
     Config parse(Map<String, String> texts, List<String> errors) {
-        Map<ConfigKey<?>, Object> values = new HashMap<>();
-        for (Map.Entry<String, String> entry : new TreeMap<>(texts).entrySet()) {
-            ConfigKey<?> key = keys.get(entry.getKey());
-            if (key == null) {
-                errors.add("unknown key \"" + entry.getKey() + "\"" + suggestion(entry.getKey()));
-            } else {
-                parseValue(key, entry.getValue(), values, errors);
-            }
-        }
+        Config values = parseGiven(texts, errors);
         for (ConfigKey<?> key : keys.values()) {
             if (key.isRequired() && !texts.containsKey(key.name())) {
                 errors.add("\"" + key.name() + "\" is missing: " + key.doc());
             }
         }
+        return values;
+    }
+
+    /** Reads some of the values; adds a line to {@code errors} for each that is unknown or wrong. */
+    Config parseGiven(Map<String, String> texts, List<String> errors) {
+        Map<ConfigKey<?>, Object> values = new HashMap<>();
+        for (Map.Entry<String, String> entry : new TreeMap<>(texts).entrySet()) {
+            ConfigKey<?> key = keys.get(entry.getKey());
+            if (key == null) {
+                unknown(entry.getKey()).ifPresent(errors::add);
+            } else {
+                parseValue(key, entry.getValue(), values, errors);
+            }
+        }
         return new Config(values);
+    }
+
+    /** The error for a name that is no key; empty if it is one. */
+    Optional<String> unknown(String name) {
+        return keys.containsKey(name)
+                ? Optional.empty()
+                : Optional.of("unknown key \"" + name + "\"" + suggestion(name));
     }
 
     private static void parseValue(

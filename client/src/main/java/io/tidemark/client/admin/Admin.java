@@ -11,12 +11,16 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.RetryRules;
 import io.tidemark.client.net.Wire;
+import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.ConfigChange;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.StopObstacle;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
@@ -147,6 +151,52 @@ public final class Admin implements AutoCloseable {
     /** All reassignments that the controller keeps, those that have ended too. */
     public CompletableFuture<List<ReassignmentStatus>> listReassignments() {
         return ask(AdminRequests.listReassignments());
+    }
+
+    /** Every broker that ever registered, ordered by id, as the controller knows it. */
+    public CompletableFuture<List<BrokerStatus>> describeBrokers() {
+        return ask(AdminRequests.describeBrokers());
+    }
+
+    /**
+     * Moves leaderships off a live broker and keeps them and new replicas away until {@link #undrainBroker}, across restarts. Answers
+     * when that is durable; what the broker still leads then moves as soon as another replica is in sync.
+     */
+    public CompletableFuture<BrokerStatus> drainBroker(int brokerId) {
+        return alterBroker(brokerId, BrokerAction.DRAIN, Wire.Effect.APPLIED);
+    }
+
+    /** Ends a drain; answers when the broker leads again where it is the preferred leader and in sync. */
+    public CompletableFuture<BrokerStatus> undrainBroker(int brokerId) {
+        return alterBroker(brokerId, BrokerAction.UNDRAIN, Wire.Effect.APPLIED);
+    }
+
+    /** Retires a broker's id for good; fails with POLICY_VIOLATION while the broker runs or holds replicas. */
+    public CompletableFuture<BrokerStatus> removeBroker(int brokerId) {
+        return alterBroker(brokerId, BrokerAction.REMOVE, Wire.Effect.APPLIED);
+    }
+
+    /** Any of these three, or only its check, which answers the broker as it is. */
+    public CompletableFuture<BrokerStatus> alterBroker(int brokerId, BrokerAction action, Wire.Effect effect) {
+        return ask(AdminRequests.alterBroker(brokerId, action, effect));
+    }
+
+    /** What speaks against stopping these brokers together now: nothing if it is safe, at most 1,000 obstacles. */
+    public CompletableFuture<List<StopObstacle>> checkStop(List<Integer> brokerIds) {
+        return ask(AdminRequests.checkStop(brokerIds));
+    }
+
+    /** Ends the controller's term of that epoch unless it has ended; answers the epoch, without waiting for the next election. */
+    public CompletableFuture<Integer> resignController(int controllerEpoch) {
+        return ask(AdminRequests.resignController(controllerEpoch));
+    }
+
+    /**
+     * Changes overrides of one broker's settings or of all brokers'; answers all that it has afterwards, when that is durable. Fails
+     * with INVALID_CONFIG for a key that needs a restart.
+     */
+    public CompletableFuture<SortedMap<String, String>> alterBrokerConfigs(ConfigChange change, Wire.Effect effect) {
+        return ask(AdminRequests.alterBrokerConfigs(change, effect));
     }
 
     /** Releases connections; what is open fails. */

@@ -1,23 +1,31 @@
 package io.tidemark.client.net;
 
 import io.tidemark.mapping.AdminMapper;
+import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.mapping.ReplicasMapper;
+import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.StopObstacle;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AlterTopicRequest;
+import io.tidemark.wire.v1.CheckStopRequest;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import io.tidemark.wire.v1.DeleteTopicRequest;
+import io.tidemark.wire.v1.DescribeBrokersRequest;
 import io.tidemark.wire.v1.DescribeReplicasRequest;
 import io.tidemark.wire.v1.ListReassignmentsRequest;
 import io.tidemark.wire.v1.ReassignmentsResponse;
+import io.tidemark.wire.v1.ResignControllerRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
 import java.util.List;
@@ -128,6 +136,55 @@ public final class AdminRequests {
                 AdminServiceGrpc.getListReassignmentsMethod(),
                 ListReassignmentsRequest.getDefaultInstance(),
                 ReassignmentMapper::fromWire);
+    }
+
+    /** Answers all brokers. */
+    public static AdminRequest<?, ?, List<BrokerStatus>> describeBrokers() {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getDescribeBrokersMethod(),
+                DescribeBrokersRequest.getDefaultInstance(),
+                BrokersMapper::brokers);
+    }
+
+    /** Answers the broker afterwards. */
+    public static AdminRequest<?, ?, BrokerStatus> alterBroker(int brokerId, BrokerAction action, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getAlterBrokerMethod(),
+                BrokersMapper.toWire(brokerId, action)
+                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .build(),
+                response -> BrokersMapper.brokers(response).stream()
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalArgumentException("it names no broker")));
+    }
+
+    /** Answers the obstacles. */
+    public static AdminRequest<?, ?, List<StopObstacle>> checkStop(List<Integer> brokerIds) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getCheckStopMethod(),
+                CheckStopRequest.newBuilder().addAllBrokerIds(brokerIds).build(),
+                BrokersMapper::obstacles);
+    }
+
+    /** Answers the epoch that has ended. */
+    public static AdminRequest<?, ?, Integer> resignController(int controllerEpoch) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getResignControllerMethod(),
+                ResignControllerRequest.newBuilder()
+                        .setControllerEpoch(controllerEpoch)
+                        .build(),
+                response -> controllerEpoch);
+    }
+
+    /** Answers all overrides that the broker or the cluster has afterwards. */
+    public static AdminRequest<?, ?, SortedMap<String, String>> alterBrokerConfigs(
+            ConfigChange change, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getAlterBrokerConfigsMethod(),
+                BrokersMapper.changeToWire(change)
+                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .build(),
+                response -> new TreeMap<>(response.getConfigsMap()));
     }
 
     private static ReassignmentStatus only(ReassignmentsResponse response) {

@@ -32,8 +32,17 @@ public record Metadata(
         topics = Collections.unmodifiableSortedMap(topics);
     }
 
-    /** A live broker. */
-    public record Broker(int id, Endpoint client, @Nullable Endpoint http, String rack) {}
+    /**
+     * A live broker.
+     *
+     * @param drained it leads only where nobody else can, and gets no new replicas
+     */
+    public record Broker(int id, Endpoint client, @Nullable Endpoint http, String rack, boolean drained) {
+        /** One that is not drained. */
+        public Broker(int id, Endpoint client, @Nullable Endpoint http, String rack) {
+            this(id, client, http, rack, false);
+        }
+    }
 
     /** @param error NONE, or UNKNOWN_TOPIC_OR_PARTITION: then the rest is empty */
     public record Topic(

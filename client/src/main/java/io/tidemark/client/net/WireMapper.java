@@ -137,7 +137,7 @@ final class WireMapper {
                 : null;
         Endpoint client =
                 new Endpoint(node.getClient().getHost(), node.getClient().getPort());
-        return new Metadata.Broker(node.getId(), client, http, node.getRack());
+        return new Metadata.Broker(node.getId(), client, http, node.getRack(), node.getDrained());
     }
 
     private static Metadata.Topic topic(TopicMetadata topic) {

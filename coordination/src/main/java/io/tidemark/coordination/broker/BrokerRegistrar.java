@@ -14,6 +14,7 @@ import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
 import io.tidemark.coordination.zookeeper.ZkSession.ZkWatch;
 import io.tidemark.coordination.zookeeper.ZkSkeleton;
 import io.tidemark.coordination.zookeeper.ZkStat;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * 45 and 46). Confined to the loop of its session; never blocks.
  *
  * <pre>
- * connected -> the cluster's id is ours -> recorded incarnation -> EXAMINE the node, watching it
+ * connected -> the cluster's id is ours -> our id is not removed -> recorded incarnation -> EXAMINE the node, watching it
  *   EXAMINE: no node    create, EXAMINE again
  *            REPLACE    delete, EXAMINE again
  *            OURS       beforeAnnounce, then registered
@@ -150,6 +151,20 @@ public final class BrokerRegistrar {
             fail(
                     Reason.OTHER_CLUSTER,
                     "ZooKeeper holds cluster " + found.value() + ", this broker belongs to cluster " + clusterId);
+        } else {
+            session.get(ZkPaths.BROKER_POLICY, ZkWatch.NONE, step(this::onPolicy));
+        }
+    }
+
+    private void onPolicy(ZkResult<ZkNode> answer) {
+        ZkNode node = answer.value();
+        BrokerPolicy policy =
+                node == null ? null : ZkCodec.decodeBrokerPolicy(node.data()).value();
+        if (policy != null && policy.removed().contains(self.id())) {
+            fail(
+                    Reason.ID_REMOVED,
+                    "broker " + self.id()
+                            + " was removed from the cluster: join with another broker.id and empty log directories");
         } else {
             session.get(ZkPaths.incarnation(self.id()), ZkWatch.NONE, step(this::onIncarnation));
         }

@@ -10,6 +10,8 @@ public record RegistrationFailure(Reason reason, String message) {
     public enum Reason {
         /** Another live process has the broker id (KAFKA-7165). */
         ID_IN_USE,
+        /** An operator has removed the broker id. */
+        ID_REMOVED,
         /** ZooKeeper holds another cluster than the log directories. */
         OTHER_CLUSTER,
         /** ZooKeeper refuses to let this process read or write. */

@@ -1,8 +1,10 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.StopObstacle;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
@@ -29,6 +31,27 @@ public sealed interface Answer {
     record ShutdownProgress(List<TopicPartition> remaining) implements Answer {
         public ShutdownProgress {
             remaining = List.copyOf(remaining);
+        }
+    }
+
+    /** @param statuses ordered by id */
+    record Brokers(List<BrokerStatus> statuses) implements Answer {
+        public Brokers {
+            statuses = List.copyOf(statuses);
+        }
+    }
+
+    /** @param obstacles ordered by kind; none if the brokers can be stopped */
+    record StopObstacles(List<StopObstacle> obstacles) implements Answer {
+        public StopObstacles {
+            obstacles = List.copyOf(obstacles);
+        }
+    }
+
+    /** @param configs all overrides that the broker or the cluster has, or would have */
+    record BrokerConfigs(SortedMap<String, String> configs) implements Answer {
+        public BrokerConfigs {
+            configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
         }
     }
 

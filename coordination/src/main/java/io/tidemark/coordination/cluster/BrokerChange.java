@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,10 @@ final class BrokerChange {
         this.settlement = settlement;
     }
 
-    /** The broker nodes as they are now. */
-    void onBrokersChanged(ClusterDraft draft, SortedMap<Integer, BrokerRegistration> registrations) {
+    /** The broker nodes as they are now. A broker that was removed while it was registering does not count. */
+    void onBrokersChanged(ClusterDraft draft, SortedMap<Integer, BrokerRegistration> nodes) {
+        SortedMap<Integer, BrokerRegistration> registrations = new TreeMap<>(nodes);
+        registrations.keySet().removeAll(draft.policy().removed());
         for (BrokerRegistration before : draft.registrations.now().values()) {
             if (!registrations.containsKey(before.id())) {
                 onVanished(draft, before);

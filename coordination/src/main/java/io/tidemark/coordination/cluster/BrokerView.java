@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Member;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *                      keeps its places   is elected, admitted   listed and pushed to
  *   registered         yes                yes                    yes
+ *   drained            in in-sync sets    leads as a last resort yes
  *   in question        yes                no                     yes
  *   shutting down      what nobody else   no                     yes
  *                      can take
@@ -46,6 +48,18 @@ record BrokerView(ClusterState.Brokers brokers, SortedSet<Integer> restarted) {
     /** Whether the broker serves what nobody else can, until it stops. */
     boolean isShuttingDown(int brokerId) {
         return departure(brokerId) == Departure.Reason.SHUTTING_DOWN;
+    }
+
+    /** Whether the broker is to lead only where nobody else can, and to get no new replicas. */
+    boolean isDrained(int brokerId) {
+        return brokers.stored().policy().drained().contains(brokerId);
+    }
+
+    /** Ids of the brokers that ever registered and were not removed; a copy. */
+    SortedSet<Integer> known() {
+        SortedSet<Integer> ids = new TreeSet<>(brokers.incarnations().keySet());
+        ids.removeAll(brokers.stored().policy().removed());
+        return ids;
     }
 
     /** Whether the entry was earned by the logs that the broker has now (I11). */

@@ -4,6 +4,9 @@ import io.tidemark.coordination.cluster.ClusterState.Brokers;
 import io.tidemark.coordination.cluster.ClusterState.Catalog;
 import io.tidemark.coordination.cluster.ClusterState.Phase;
 import io.tidemark.coordination.cluster.ClusterState.Progress;
+import io.tidemark.core.config.LiveConfig;
+import io.tidemark.core.config.TopicDefaults;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
@@ -33,6 +36,8 @@ final class ClusterDraft {
     private final PartitionChange changes;
     private NextProducerIds producerIds;
     private Phase phase;
+    private VersionedPolicy stored;
+    private @Nullable TopicDefaults topicDefaults;
     private long nextRound;
     private final SortedMap<TopicPartition, PartitionState> changed = new TreeMap<>();
     private final List<StateWrite> writesBefore = new ArrayList<>();
@@ -67,6 +72,7 @@ final class ClusterDraft {
         recoveries = new CopyOnWrite<>(base.recoveries());
         producerIds = base.producerIds();
         phase = base.phase();
+        stored = base.storedPolicy();
         nextRound = base.nextRound();
     }
 
@@ -111,7 +117,8 @@ final class ClusterDraft {
 
     BrokerView view(SortedSet<Integer> restarted) {
         return new BrokerView(
-                new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now()), restarted);
+                new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now(), stored),
+                restarted);
     }
 
     /** The partition with this decision's changes, or null if there is none. */
@@ -188,6 +195,29 @@ final class ClusterDraft {
         writesBefore.add(new StateWrite.PutTopicConfigs(topic.name(), configs, topic.configVersion()));
     }
 
+    BrokerPolicy policy() {
+        return stored.policy();
+    }
+
+    /** The cluster's overrides on {@code file}, the controller's own defaults; parsed once, since each partition asks. */
+    TopicDefaults topicDefaults(TopicDefaults file) {
+        if (topicDefaults == null) {
+            topicDefaults = LiveConfig.topicDefaults(file, policy());
+        }
+        return topicDefaults;
+    }
+
+    /** Writes the policy before the partitions that it concerns: a new controller finishes what follows from it. */
+    void putPolicy(BrokerPolicy next) {
+        if (!next.configs().equals(policy().configs())) {
+            // A log takes its settings whenever its broker hears of its partition.
+            forEachPartition(each -> pushes.touched.add(each.partition()));
+        }
+        writesBefore.add(new StateWrite.PutBrokerPolicy(next, stored.version()));
+        stored = new VersionedPolicy(next, stored.version() + 1);
+        topicDefaults = null;
+    }
+
     void putProducerIds(int brokerId, long nextId) {
         writesBefore.add(new StateWrite.PutProducerIds(brokerId, producerIds.nextId(), nextId, producerIds.version()));
         producerIds = new NextProducerIds(nextId, producerIds.version() + 1);
@@ -226,7 +256,7 @@ final class ClusterDraft {
         all.addAll(replies);
         ClusterState next = new ClusterState(
                 base.controllerEpoch(),
-                new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now()),
+                new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now(), stored),
                 new Catalog(topics.now(), deletions.now(), producerIds),
                 new Progress(phase, nextRound, recoveries.now()));
         return new Decision(next, writes, all, notices);
@@ -253,7 +283,10 @@ final class ClusterDraft {
         pushes.full.forEach(brokerId -> all.add(new Command.PushFull(brokerId)));
         SortedSet<TopicPartition> partitions = new TreeSet<>(changed.keySet());
         partitions.addAll(pushes.touched);
-        boolean anything = !partitions.isEmpty() || !pushes.deleted.isEmpty() || !reachable.equals(base.reachable());
+        boolean anything = !partitions.isEmpty()
+                || !pushes.deleted.isEmpty()
+                || !reachable.equals(base.reachable())
+                || !stored.equals(base.storedPolicy());
         if (anything && !pushes.full.equals(reachable.keySet())) {
             all.add(new Command.PushChanges(
                     List.copyOf(partitions),

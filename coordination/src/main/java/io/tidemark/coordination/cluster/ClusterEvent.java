@@ -1,11 +1,14 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -84,6 +87,31 @@ public sealed interface ClusterEvent {
 
     /** Time to give leadership back to preferred leaders. */
     record PreferredElectionDue() implements ClusterEvent {}
+
+    /** Time to move the leaderships of drained brokers to replicas that have come into sync. */
+    record DrainDue() implements ClusterEvent {}
+
+    /** An operator's request about brokers. */
+    sealed interface BrokerRequest extends Request {}
+
+    /** Answered by {@link Answer.Brokers} with this one, as it is after the request. */
+    record BrokerAltered(long token, int brokerId, BrokerAction action, Effect effect) implements BrokerRequest {}
+
+    /** Answered by {@link Answer.Brokers} with all that ever registered. */
+    record BrokersAsked(long token) implements BrokerRequest {}
+
+    /** Whether these brokers can be stopped together. Answered by {@link Answer.StopObstacles}. */
+    record StopAsked(long token, List<Integer> brokerIds) implements BrokerRequest {
+        public StopAsked {
+            brokerIds = List.copyOf(brokerIds);
+        }
+    }
+
+    /** Changes overrides of brokers' settings. Answered by {@link Answer.BrokerConfigs}. */
+    record BrokerConfigsRequested(long token, ConfigChange change, Effect effect) implements BrokerRequest {}
+
+    /** Ends the term of that controller epoch, if it has not ended yet. Answered by {@link Answer.Done}. */
+    record ResignationRequested(long token, int controllerEpoch) implements BrokerRequest {}
 
     /** A leader wants another in-sync set. Answered by {@link Answer.IsrState} or {@link Answer.Refused}. */
     record IsrProposed(long token, int proposerId, long proposerEpoch, IsrProposal proposal) implements Request {}

@@ -11,11 +11,12 @@ import io.tidemark.model.SafetyRules;
  * <p>Each kind of change has a class of its own: {@link BrokerChange} and {@link Incarnations} for brokers, {@link
  * Placement}, {@link LeaderElection}, {@link RecoveryElection} and {@link EligibleSet} for what that makes of partitions,
  * {@link IsrChange} for what leaders want, {@link DamagedReplicas} for copies that are to be made anew, {@link TopicChange},
- * {@link TopicDeletion} and {@link PreferredLeaders} for what operators want.
+ * {@link TopicDeletion}, {@link BrokerMaintenance} and {@link PreferredLeaders} for what operators want.
  */
 public final class ClusterMachine {
     private final SafetyRules safety;
     private final BrokerChange brokers;
+    private final BrokerMaintenance maintenance;
     private final RecoveryElection recovery;
     private final TopicChange topics;
 
@@ -25,6 +26,7 @@ public final class ClusterMachine {
         recovery = new RecoveryElection(settings);
         Settlement settlement = new Settlement(rules, recovery);
         brokers = new BrokerChange(settings, rules, settlement);
+        maintenance = new BrokerMaintenance(rules, settlement);
         topics = new TopicChange(settings, rules, settlement);
     }
 
@@ -62,6 +64,8 @@ public final class ClusterMachine {
             recovery.onAnswer(draft, answer);
         } else if (event instanceof ClusterEvent.RecoveryRetryDue) {
             recovery.review(draft);
+        } else if (event instanceof ClusterEvent.DrainDue) {
+            maintenance.settle(draft);
         } else if (event instanceof ClusterEvent.DeletionApplied applied) {
             TopicDeletion.onApplied(draft, applied);
         } else if (event instanceof ClusterEvent.PreferredElectionDue) {
@@ -78,6 +82,8 @@ public final class ClusterMachine {
             DamagedReplicas.onReport(draft, report);
         } else if (request instanceof ClusterEvent.ControlledShutdownRequested shutdown) {
             brokers.onShutdown(draft, shutdown);
+        } else if (request instanceof ClusterEvent.BrokerRequest aboutBrokers) {
+            maintenance.answer(draft, aboutBrokers);
         } else if (request instanceof ClusterEvent.ProducerIdsRequested ids) {
             ProducerIdBlocks.onRequest(draft, ids);
         } else if (request instanceof ClusterEvent.TopicCreationRequested creation) {

@@ -1,18 +1,21 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.TopicPartition;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All that a controller knows: what ZooKeeper holds with the versions of its nodes, and what is under way in this term.
  * Immutable; may be read by any thread.
  *
- * <p>In ZooKeeper stand incarnations, topics, deletions and the next producer id; registrations are a copy of the broker
+ * <p>In ZooKeeper stand incarnations, the brokers' policy, topics, deletions and the next producer id; registrations are a copy of the broker
  * nodes; questions, departures and recovery rounds are this term's own and end with it.
  */
 public final class ClusterState {
@@ -26,7 +29,8 @@ public final class ClusterState {
             SortedMap<Integer, BrokerRegistration> registrations,
             SortedMap<Integer, Incarnation> incarnations,
             SortedMap<Integer, Question> questions,
-            SortedMap<Integer, Departure> departures) {
+            SortedMap<Integer, Departure> departures,
+            VersionedPolicy stored) {
         Brokers {
             registrations = frozen(registrations);
             incarnations = frozen(incarnations);
@@ -88,7 +92,7 @@ public final class ClusterState {
         deleting.forEach(each -> deletions.put(each.name(), Deletion.resumed(each)));
         return new ClusterState(
                 controllerEpoch,
-                new Brokers(new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>()),
+                new Brokers(new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>(), VersionedPolicy.NONE),
                 new Catalog(byName, deletions, producerIds),
                 new Progress(Phase.LOADED, 1, new TreeMap<>()));
     }
@@ -129,6 +133,29 @@ public final class ClusterState {
     /** Registered brokers that said they are going. */
     public SortedMap<Integer, Departure> departures() {
         return brokers.departures();
+    }
+
+    /** What operators have decided about brokers. */
+    public BrokerPolicy policy() {
+        return brokers.stored().policy();
+    }
+
+    /** A state that was just {@link #loaded}, with the policy that ZooKeeper holds. */
+    public ClusterState withPolicy(VersionedPolicy stored) {
+        return new ClusterState(
+                controllerEpoch,
+                new Brokers(registrations(), incarnations(), questions(), departures(), stored),
+                catalog,
+                progress);
+    }
+
+    /** Ids of the brokers that ever registered and were not removed; a copy. */
+    public SortedSet<Integer> knownBrokers() {
+        return new BrokerView(brokers, new TreeSet<>()).known();
+    }
+
+    VersionedPolicy storedPolicy() {
+        return brokers.stored();
     }
 
     /** Topics by name, without those that are being deleted. */

@@ -22,7 +22,8 @@ public final class ClusterUpdates {
                 state.reachable(),
                 controllerId,
                 topics,
-                state.deletions().values().stream().map(Deletion::command).toList());
+                state.deletions().values().stream().map(Deletion::command).toList(),
+                state.policy());
     }
 
     /**
@@ -42,6 +43,6 @@ public final class ClusterUpdates {
                 topics.add(topic.model(wanted));
             }
         });
-        return new ClusterUpdate(false, state.reachable(), controllerId, topics, deletions);
+        return new ClusterUpdate(false, state.reachable(), controllerId, topics, deletions, state.policy());
     }
 }

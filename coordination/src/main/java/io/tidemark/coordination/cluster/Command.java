@@ -49,6 +49,9 @@ public sealed interface Command {
     /** Drops what is held open for a broker that is gone. */
     record Disconnect(int brokerId) implements Command {}
 
+    /** Ends the term and lets another broker win the next election. */
+    record Resign() implements Command {}
+
     /** Answers a request. */
     record Reply(long token, Answer answer) implements Command {}
 
@@ -61,11 +64,16 @@ public sealed interface Command {
         /** What timers are for. */
         public enum Purpose {
             GRACE,
+            DRAIN,
             RECOVERY_RETRY
         }
 
         static TimerKey grace(int brokerId) {
             return new TimerKey(Purpose.GRACE, brokerId);
+        }
+
+        static TimerKey drain() {
+            return new TimerKey(Purpose.DRAIN, -1);
         }
 
         static TimerKey recoveryRetry() {

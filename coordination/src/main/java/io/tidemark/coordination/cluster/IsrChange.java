@@ -54,6 +54,7 @@ final class IsrChange {
         PartitionState next = decide(draft, current, proposal.members());
         boolean written = !next.equals(current) || draft.rules().keeps(SafetyRule.REFUSAL_RAISES_EPOCH);
         draft.reply(event.token(), new Answer.IsrState(written ? draft.put(next) : current));
+        BrokerMaintenance.onIsrChanged(draft, next);
     }
 
     private static Optional<ErrorCode> error(BrokerView view, PartitionState current, IsrProposed event) {

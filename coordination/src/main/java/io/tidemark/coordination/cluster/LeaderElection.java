@@ -2,13 +2,14 @@ package io.tidemark.coordination.cluster;
 
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Who leads a partition whose leader is gone, from what is on record (DESIGN section 6). In this order, each in the order
- * of the assignment:
+ * of the assignment, drained brokers last:
  *
  * <ol>
  *   <li>a live valid member of the ISR;
@@ -57,7 +58,7 @@ final class LeaderElection {
         }
         if (unclean == Unclean.ALLOWED && isHopeless(isr, eligible)) {
             Optional<Integer> any =
-                    partition.replicas().stream().filter(view::isLive).findFirst();
+                    partition.replicas().stream().filter(view::isLive).min(drainedLast(partition));
             if (any.isPresent()) {
                 return new Outcome(Kind.UNCLEAN, any.get(), List.of(view.entry(any.get())));
             }
@@ -65,12 +66,25 @@ final class LeaderElection {
         return new Outcome(Kind.NOBODY, PartitionState.NO_LEADER, isr);
     }
 
-    /** The first member in the order of assignment that may lead because of its entry. */
+    /** The first member in the order of assignment that may lead because of its entry; drained brokers come last. */
     Optional<Member> preferred(PartitionState partition, List<Member> members) {
         return partition.replicas().stream()
                 .flatMap(replica -> members.stream().filter(member -> member.brokerId() == replica))
                 .filter(view::isElectable)
-                .findFirst();
+                .min(Comparator.comparing(Member::brokerId, drainedLast(partition)));
+    }
+
+    /** Who would take over if the leader were drained: another member that may lead and is not drained itself. */
+    Optional<Member> relief(PartitionState partition, List<Member> isr) {
+        return preferred(
+                partition,
+                isr.stream()
+                        .filter(member -> member.brokerId() != partition.leader() && !view.isDrained(member.brokerId()))
+                        .toList());
+    }
+
+    private Comparator<Integer> drainedLast(PartitionState partition) {
+        return Comparator.<Integer, Boolean>comparing(view::isDrained).thenComparingInt(partition.replicas()::indexOf);
     }
 
     private boolean isHopeless(List<Member> isr, List<Member> eligible) {

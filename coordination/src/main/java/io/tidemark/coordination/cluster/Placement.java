@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  *   <li>A broker that is shutting down leaves it too, except where it leads and nobody who is left can.
  *   <li>When all members go at once the one stays that can lead now, else the one whose entry is valid, else any; among
  *       equals the leader, else the first assigned.
- *   <li>The leader changes only when it is lost, or shuts down and another can lead.
+ *   <li>The leader changes only when it is lost, or shuts down or is drained and another can lead.
  * </ul>
  */
 final class Placement {
@@ -53,10 +53,12 @@ final class Placement {
         if (!holds(partition, left)) {
             return elect(partition, staying, unclean);
         }
-        if (names(staying, partition.leader())) {
+        boolean stays = names(staying, partition.leader());
+        if (stays && !view.isDrained(partition.leader())) {
             return unmoved(partition, staying);
         }
-        Optional<Member> successor = election.preferred(partition, staying);
+        Optional<Member> successor =
+                stays ? election.relief(partition, staying) : election.preferred(partition, staying);
         if (successor.isPresent()) {
             return new Outcome(
                     changes.leader(partition, successor.get().brokerId(), staying),

@@ -5,10 +5,11 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * Leaders that change because somebody wants it: an operator names one, or the schedule gives each partition back to the
- * first replica of its assignment. Only a live valid member of the ISR is taken; the ISR stays.
+ * first replica of its assignment. Only a live valid member of the ISR that is not drained is taken; the ISR stays.
  */
 final class PreferredLeaders {
     private PreferredLeaders() {}
@@ -20,6 +21,8 @@ final class PreferredLeaders {
             draft.refuse(request.token(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no partition " + request.partition());
         } else if (current.leader() == request.toBroker()) {
             draft.reply(request.token(), new Answer.LeaderTransferred(current.leaderEpoch()));
+        } else if (draft.view().isDrained(request.toBroker())) {
+            draft.refuse(request.token(), ErrorCode.INELIGIBLE_REPLICA, "broker " + request.toBroker() + " is drained");
         } else if (mayLead(draft.view(), current, request.toBroker())) {
             PartitionState moved = draft.put(draft.changes().leader(current, request.toBroker(), current.isr()));
             draft.reply(request.token(), new Answer.LeaderTransferred(moved.leaderEpoch()));
@@ -34,10 +37,18 @@ final class PreferredLeaders {
 
     /** Gives every partition that has a leader to the first replica, where that may lead. */
     static void elect(ClusterDraft draft) {
+        elect(draft, brokerId -> true);
+    }
+
+    /** The same for the partitions whose first replica is one of {@code brokers}. */
+    static void elect(ClusterDraft draft, IntPredicate brokers) {
         BrokerView view = draft.view();
         draft.forEachPartition(partition -> {
             int preferred = partition.replicas().get(0);
-            if (partition.hasLeader() && partition.leader() != preferred && mayLead(view, partition, preferred)) {
+            if (brokers.test(preferred)
+                    && partition.hasLeader()
+                    && partition.leader() != preferred
+                    && mayLead(view, partition, preferred)) {
                 draft.put(draft.changes().leader(partition, preferred, partition.isr()));
             }
         });
@@ -47,6 +58,6 @@ final class PreferredLeaders {
         Optional<Member> entry = partition.isr().stream()
                 .filter(member -> member.brokerId() == brokerId)
                 .findFirst();
-        return entry.isPresent() && view.isElectable(entry.get());
+        return entry.isPresent() && view.isElectable(entry.get()) && !view.isDrained(brokerId);
     }
 }

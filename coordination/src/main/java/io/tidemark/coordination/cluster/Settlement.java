@@ -31,7 +31,7 @@ final class Settlement {
     private LeaderElection.Unclean unclean(ClusterDraft draft, PartitionState partition) {
         Topic topic = Objects.requireNonNull(
                 draft.topics.now().get(partition.partition().topic()));
-        return rules.allowsUncleanElection(topic.configs())
+        return rules.allowsUncleanElection(draft, topic.configs())
                 ? LeaderElection.Unclean.ALLOWED
                 : LeaderElection.Unclean.FORBIDDEN;
     }

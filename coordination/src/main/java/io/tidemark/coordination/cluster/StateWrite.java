@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.PartitionState;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -21,6 +22,9 @@ public sealed interface StateWrite {
 
     /** Records an incarnation; {@code incarnation.version()} is what the write leaves. */
     record PutIncarnation(Incarnation incarnation, int expectedVersion) implements StateWrite {}
+
+    /** Replaces what operators have decided about brokers. */
+    record PutBrokerPolicy(BrokerPolicy policy, int expectedVersion) implements StateWrite {}
 
     /** Creates the nodes of a topic, its configuration and all its partitions. */
     record CreateTopic(Topic topic) implements StateWrite {}

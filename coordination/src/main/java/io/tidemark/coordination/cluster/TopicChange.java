@@ -45,11 +45,11 @@ final class TopicChange {
 
     /** Creates a topic: every replica is in sync from the start, the first assigned leads in leader epoch 0. */
     void onCreate(ClusterDraft draft, TopicCreationRequested request) {
-        TopicSpec wanted = withDefaults(request.spec());
+        TopicSpec wanted = withDefaults(draft, request.spec());
         BrokerView view = draft.view();
         List<Integer> brokers = view.brokers().registrations().values().stream()
                 .map(BrokerRegistration::id)
-                .filter(view::isLive)
+                .filter(id -> view.isLive(id) && !view.isDrained(id))
                 .toList();
         Optional<Answer.Refused> refusal = refusal(draft, wanted, brokers.size());
         if (refusal.isPresent()) {
@@ -98,8 +98,8 @@ final class TopicChange {
                         + topic.configs().keySet());
     }
 
-    private TopicSpec withDefaults(TopicSpec spec) {
-        TopicDefaults defaults = settings.topicDefaults();
+    private TopicSpec withDefaults(ClusterDraft draft, TopicSpec spec) {
+        TopicDefaults defaults = draft.topicDefaults(settings.topicDefaults());
         return new TopicSpec(
                 spec.name(),
                 spec.partitions() == 0 ? defaults.partitions() : spec.partitions(),
@@ -127,8 +127,8 @@ final class TopicChange {
         if (wanted.replicationFactor() < 1 || wanted.replicationFactor() > liveBrokers) {
             return refused(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "the replication factor is at least 1 and at most the " + liveBrokers + " live brokers, not "
-                            + wanted.replicationFactor());
+                    "the replication factor is at least 1 and at most the " + liveBrokers
+                            + " live brokers without a drain, not " + wanted.replicationFactor());
         }
         if (creationBytes(wanted) > MAX_CREATION_BYTES) {
             return refused(
@@ -165,7 +165,7 @@ final class TopicChange {
                 replicas,
                 isr,
                 List.of(),
-                rules.effectiveMinIsr(request.spec().configs(), replicas.size()),
+                rules.effectiveMinIsr(draft, request.spec().configs(), replicas.size()),
                 draft.controllerEpoch());
     }
 

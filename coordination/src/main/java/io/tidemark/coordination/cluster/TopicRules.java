@@ -34,17 +34,19 @@ final class TopicRules {
      * min(configured, assigned replicas), at least 1: a partition never waits for more copies than it is to have. An
      * override that somebody wrote past the checks counts as absent.
      */
-    int effectiveMinIsr(SortedMap<String, String> configs, int replicas) {
+    int effectiveMinIsr(ClusterDraft draft, SortedMap<String, String> configs, int replicas) {
         int configured = Optional.ofNullable(configs.get(MIN_ISR))
                 .flatMap(TopicRules::positive)
-                .orElse(settings.topicDefaults().minInsyncReplicas());
+                .orElse(draft.topicDefaults(settings.topicDefaults()).minInsyncReplicas());
         return Math.max(1, Math.min(configured, replicas));
     }
 
     /** Whether a replica that may lack acknowledged records may lead when nobody else can (I14). */
-    boolean allowsUncleanElection(SortedMap<String, String> configs) {
+    boolean allowsUncleanElection(ClusterDraft draft, SortedMap<String, String> configs) {
         String override = configs.get(UNCLEAN_ELECTION);
-        return override == null ? settings.topicDefaults().uncleanLeaderElection() : override.equals("true");
+        return override == null
+                ? draft.topicDefaults(settings.topicDefaults()).uncleanLeaderElection()
+                : override.equals("true");
     }
 
     /** Brings every partition's effective min ISR into line with the configuration; others are not written. */
@@ -52,7 +54,8 @@ final class TopicRules {
         draft.forEachPartition(partition -> {
             Topic topic = Objects.requireNonNull(
                     draft.topics.now().get(partition.partition().topic()));
-            int minIsr = effectiveMinIsr(topic.configs(), partition.replicas().size());
+            int minIsr =
+                    effectiveMinIsr(draft, topic.configs(), partition.replicas().size());
             if (minIsr != partition.effectiveMinIsr()) {
                 draft.put(draft.changes().minIsr(partition, minIsr));
             }

@@ -47,6 +47,8 @@ final class CommandRunner {
         } else if (command instanceof Command.Disconnect disconnect) {
             term.pushes().end(disconnect.brokerId());
             ports.commands().disconnect(disconnect.brokerId());
+        } else if (command instanceof Command.Resign) {
+            term.resign();
         } else if (command instanceof Command.Reply reply) {
             term.reply(reply.token(), reply.answer());
         } else {

@@ -161,6 +161,6 @@ final class PushSession {
                 all.add(topic);
             }
         }
-        return new ClusterUpdate(true, full.brokers(), full.controllerId(), full.topics(), all);
+        return new ClusterUpdate(true, full.brokers(), full.controllerId(), full.topics(), all, full.policy());
     }
 }

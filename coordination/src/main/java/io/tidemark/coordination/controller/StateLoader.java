@@ -4,6 +4,7 @@ import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Incarnation;
 import io.tidemark.coordination.cluster.NextProducerIds;
 import io.tidemark.coordination.cluster.Topic;
+import io.tidemark.coordination.cluster.VersionedPolicy;
 import io.tidemark.coordination.cluster.VersionedState;
 import io.tidemark.coordination.zookeeper.Decoded;
 import io.tidemark.coordination.zookeeper.ZkCodec;
@@ -36,6 +37,7 @@ final class StateLoader {
     private final SortedMap<String, TopicNodes> topics = new TreeMap<>();
     private final SortedMap<String, String> carried = new TreeMap<>();
     private NextProducerIds producerIds = NextProducerIds.NONE;
+    private VersionedPolicy policy = VersionedPolicy.NONE;
     private String problem = "";
     private int open;
 
@@ -65,6 +67,9 @@ final class StateLoader {
 
     void start() {
         open++;
+        read(ZkPaths.BROKER_POLICY, ZkCodec::decodeBrokerPolicy, Missing.ALLOWED, (read, version) -> {
+            policy = new VersionedPolicy(read, version);
+        });
         list(ZkPaths.BROKER_INCARNATIONS, names -> names.forEach(this::incarnation));
         list(ZkPaths.TOPICS, names -> names.forEach(this::topic));
         read(ZkPaths.PRODUCER_ID_BLOCK, ZkCodec::decodeProducerIdBlock, Missing.ALLOWED, (block, version) -> {
@@ -193,6 +198,8 @@ final class StateLoader {
             (content.deleting() ? deleting : live).add(topic);
         }
         return new Loaded.State(
-                ClusterState.loaded(mandate.controllerEpoch(), incarnations, live, deleting, producerIds), carried);
+                ClusterState.loaded(mandate.controllerEpoch(), incarnations, live, deleting, producerIds)
+                        .withPolicy(policy),
+                carried);
     }
 }

@@ -125,6 +125,11 @@ final class Term implements UpdateSource, Pushes.Outcome {
         waiting.forEach(answer -> answer.accept(ControllerLoop.NOT_CONTROLLER));
     }
 
+    void resign() {
+        LOG.info("an operator ends the term of controller epoch {}", mandate.controllerEpoch());
+        onOver.run();
+    }
+
     void startTimer(Command.StartTimer timer) {
         cancelTimer(timer.key());
         timers.put(timer.key(), ports.loop().schedule(timer.delay(), () -> {

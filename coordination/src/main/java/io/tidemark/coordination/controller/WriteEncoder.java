@@ -40,6 +40,11 @@ final class WriteEncoder {
             ZkContent.Incarnation content = new ZkContent.Incarnation(incarnation.number(), incarnation.registration());
             return List.of(put(path, ZkCodec.encodeIncarnation(content, carry.apply(path)), put.expectedVersion()));
         }
+        if (write instanceof StateWrite.PutBrokerPolicy put) {
+            String path = ZkPaths.BROKER_POLICY;
+            return List.of(
+                    put(path, ZkCodec.encodeBrokerPolicy(put.policy(), carry.apply(path)), put.expectedVersion()));
+        }
         if (write instanceof StateWrite.CreateTopic create) {
             return createTopic(create.topic());
         }

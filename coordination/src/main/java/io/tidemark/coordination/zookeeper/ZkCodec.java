@@ -6,23 +6,27 @@ import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.coordination.zookeeper.ZkContent.Incarnation;
 import io.tidemark.coordination.zookeeper.ZkContent.ProducerIdBlock;
 import io.tidemark.coordination.zookeeper.ZkContent.Topic;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.store.v1.BrokerNode;
+import io.tidemark.wire.store.v1.BrokerPolicyNode;
 import io.tidemark.wire.store.v1.ClusterIdNode;
 import io.tidemark.wire.store.v1.ControllerEpochNode;
 import io.tidemark.wire.store.v1.ControllerNode;
 import io.tidemark.wire.store.v1.IncarnationNode;
 import io.tidemark.wire.store.v1.PartitionStateNode;
 import io.tidemark.wire.store.v1.ProducerIdBlockNode;
+import io.tidemark.wire.store.v1.StoredOverrides;
 import io.tidemark.wire.store.v1.TopicConfigNode;
 import io.tidemark.wire.store.v1.TopicNode;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -169,6 +173,28 @@ public final class ZkCodec {
                 text,
                 TopicConfigNode.newBuilder(),
                 read -> Collections.unmodifiableSortedMap(new TreeMap<>(read.getConfigsMap())));
+    }
+
+    /** Text of {@link ZkPaths#BROKER_POLICY}. */
+    public static String encodeBrokerPolicy(BrokerPolicy policy, String carry) {
+        BrokerPolicyNode.Builder node = BrokerPolicyNode.newBuilder()
+                .setVersion(ZkMessages.VERSION)
+                .addAllDrained(policy.drained())
+                .addAllRemoved(policy.removed());
+        policy.configs()
+                .forEach((id, configs) -> node.putOverrides(
+                        id, StoredOverrides.newBuilder().putAllConfigs(configs).build()));
+        return ZkJson.print(node.build(), carry);
+    }
+
+    /** Content of {@link ZkPaths#BROKER_POLICY}. */
+    public static Decoded<BrokerPolicy> decodeBrokerPolicy(String text) {
+        return decode(ZkPaths.BROKER_POLICY, text, BrokerPolicyNode.newBuilder(), read -> {
+            SortedMap<Integer, SortedMap<String, String>> configs = new TreeMap<>();
+            read.getOverridesMap().forEach((id, stored) -> configs.put(id, new TreeMap<>(stored.getConfigsMap())));
+            return new BrokerPolicy(
+                    new TreeSet<>(read.getDrainedList()), new TreeSet<>(read.getRemovedList()), configs);
+        });
     }
 
     public static String encodeProducerIdBlock(ProducerIdBlock block, String carry) {

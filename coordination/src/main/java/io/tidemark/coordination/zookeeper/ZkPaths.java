@@ -16,6 +16,7 @@ import java.util.OptionalInt;
  * /controller_epoch                      guards every controller write      controller
  * /topics/&lt;topic&gt;                        id, replicas, adding, removing     controller
  * /topics/&lt;topic&gt;/partitions/&lt;n&gt;/state   leader, ISR, eligible, epochs      controller
+ * /config/brokers                        drained, removed, overrides        controller
  * /config/topics/&lt;topic&gt;                 overrides of the broker's defaults controller
  * /admin                                 operators' requests in progress    controller
  * /producer_id_block                     last block handed out              controller
@@ -31,6 +32,7 @@ public final class ZkPaths {
     public static final String CONTROLLER_EPOCH = "/controller_epoch";
     public static final String TOPICS = "/topics";
     public static final String CONFIG = "/config";
+    public static final String BROKER_POLICY = "/config/brokers";
     public static final String CONFIG_TOPICS = "/config/topics";
     public static final String ADMIN = "/admin";
     public static final String PRODUCER_ID_BLOCK = "/producer_id_block";

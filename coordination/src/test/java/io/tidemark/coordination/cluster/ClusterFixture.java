@@ -159,11 +159,12 @@ final class ClusterFixture {
     /** The controller dies and another one starts from what is in ZooKeeper; it has not seen any broker yet. */
     void newController() {
         state = ClusterState.loaded(
-                state.controllerEpoch() + 1,
-                state.incarnations().values(),
-                state.topics().values(),
-                state.deletions().values().stream().map(Deletion::topic).toList(),
-                state.producerIds());
+                        state.controllerEpoch() + 1,
+                        state.incarnations().values(),
+                        state.topics().values(),
+                        state.deletions().values().stream().map(Deletion::topic).toList(),
+                        state.producerIds())
+                .withPolicy(state.storedPolicy());
     }
 
     /** Removes a node without telling the controller. */

@@ -98,7 +98,8 @@ final class LeaderElectionTest {
             }
         }
         return new BrokerView(
-                new ClusterState.Brokers(registrations, incarnations, questions, departures), new TreeSet<>());
+                new ClusterState.Brokers(registrations, incarnations, questions, departures, VersionedPolicy.NONE),
+                new TreeSet<>());
     }
 
     private static List<Member> entries(String text) {

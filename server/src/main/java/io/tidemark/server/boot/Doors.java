@@ -146,7 +146,7 @@ final class Doors {
     }
 
     private static PlainAccess.Limits plainLimits(BrokerConfig config, Foundation foundation, MetadataCache metadata) {
-        TopicSettings topics = new TopicSettings(config.log(), metadata);
+        TopicSettings topics = new TopicSettings(config.brokerId(), config.log(), metadata);
         return new PlainAccess.Limits(
                 messageLimits(config).clientMaxBytes(),
                 config.log().messages().maxBytes(),

@@ -167,7 +167,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                 foundation,
                 opened(logs),
                 opened(storage).flushers(),
-                new TopicSettings(config.log(), metadata),
+                new TopicSettings(config.brokerId(), config.log(), metadata),
                 epoch,
                 observation.leaders(new GrpcLeaderChannels(peers, settings, foundation.scheduler())),
                 observation.proposals(channel),

@@ -1,5 +1,6 @@
 package io.tidemark.server.metadata;
 
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.PartitionState;
@@ -17,14 +18,17 @@ import java.util.TreeMap;
  * @param controllerEpoch of that controller
  * @param brokers live brokers
  * @param topics all topics by name
+ * @param policy what operators have decided about brokers
  */
 public record ClusterView(
         int controllerId,
         int controllerEpoch,
         SortedMap<Integer, BrokerRegistration> brokers,
-        SortedMap<String, TopicState> topics) {
+        SortedMap<String, TopicState> topics,
+        BrokerPolicy policy) {
     /** Before the controller has spoken. */
-    public static final ClusterView EMPTY = new ClusterView(-1, -1, new TreeMap<>(), new TreeMap<>());
+    public static final ClusterView EMPTY =
+            new ClusterView(-1, -1, new TreeMap<>(), new TreeMap<>(), BrokerPolicy.NONE);
 
     public ClusterView {
         brokers = Collections.unmodifiableSortedMap(brokers);
@@ -41,7 +45,9 @@ public record ClusterView(
             }
         }
         update.topics().forEach(topic -> next.merge(topic.name(), topic, ClusterView::merge));
-        return new ClusterView(update.controllerId(), fromControllerEpoch, update.brokers(), next);
+        // The same instance while nothing changes: each append compares it with the one that its settings came from.
+        BrokerPolicy told = update.policy().equals(policy) ? policy : update.policy();
+        return new ClusterView(update.controllerId(), fromControllerEpoch, update.brokers(), next, told);
     }
 
     public Optional<PartitionState> partition(TopicPartition partition) {

@@ -114,7 +114,7 @@ public final class BrokerMeters {
                 .register(registry);
         Gauge.builder(
                         "tidemark.controller.brokers.known",
-                        () -> office.map(state -> state.incarnations().size()).orElse(0))
+                        () -> office.map(state -> state.knownBrokers().size()).orElse(0))
                 .description("brokers that ever registered; 0 except on the controller")
                 .register(registry);
     }

@@ -6,18 +6,25 @@ import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.mapping.AdminMapper;
+import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.mapping.ReassignmentMapper;
+import io.tidemark.model.BrokerAction;
+import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
+import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
+import io.tidemark.wire.v1.AlterBrokerRequest;
 import io.tidemark.wire.v1.AlterReassignmentRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteTopicResponse;
 import io.tidemark.wire.v1.ReassignmentsResponse;
+import io.tidemark.wire.v1.ResignControllerResponse;
 import io.tidemark.wire.v1.StartReassignmentRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
@@ -69,7 +76,35 @@ public final class ControllerCalls {
                     AdminServiceGrpc.getAlterReassignmentMethod(), (request, context) -> alterReassignment(request)),
             ofReassignments(
                     AdminServiceGrpc.getListReassignmentsMethod(),
-                    (request, context) -> token -> new ClusterEvent.ReassignmentsAsked(token, request.getId())));
+                    (request, context) -> token -> new ClusterEvent.ReassignmentsAsked(token, request.getId())),
+            ControllerCall.of(
+                    AdminServiceGrpc.getDescribeBrokersMethod(),
+                    (request, context) -> ClusterEvent.BrokersAsked::new,
+                    Answer.Brokers.class,
+                    told -> BrokersMapper.brokersToWire(told.statuses())),
+            ControllerCall.of(
+                    AdminServiceGrpc.getAlterBrokerMethod(),
+                    (request, context) -> alterBroker(request),
+                    Answer.Brokers.class,
+                    told -> BrokersMapper.brokersToWire(told.statuses())),
+            ControllerCall.of(
+                    AdminServiceGrpc.getCheckStopMethod(),
+                    (request, context) -> token -> new ClusterEvent.StopAsked(token, request.getBrokerIdsList()),
+                    Answer.StopObstacles.class,
+                    told -> BrokersMapper.obstaclesToWire(told.obstacles())),
+            ControllerCall.of(
+                    AdminServiceGrpc.getResignControllerMethod(),
+                    (request, context) ->
+                            token -> new ClusterEvent.ResignationRequested(token, request.getControllerEpoch()),
+                    Answer.Done.class,
+                    done -> ResignControllerResponse.getDefaultInstance()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getAlterBrokerConfigsMethod(),
+                    (request, context) -> alterBrokerConfigs(request),
+                    Answer.BrokerConfigs.class,
+                    altered -> AlterBrokerConfigsResponse.newBuilder()
+                            .putAllConfigs(altered.configs())
+                            .build()));
 
     private ControllerCalls() {}
 
@@ -116,6 +151,17 @@ public final class ControllerCalls {
         ReassignmentAction action = ReassignmentMapper.fromWire(request);
         return token ->
                 new ClusterEvent.ReassignmentAltered(token, request.getId(), action, effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> alterBroker(AlterBrokerRequest request) {
+        BrokerAction action = BrokersMapper.action(request);
+        return token ->
+                new ClusterEvent.BrokerAltered(token, request.getBrokerId(), action, effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> alterBrokerConfigs(AlterBrokerConfigsRequest request) {
+        ConfigChange change = BrokersMapper.change(request);
+        return token -> new ClusterEvent.BrokerConfigsRequested(token, change, effect(request.getValidateOnly()));
     }
 
     private static ClusterEvent.Effect effect(boolean validateOnly) {

@@ -1,5 +1,6 @@
 package io.tidemark.server.rpc;
 
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
@@ -22,7 +23,7 @@ final class MetadataMapper {
         MetadataResponse.Builder response = MetadataResponse.newBuilder()
                 .setControllerId(view.controllerId())
                 .setControllerEpoch(view.controllerEpoch());
-        view.brokers().values().forEach(broker -> response.addBrokers(toWire(broker)));
+        view.brokers().values().forEach(broker -> response.addBrokers(toWire(broker, view.policy())));
         if (request.getAllTopics()) {
             view.topics().values().forEach(topic -> response.addTopics(toWire(topic)));
             return response;
@@ -69,11 +70,12 @@ final class MetadataMapper {
         return members.stream().map(Member::brokerId).toList();
     }
 
-    private static BrokerNode toWire(BrokerRegistration broker) {
+    private static BrokerNode toWire(BrokerRegistration broker, BrokerPolicy policy) {
         BrokerNode.Builder wire = BrokerNode.newBuilder()
                 .setId(broker.id())
                 .setClient(StateMapper.toWire(broker.client()))
-                .setRack(broker.rack());
+                .setRack(broker.rack())
+                .setDrained(policy.drained().contains(broker.id()));
         if (broker.http().port() != 0) {
             wire.setHttp(StateMapper.toWire(broker.http()));
         }

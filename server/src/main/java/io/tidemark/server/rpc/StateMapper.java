@@ -1,5 +1,6 @@
 package io.tidemark.server.rpc;
 
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
@@ -8,10 +9,12 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.wire.internal.v1.ConfigOverrides;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The cluster's agreement between values and messages. Malformed messages raise {@link IllegalArgumentException}. */
 final class StateMapper {
@@ -20,6 +23,7 @@ final class StateMapper {
     static io.tidemark.wire.internal.v1.ClusterUpdate toWire(ClusterUpdate update) {
         var wire = io.tidemark.wire.internal.v1.ClusterUpdate.newBuilder()
                 .setFull(update.full())
+                .setPolicy(toWire(update.policy()))
                 .setControllerId(update.controllerId());
         update.brokers().values().forEach(broker -> wire.addBrokers(toWire(broker)));
         update.topics().forEach(topic -> wire.addTopics(toWire(topic)));
@@ -39,7 +43,8 @@ final class StateMapper {
         wire.getDeletedTopicsList()
                 .forEach(topic -> deleted.add(
                         new ClusterUpdate.DeletedTopic(topic.getName(), TopicId.parse(topic.getTopicId()))));
-        return new ClusterUpdate(wire.getFull(), brokers, wire.getControllerId(), topics, deleted);
+        return new ClusterUpdate(
+                wire.getFull(), brokers, wire.getControllerId(), topics, deleted, fromWire(wire.getPolicy()));
     }
 
     static io.tidemark.wire.internal.v1.PartitionState toWire(PartitionState state) {
@@ -136,5 +141,21 @@ final class StateMapper {
                 wire.getRack(),
                 wire.getDirectoryIdsList(),
                 wire.getContinuesEpoch());
+    }
+
+    private static io.tidemark.wire.internal.v1.BrokerPolicy toWire(BrokerPolicy policy) {
+        var wire = io.tidemark.wire.internal.v1.BrokerPolicy.newBuilder()
+                .addAllDrained(policy.drained())
+                .addAllRemoved(policy.removed());
+        policy.configs()
+                .forEach((id, configs) -> wire.putOverrides(
+                        id, ConfigOverrides.newBuilder().putAllConfigs(configs).build()));
+        return wire.build();
+    }
+
+    private static BrokerPolicy fromWire(io.tidemark.wire.internal.v1.BrokerPolicy wire) {
+        SortedMap<Integer, SortedMap<String, String>> configs = new TreeMap<>();
+        wire.getOverridesMap().forEach((id, each) -> configs.put(id, new TreeMap<>(each.getConfigsMap())));
+        return new BrokerPolicy(new TreeSet<>(wire.getDrainedList()), new TreeSet<>(wire.getRemovedList()), configs);
     }
 }

@@ -9,7 +9,7 @@ import io.tidemark.server.metadata.MetadataCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.SortedSet;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -86,7 +86,7 @@ public final class StatusSource {
     }
 
     private static StatusReport.Office office(ClusterState state) {
-        TreeSet<Integer> missing = new TreeSet<>(state.incarnations().keySet());
+        SortedSet<Integer> missing = state.knownBrokers();
         missing.removeAll(state.registrations().keySet());
         return new StatusReport.Office(
                 state.controllerEpoch(),

@@ -2,6 +2,7 @@ package io.tidemark.sim.client;
 
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire.MetadataCall;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
@@ -19,7 +20,7 @@ final class MetadataAnswers {
     /** Before the controller has spoken no topic is unknown: the caller is to ask again. */
     static Metadata of(ClusterView view, MetadataCall call, String clusterId, int answeredBy) {
         SortedMap<Integer, Metadata.Broker> brokers = new TreeMap<>();
-        view.brokers().forEach((id, broker) -> brokers.put(id, broker(broker)));
+        view.brokers().forEach((id, broker) -> brokers.put(id, broker(broker, view.policy())));
         SortedMap<String, Metadata.Topic> topics = new TreeMap<>();
         if (call.scope() == MetadataCall.Scope.ALL) {
             view.topics().forEach((name, topic) -> topics.put(name, topic(topic)));
@@ -32,9 +33,13 @@ final class MetadataAnswers {
         return new Metadata(clusterId, view.controllerId(), view.controllerEpoch(), answeredBy, brokers, topics);
     }
 
-    private static Metadata.Broker broker(BrokerRegistration broker) {
+    private static Metadata.Broker broker(BrokerRegistration broker, BrokerPolicy policy) {
         return new Metadata.Broker(
-                broker.id(), broker.client(), broker.http().port() == 0 ? null : broker.http(), broker.rack());
+                broker.id(),
+                broker.client(),
+                broker.http().port() == 0 ? null : broker.http(),
+                broker.rack(),
+                policy.drained().contains(broker.id()));
     }
 
     private static Metadata.Topic missing(String name, ClusterView view) {

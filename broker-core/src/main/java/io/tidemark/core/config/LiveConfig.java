@@ -1,0 +1,111 @@
+package io.tidemark.core.config;
+
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.ConfigEntry.Source;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The keys of a broker that can be overridden while it runs, and what their overrides mean. Pure.
+ *
+ * <p>They are the defaults of topics: logs take them over as they do a topic's own, and the controller reads the rest at each
+ * decision. All other keys are read once, at the start; so is {@code message.max.bytes}, which sizes the listeners.
+ */
+public final class LiveConfig {
+    /** A topic's keys by the broker's keys that are their defaults. */
+    private static final SortedMap<String, String> TOPIC_KEYS = new TreeMap<>();
+
+    static {
+        TOPIC_KEYS.put("log.cleaner.delete.retention.ms", "delete.retention.ms");
+        TOPIC_KEYS.put("log.cleaner.max.compaction.lag.ms", "max.compaction.lag.ms");
+        TOPIC_KEYS.put("log.cleaner.min.cleanable.ratio", "min.cleanable.dirty.ratio");
+        TOPIC_KEYS.put("log.cleaner.min.compaction.lag.ms", "min.compaction.lag.ms");
+        TOPIC_KEYS.put("log.cleanup.policy", "cleanup.policy");
+        TOPIC_KEYS.put("log.flush.interval.messages", "flush.messages");
+        TOPIC_KEYS.put("log.flush.interval.ms", "flush.ms");
+        TOPIC_KEYS.put("log.index.interval.bytes", "index.interval.bytes");
+        TOPIC_KEYS.put("log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms");
+        TOPIC_KEYS.put("log.message.timestamp.type", "message.timestamp.type");
+        TOPIC_KEYS.put("log.retention.bytes", "retention.bytes");
+        TOPIC_KEYS.put("log.retention.ms", "retention.ms");
+        TOPIC_KEYS.put("log.roll.jitter.ms", "segment.jitter.ms");
+        TOPIC_KEYS.put("log.roll.ms", "segment.ms");
+        TOPIC_KEYS.put("log.segment.bytes", "segment.bytes");
+        TOPIC_KEYS.put("log.segment.delete.delay.ms", "file.delete.delay.ms");
+        TOPIC_KEYS.put("message.max.bytes", "max.message.bytes");
+        TOPIC_KEYS.put("min.insync.replicas", "min.insync.replicas");
+        TOPIC_KEYS.put("unclean.leader.election.enable", "unclean.leader.election.enable");
+    }
+
+    /** What the controller reads, and what the replicas of a partition have to agree on. */
+    private static final List<ConfigKey<?>> CLUSTER_ONLY = List.of(
+            BrokerKeys.NUM_PARTITIONS,
+            BrokerKeys.DEFAULT_REPLICATION_FACTOR,
+            BrokerKeys.MIN_INSYNC_REPLICAS,
+            BrokerKeys.UNCLEAN_LEADER_ELECTION,
+            BrokerKeys.LOG_CLEANUP_POLICY,
+            BrokerKeys.LOG_TIMESTAMP_TYPE);
+
+    private LiveConfig() {}
+
+    /** The narrowest source at which a broker's key can be set: BROKER, CLUSTER or FILE. */
+    public static Source scope(String key) {
+        if (CLUSTER_ONLY.stream().anyMatch(each -> each.name().equals(key))) {
+            return Source.CLUSTER;
+        }
+        return TOPIC_KEYS.containsKey(key) && !key.equals(BrokerKeys.MESSAGE_MAX_BYTES.name())
+                ? Source.BROKER
+                : Source.FILE;
+    }
+
+    /** Why the key cannot be overridden for a broker, or for {@link BrokerPolicy#CLUSTER}; empty if it can. */
+    public static Optional<String> keyRefusal(int brokerId, String key) {
+        if (scope(key) == Source.FILE) {
+            return BrokerKeys.ALL
+                    .unknown(key)
+                    .or(() -> Optional.of("\"" + key
+                            + "\" is read when a broker starts: change it in the broker's file and restart it"));
+        }
+        return scope(key) == Source.CLUSTER && brokerId != BrokerPolicy.CLUSTER
+                ? Optional.of("\"" + key + "\" must be the same on all brokers: set it for the cluster")
+                : Optional.empty();
+    }
+
+    /** What is wrong with the values of overrides, each alone and together; empty if nothing is. */
+    public static Optional<String> valueRefusal(Map<String, String> overrides) {
+        List<String> errors = new ArrayList<>();
+        var unused = BrokerKeys.ALL.parseGiven(overrides, errors);
+        if (errors.isEmpty()
+                && TopicConfig.parse(asTopicOverrides(overrides))
+                        instanceof ConfigOutcome.Invalid<TopicConfig> invalid) {
+            errors.add("as a default of topics, " + invalid.message());
+        }
+        return errors.stream().findFirst();
+    }
+
+    /** The overrides under the names that a topic has for them; those without such a name are left out. */
+    public static SortedMap<String, String> asTopicOverrides(Map<String, String> overrides) {
+        SortedMap<String, String> renamed = new TreeMap<>();
+        overrides.forEach((key, value) -> {
+            String topicKey = TOPIC_KEYS.get(key);
+            if (topicKey != null) {
+                renamed.put(topicKey, value);
+            }
+        });
+        return renamed;
+    }
+
+    /** The cluster's overrides on a file's defaults. A value that somebody wrote past the checks counts as absent. */
+    public static TopicDefaults topicDefaults(TopicDefaults file, BrokerPolicy policy) {
+        Config given = BrokerKeys.ALL.parseGiven(policy.configsOf(BrokerPolicy.CLUSTER), new ArrayList<>());
+        return new TopicDefaults(
+                given.given(BrokerKeys.NUM_PARTITIONS).orElse(file.partitions()),
+                given.given(BrokerKeys.DEFAULT_REPLICATION_FACTOR).orElse(file.replicationFactor()),
+                given.given(BrokerKeys.MIN_INSYNC_REPLICAS).orElse(file.minInsyncReplicas()),
+                given.given(BrokerKeys.UNCLEAN_LEADER_ELECTION).orElse(file.uncleanLeaderElection()));
+    }
+}

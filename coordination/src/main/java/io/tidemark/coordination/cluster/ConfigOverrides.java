@@ -1,0 +1,52 @@
+package io.tidemark.coordination.cluster;
+
+import io.tidemark.core.config.LiveConfig;
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.ConfigChange;
+import io.tidemark.model.ErrorCode;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Checks a change of the overrides of brokers' settings: only what takes effect without a restart is accepted. */
+final class ConfigOverrides {
+    /** Of all brokers together. With the next bound it keeps their one ZooKeeper node below 1 MiB. */
+    private static final int MAX_OVERRIDES = 4_000;
+
+    private static final int LONGEST_VALUE = 32;
+
+    private ConfigOverrides() {}
+
+    /** The overrides as they would be after the change, or its refusal. To unset a key that is not set is no error. */
+    static Answer after(ClusterDraft draft, ConfigChange change) {
+        int brokerId = change.brokerId();
+        Optional<Answer.Refused> unknown = BrokerCensus.unknown(draft, brokerId);
+        if (brokerId != BrokerPolicy.CLUSTER && unknown.isPresent()) {
+            return unknown.get();
+        }
+        SortedMap<String, String> before = draft.policy().configsOf(brokerId);
+        SortedMap<String, String> next = new TreeMap<>(before);
+        next.keySet().removeAll(change.unset());
+        change.set().forEach((key, value) -> next.put(key, value.trim()));
+        // What a newer version has set can be taken away, whatever its name.
+        Stream<String> unset = change.unset().stream().filter(key -> !before.containsKey(key));
+        return Stream.concat(change.set().keySet().stream(), unset)
+                .flatMap(key -> LiveConfig.keyRefusal(brokerId, TopicRules.brief(key)).stream())
+                .findFirst()
+                .or(() -> excess(draft.policy().withConfigs(brokerId, next), next))
+                .or(() -> LiveConfig.valueRefusal(next))
+                .<Answer>map(reason -> new Answer.Refused(ErrorCode.INVALID_CONFIG, reason))
+                .orElseGet(() -> new Answer.BrokerConfigs(next));
+    }
+
+    private static Optional<String> excess(BrokerPolicy policy, SortedMap<String, String> changed) {
+        if (changed.values().stream().anyMatch(value -> value.length() > LONGEST_VALUE)) {
+            return Optional.of("a value has more than " + LONGEST_VALUE + " characters");
+        }
+        return policy.configs().values().stream().mapToInt(Map::size).sum() > MAX_OVERRIDES
+                ? Optional.of("all brokers together have at most " + MAX_OVERRIDES + " overrides")
+                : Optional.empty();
+    }
+}

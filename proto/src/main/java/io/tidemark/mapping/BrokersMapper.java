@@ -1,0 +1,123 @@
+package io.tidemark.mapping;
+
+import io.tidemark.model.BrokerAction;
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.ConfigChange;
+import io.tidemark.model.Endpoint;
+import io.tidemark.model.StopObstacle;
+import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
+import io.tidemark.wire.v1.AlterBrokerRequest;
+import io.tidemark.wire.v1.BrokerDescription;
+import io.tidemark.wire.v1.BrokerNode;
+import io.tidemark.wire.v1.BrokersResponse;
+import io.tidemark.wire.v1.CheckStopResponse;
+import io.tidemark.wire.v1.Obstacle;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The admin calls about brokers, between values and messages. Malformed messages raise {@link IllegalArgumentException}. */
+public final class BrokersMapper {
+    private BrokersMapper() {}
+
+    /** The request for an action. */
+    public static AlterBrokerRequest.Builder toWire(int brokerId, BrokerAction action) {
+        return AlterBrokerRequest.newBuilder()
+                .setBrokerId(brokerId)
+                .setAction(AlterBrokerRequest.Action.valueOf("ACTION_" + action));
+    }
+
+    /** The action of a request, which has to name a broker. */
+    public static BrokerAction action(AlterBrokerRequest request) {
+        AlterBrokerRequest.Action action = request.getAction();
+        if (!request.hasBrokerId()
+                || action == AlterBrokerRequest.Action.ACTION_UNSPECIFIED
+                || action == AlterBrokerRequest.Action.UNRECOGNIZED) {
+            throw new IllegalArgumentException("a broker's id and a known action are needed");
+        }
+        return AdminMapper.constant(BrokerAction.class, action);
+    }
+
+    /** The response that describes these brokers. */
+    public static BrokersResponse brokersToWire(List<BrokerStatus> brokers) {
+        BrokersResponse.Builder response = BrokersResponse.newBuilder();
+        for (BrokerStatus broker : brokers) {
+            BrokerDescription.Builder wire = response.addBrokersBuilder()
+                    .setState(BrokerDescription.State.valueOf("STATE_" + broker.state()))
+                    .setBrokerEpoch(broker.brokerEpoch())
+                    .setProcessNonce(broker.processNonce())
+                    .setReplicas(broker.replicas())
+                    .setOutOfSync(broker.outOfSync())
+                    .setLeaders(broker.leaders());
+            wire.getNodeBuilder()
+                    .setId(broker.id())
+                    .setRack(broker.rack())
+                    .setDrained(broker.drained())
+                    .getClientBuilder()
+                    .setHost(broker.client().host())
+                    .setPort(broker.client().port());
+            broker.pinned().forEach(partition -> wire.addPinned(AdminMapper.toWire(partition)));
+        }
+        return response.build();
+    }
+
+    /** The brokers of a response. */
+    public static List<BrokerStatus> brokers(BrokersResponse response) {
+        return response.getBrokersList().stream().map(BrokersMapper::broker).toList();
+    }
+
+    /** The response that names these obstacles. */
+    public static CheckStopResponse obstaclesToWire(List<StopObstacle> obstacles) {
+        CheckStopResponse.Builder response = CheckStopResponse.newBuilder();
+        obstacles.forEach(each -> response.addObstaclesBuilder()
+                .setKind(Obstacle.Kind.valueOf("KIND_" + each.kind()))
+                .setSubject(each.subject())
+                .setText(each.text()));
+        return response.build();
+    }
+
+    /** The obstacles of a response. */
+    public static List<StopObstacle> obstacles(CheckStopResponse response) {
+        return response.getObstaclesList().stream()
+                .map(each -> new StopObstacle(
+                        AdminMapper.constant(StopObstacle.Kind.class, each.getKind()),
+                        each.getSubject(),
+                        each.getText()))
+                .toList();
+    }
+
+    /** The request for a change of overrides. */
+    public static AlterBrokerConfigsRequest.Builder changeToWire(ConfigChange change) {
+        AlterBrokerConfigsRequest.Builder request =
+                AlterBrokerConfigsRequest.newBuilder().putAllSet(change.set()).addAllUnset(change.unset());
+        return change.brokerId() == BrokerPolicy.CLUSTER ? request : request.setBrokerId(change.brokerId());
+    }
+
+    /** The change of a request. */
+    public static ConfigChange change(AlterBrokerConfigsRequest request) {
+        if (request.getBrokerId() < 0) {
+            throw new IllegalArgumentException("a broker's id is not negative");
+        }
+        return new ConfigChange(
+                request.hasBrokerId() ? request.getBrokerId() : BrokerPolicy.CLUSTER,
+                new TreeMap<>(request.getSetMap()),
+                new TreeSet<>(request.getUnsetList()));
+    }
+
+    private static BrokerStatus broker(BrokerDescription wire) {
+        BrokerNode node = wire.getNode();
+        return new BrokerStatus(
+                node.getId(),
+                AdminMapper.constant(BrokerStatus.State.class, wire.getState()),
+                node.getDrained(),
+                new Endpoint(node.getClient().getHost(), node.getClient().getPort()),
+                node.getRack(),
+                wire.getBrokerEpoch(),
+                wire.getProcessNonce(),
+                wire.getReplicas(),
+                wire.getOutOfSync(),
+                wire.getLeaders(),
+                wire.getPinnedList().stream().map(AdminMapper::fromWire).toList());
+    }
+}

@@ -1,0 +1,43 @@
+package io.tidemark.model;
+
+import java.util.List;
+
+/**
+ * A broker as the controller knows it. Address, rack, epoch and nonce are those of its last registration.
+ *
+ * @param processNonce differs after each restart, and only then
+ * @param replicas assigned to it
+ * @param outOfSync those of them that are not in the in-sync set, without those that a reassignment is adding
+ * @param leaders partitions that it leads
+ * @param pinned those of them that no broker without a drain could take over now; the first {@value #MAX_PINNED}
+ */
+public record BrokerStatus(
+        int id,
+        State state,
+        boolean drained,
+        Endpoint client,
+        String rack,
+        long brokerEpoch,
+        long processNonce,
+        int replicas,
+        int outOfSync,
+        int leaders,
+        List<TopicPartition> pinned) {
+    /** Bounds the size of an answer. */
+    public static final int MAX_PINNED = 100;
+
+    /** Whether the broker is there. */
+    public enum State {
+        LIVE,
+        /** In a controlled shutdown. */
+        STOPPING,
+        /** Its ZooKeeper session has ended, and it is not yet taken for lost. */
+        UNREGISTERED,
+        DOWN,
+        REMOVED
+    }
+
+    public BrokerStatus {
+        pinned = pinned.stream().limit(MAX_PINNED).toList();
+    }
+}

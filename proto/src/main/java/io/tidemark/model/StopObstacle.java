@@ -1,0 +1,21 @@
+package io.tidemark.model;
+
+/**
+ * A reason not to stop a broker now (OPERATIONS 1.4).
+ *
+ * @param subject the partition as {@code topic/number}, or the other broker's id
+ * @param text for a person
+ */
+public record StopObstacle(Kind kind, String subject, String text) {
+    /** Causes before their consequences. */
+    public enum Kind {
+        BROKER_DOWN,
+        BROKER_DRAINED,
+        /** Another broker has replicas that are not in sync. */
+        BROKER_RECOVERING,
+        /** The partition would have no leader. */
+        LAST_IN_SYNC,
+        /** The partition would refuse acks=all. */
+        UNDER_MIN_ISR
+    }
+}
