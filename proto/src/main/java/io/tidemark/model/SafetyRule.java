@@ -131,7 +131,28 @@ public enum SafetyRule {
      * Lowering the minimum empties the eligible set. Without it those who left before the minimum fell are elected without
      * what was acknowledged since.
      */
-    LOWERED_MIN_ISR_CLEARS("I12", "eligible set outlives a lowered min ISR");
+    LOWERED_MIN_ISR_CLEARS("I12", "eligible set outlives a lowered min ISR"),
+
+    /**
+     * Every write of a controller checks the version of the controller epoch's node. Without it a write that was on its way
+     * when its controller was deposed is carried out, and the successor decides on a state that is not the recorded one.
+     */
+    WRITE_CHECKS_EPOCH("I10", "no epoch check in the controller's write"),
+
+    /**
+     * A term starts from ZooKeeper alone. Without it a broker that is elected again tells the topics as it left them, under an
+     * epoch that everybody obeys.
+     */
+    TERM_STARTS_FROM_ZOOKEEPER("I9", "memory from an earlier term"),
+
+    /**
+     * A lost connection, and a write that is not confirmed, end the term. Without it the write is taken for refused, as by a
+     * client that repeats it and meets its own first attempt: the controller goes on with versions that ZooKeeper has left.
+     */
+    DOUBT_ENDS_TERM("I9", "write whose reply was lost taken for a conflict"),
+
+    /** A log is deleted by a command that names it. Without it a broker deletes the logs that a push does not name. */
+    ABSENCE_DELETES_NOTHING("I1", "absence deletes data");
 
     private final String rule;
     private final String fault;

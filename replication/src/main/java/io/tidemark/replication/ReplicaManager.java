@@ -10,6 +10,7 @@ import io.tidemark.core.runtime.StorageFailureHandler;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -30,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -173,6 +175,9 @@ public final class ReplicaManager {
         if (update.full()) {
             stopUnnamed(named);
         }
+        if (!settings.rules().keeps(SafetyRule.ABSENCE_DELETES_NOTHING)) {
+            deleteLogs(log -> !named.contains(log.partition()));
+        }
         following.connect(update.brokers());
         others.live().are(new TreeSet<>(update.brokers().keySet()));
         if (controllerId != update.controllerId()) {
@@ -286,17 +291,15 @@ public final class ReplicaManager {
     }
 
     private void delete(ClusterUpdate.DeletedTopic topic) {
-        partitions().stream()
-                .filter(partition -> partition.topicId().equals(topic.id()))
-                .forEach(this::retire);
-        List<TopicPartition> doomed = storage.logs().logs().stream()
-                .filter(log -> log.topicId().equals(topic.id()))
-                .map(Log::partition)
-                .toList();
-        for (TopicPartition name : doomed) {
-            guarded(name, () -> {
-                storage.logs().delete(name, topic.id());
-                storage.checkpoints().forget(List.of(name));
+        deleteLogs(log -> log.topicId().equals(topic.id()));
+    }
+
+    private void deleteLogs(Predicate<Log> doomed) {
+        partitions().stream().filter(partition -> doomed.test(partition.log())).forEach(this::retire);
+        for (Log log : storage.logs().logs().stream().filter(doomed).toList()) {
+            guarded(log.partition(), () -> {
+                storage.logs().delete(log.partition(), log.topicId());
+                storage.checkpoints().forget(List.of(log.partition()));
             });
         }
     }

@@ -5,6 +5,7 @@ import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.model.PartitionState;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterLevers {
     private final SimCluster cluster;
+    private @Nullable PartitionState shown;
 
     public ClusterLevers(SimCluster cluster) {
         this.cluster = cluster;
@@ -41,10 +43,11 @@ public final class ClusterLevers {
         });
     }
 
-    /** Cuts the broker off from ZooKeeper. */
+    /** Cuts the broker off from ZooKeeper. What it sends meanwhile arrives when the cut ends, even if it has died since. */
     public Runnable cutFromZooKeeper(int id) {
         cluster.cutFromZooKeeper(id);
-        return whileItLives(id, process -> healZooKeeper(id, process));
+        SimProcess struck = process(id);
+        return struck == null ? () -> {} : () -> healZooKeeper(id, struck);
     }
 
     /** Cuts the way back from ZooKeeper to the broker. */
@@ -118,6 +121,25 @@ public final class ClusterLevers {
         SortedMap<String, String> configs = new TreeMap<>();
         configs.put("min.insync.replicas", Integer.toString(replicas));
         cluster.ask(token -> new ClusterEvent.TopicConfigsRequested(token, SimCluster.PARTITION.topic(), configs));
+    }
+
+    /** From now on the trace tells each state of the partition that is written to ZooKeeper. */
+    public void showStates() {
+        cluster.world().afterEach(this::noteState);
+    }
+
+    private void noteState() {
+        PartitionState state = cluster.checks().recorded(SimCluster.PARTITION);
+        if (state != null && !state.equals(shown)) {
+            shown = state;
+            cluster.world()
+                    .note("recorded: " + leader(state) + " in epoch " + state.leaderEpoch() + ", in sync " + state.isr()
+                            + ", eligible " + state.eligible() + ", minimum " + state.effectiveMinIsr());
+        }
+    }
+
+    private static String leader(PartitionState state) {
+        return state.hasLeader() ? "leader " + state.leader() : "no leader";
     }
 
     private @Nullable SimProcess process(int id) {

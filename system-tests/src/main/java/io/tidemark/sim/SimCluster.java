@@ -16,6 +16,7 @@ import io.tidemark.replication.produce.Produce;
 import io.tidemark.sim.check.CheckSettings;
 import io.tidemark.sim.check.Cleanup;
 import io.tidemark.sim.check.RunChecks;
+import io.tidemark.sim.check.WrittenInOffice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -82,6 +83,7 @@ public final class SimCluster {
                 new ReplicaNotes(world)::changed);
         this.acked = new AckedRecords((offset, value) -> checks.isExcused(PARTITION, offset, value));
         zooKeeper.observe(checks.zooKeeperChanges());
+        zooKeeper.observe(new WrittenInOffice(zooKeeper.tree()));
         world.afterEach(checks::afterEvent);
     }
 

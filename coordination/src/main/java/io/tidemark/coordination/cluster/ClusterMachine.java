@@ -30,6 +30,11 @@ public final class ClusterMachine {
         topics = new TopicChange(settings, rules, settlement);
     }
 
+    /** The safety rules that are kept. */
+    public SafetyRules rules() {
+        return safety;
+    }
+
     /** Decides what {@code event} leads to. Bad input is answered, never thrown; an exception is a bug. */
     public Decision decide(ClusterState state, ClusterEvent event) {
         ClusterDraft draft = new ClusterDraft(state, safety);

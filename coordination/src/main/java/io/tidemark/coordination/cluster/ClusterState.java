@@ -2,6 +2,7 @@ package io.tidemark.coordination.cluster;
 
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicPartition;
 import java.util.Collection;
 import java.util.Collections;
@@ -95,6 +96,11 @@ public final class ClusterState {
                 new Brokers(new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>(), VersionedPolicy.NONE),
                 new Catalog(byName, deletions, producerIds),
                 new Progress(Phase.LOADED, 1, new TreeMap<>()));
+    }
+
+    /** This with the topics of an earlier term: the fault that {@link SafetyRule#TERM_STARTS_FROM_ZOOKEEPER} rules out. */
+    public ClusterState remembering(ClusterState earlier) {
+        return new ClusterState(controllerEpoch, brokers, earlier.catalog, progress);
     }
 
     /** Epoch of the controller whose state this is. */

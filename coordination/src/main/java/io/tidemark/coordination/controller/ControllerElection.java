@@ -12,11 +12,14 @@ import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
 import io.tidemark.coordination.zookeeper.ZkSession.ZkWatch;
 import io.tidemark.coordination.zookeeper.ZkStat;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +78,7 @@ final class ControllerElection {
     private final int brokerId;
     private final Endpoint peer;
     private final Listener listener;
+    private final SafetyRules rules;
 
     private Phase phase = Phase.IDLE;
     /** Rises with every attempt: answers and watches of earlier ones are void. */
@@ -86,7 +90,12 @@ final class ControllerElection {
     /** Whose process has ended: its node is not waited for, once. */
     private @Nullable Controller dead;
 
-    ControllerElection(ZkSession session, EventLoop loop, int brokerId, Endpoint peer, Listener listener) {
+    /** The latest that was won. */
+    private @Nullable Mandate won;
+
+    ControllerElection(
+            ZkSession session, EventLoop loop, int brokerId, Endpoint peer, Listener listener, SafetyRules rules) {
+        this.rules = rules;
         this.session = session;
         this.loop = loop;
         this.brokerId = brokerId;
@@ -105,7 +114,7 @@ final class ControllerElection {
         if (phase == Phase.ELECTED) {
             leaveOffice();
             phase = Phase.READING;
-            session.delete(ZkPaths.CONTROLLER, ZkSession.ANY_VERSION, answer -> readAfterPause());
+            vacate(this::readAfterPause);
         }
     }
 
@@ -133,12 +142,19 @@ final class ControllerElection {
         attempt++;
         retry.cancel();
         if (elected) {
-            session.delete(ZkPaths.CONTROLLER, ZkSession.ANY_VERSION, answer -> {});
+            vacate(() -> {});
         }
     }
 
+    /** Deletes the controller's node unless it is a successor's, of whom this broker may not have heard yet. */
+    private void vacate(Runnable then) {
+        ZkOp delete = new ZkOp.Delete(ZkPaths.CONTROLLER, ZkSession.ANY_VERSION);
+        session.multi(List.of(Objects.requireNonNull(won).check(), delete), answer -> then.run());
+    }
+
     private void onState(ZkSession.State state) {
-        if (phase == Phase.IDLE) {
+        boolean inDoubt = phase == Phase.ELECTED && state == ZkSession.State.SUSPENDED;
+        if (phase == Phase.IDLE || (inDoubt && !rules.keeps(SafetyRule.DOUBT_ENDS_TERM))) {
             return;
         }
         if (state == ZkSession.State.CONNECTED) {
@@ -254,6 +270,7 @@ final class ControllerElection {
 
     private void takeOffice(Controller self, Mandate mandate) {
         phase = Phase.ELECTED;
+        won = mandate;
         long mine = attempt;
         ZkWatch gone = path -> {
             if (mine == attempt && phase == Phase.ELECTED) {

@@ -9,6 +9,7 @@ import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,6 +51,9 @@ public final class ControllerLoop implements ControllerElection.Listener {
     /** Rises with each mandate and resignation: what was loaded for another one is dropped. */
     private long office;
 
+    /** Null, unless {@link SafetyRule#TERM_STARTS_FROM_ZOOKEEPER} is waived. */
+    private @Nullable ClusterState remembered;
+
     /** Hears of the controller; called on the controller's loop. */
     public interface Listener {
         /** Another broker, or this one, is the controller now; null while none is known. */
@@ -66,7 +70,8 @@ public final class ControllerLoop implements ControllerElection.Listener {
         this.ports = ports;
         this.machine = new ClusterMachine(settings);
         this.listener = listener;
-        this.election = new ControllerElection(ports.session(), ports.loop(), ports.brokerId(), ports.peer(), this);
+        this.election = new ControllerElection(
+                ports.session(), ports.loop(), ports.brokerId(), ports.peer(), this, settings.rules());
         FailureDetection detection = ports.detection();
         this.deadController = detection == null ? null : new DeadController(ports, detection, election);
     }
@@ -193,8 +198,9 @@ public final class ControllerLoop implements ControllerElection.Listener {
     }
 
     private void begin(Mandate mandate, StateLoader.Loaded.State loaded) {
-        StateStore store = new StateStore(ports.session(), mandate, loaded.carried());
-        ClusterState state = loaded.state();
+        StateStore store = new StateStore(ports.session(), mandate, loaded.carried(), machine.rules());
+        ClusterState state =
+                remembered == null ? loaded.state() : loaded.state().remembering(remembered);
         long mine = office;
         Runnable onOver = () -> {
             if (mine == office) {
@@ -240,6 +246,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
         Term ended = term;
         if (ended != null) {
             term = null;
+            remembered = machine.rules().keeps(SafetyRule.TERM_STARTS_FROM_ZOOKEEPER) ? null : ended.committed();
             ended.end();
         }
     }

@@ -120,7 +120,7 @@ final class DeadBrokers {
         }
         if (node != null && node.stat().czxid() == broker.brokerEpoch()) {
             List<ZkOp> operations = List.of(
-                    new ZkOp.Check(ZkPaths.CONTROLLER_EPOCH, mandate.epochNodeVersion()),
+                    mandate.check(),
                     new ZkOp.Delete(ZkPaths.broker(broker.id()), node.stat().version()));
             ports.session().multi(operations, deleted -> onDeleted(broker, deleted));
         } else if (answer.kind() == Kind.NO_NODE) {

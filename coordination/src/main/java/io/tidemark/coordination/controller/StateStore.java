@@ -2,18 +2,22 @@ package io.tidemark.coordination.controller;
 
 import io.tidemark.coordination.cluster.StateWrite;
 import io.tidemark.coordination.zookeeper.ZkOp;
-import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkSession;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commits decisions to ZooKeeper: every write in a multi that checks the controller epoch's node first, so that a deposed
- * controller changes nothing (KAFKA-6082). Runs on the session's loop; multis of successive calls are pipelined, and
- * since each builds on the versions of those before, one that is refused makes all later ones fail too.
+ * controller changes nothing (KAFKA-6082). Runs on the session's loop; multis of successive calls are pipelined.
+ *
+ * <p>Each multi also checks the node that was written last before it, so that one which is refused or lost makes the later
+ * ones fail too. ZooKeeper's order alone does not: what is asked for just after a connection broke is sent on the next.
  */
 final class StateStore {
     /** Bounds of one multi, well below ZooKeeper's 1 MiB request limit. */
@@ -25,9 +29,14 @@ final class StateStore {
     private final Mandate mandate;
     private final SortedMap<String, String> carried;
     private final WriteEncoder encoder;
+    private final SafetyRules rules;
+
+    /** Holds if the latest write was carried out; null before the first, and once its node is deleted. */
+    private @Nullable ZkOp predecessor;
 
     /** @param carried fields of newer versions that nodes were loaded with, by path; kept by rewrites */
-    StateStore(ZkSession session, Mandate mandate, SortedMap<String, String> carried) {
+    StateStore(ZkSession session, Mandate mandate, SortedMap<String, String> carried, SafetyRules rules) {
+        this.rules = rules;
         this.session = session;
         this.mandate = mandate;
         this.carried = new TreeMap<>(carried);
@@ -66,10 +75,26 @@ final class StateStore {
     }
 
     private List<ZkOp> guarded(List<ZkOp> operations) {
-        List<ZkOp> guarded = new ArrayList<>(operations.size() + 1);
-        guarded.add(new ZkOp.Check(ZkPaths.CONTROLLER_EPOCH, mandate.epochNodeVersion()));
+        List<ZkOp> guarded = new ArrayList<>(operations.size() + 2);
+        if (rules.keeps(SafetyRule.WRITE_CHECKS_EPOCH)) {
+            guarded.add(mandate.check());
+        }
+        if (predecessor != null) {
+            guarded.add(predecessor);
+        }
         guarded.addAll(operations);
+        operations.forEach(this::remember);
         return guarded;
+    }
+
+    private void remember(ZkOp operation) {
+        if (operation instanceof ZkOp.Create) {
+            predecessor = new ZkOp.Check(operation.path(), 0);
+        } else if (operation instanceof ZkOp.SetData set && set.version() != ZkSession.ANY_VERSION) {
+            predecessor = new ZkOp.Check(set.path(), set.version() + 1);
+        } else if (predecessor != null && predecessor.path().equals(operation.path())) {
+            predecessor = null;
+        }
     }
 
     private static int chars(List<ZkOp> operations) {

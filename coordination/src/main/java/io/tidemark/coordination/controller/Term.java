@@ -11,6 +11,7 @@ import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.runtime.Cancellable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -107,6 +108,9 @@ final class Term implements UpdateSource, Pushes.Outcome {
             if (outcome == StateStore.Outcome.COMMITTED) {
                 entry.committed = true;
                 adopt();
+            } else if (!machine.rules().keeps(SafetyRule.DOUBT_ENDS_TERM)) {
+                pending.clear();
+                decided = committed;
             } else if (!over) {
                 LOG.warn("a write of controller epoch {} was refused or lost: resigning", mandate.controllerEpoch());
                 onOver.run();

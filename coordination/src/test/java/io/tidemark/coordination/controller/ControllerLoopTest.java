@@ -226,6 +226,40 @@ final class ControllerLoopTest {
         assertThat(lastState().leaderEpoch()).isGreaterThan(leaderEpoch);
     }
 
+    // I10, KAFKA-6082. Fails if: ControllerElection.vacate leaves out the mandate's check
+    @Test
+    void shouldLeaveTheNodeOfASuccessorThatItHasNotHeardOf() {
+        // given
+        a.start();
+        b.start();
+        runBoth();
+
+        // when
+        a.controller.stop();
+        deposeA();
+        runBoth();
+
+        // then
+        assertThat(b.terms).containsExactly(2);
+    }
+
+    // Scenario 46. Fails if: StateStore.guarded leaves out the predecessor
+    @Test
+    void shouldCommitNothingBehindAWriteThatWasLost() {
+        // given
+        a.start();
+        runBoth();
+
+        // when
+        a.session.loseRequests(1);
+        a.create("lost");
+        a.create("behind");
+        runBoth();
+
+        // then
+        assertThat(ensemble.tree().children(ZkPaths.TOPICS).value()).isEmpty();
+    }
+
     private io.tidemark.model.PartitionState lastState() {
         for (int i = a.pushed.size() - 1; i >= 0; i--) {
             for (var topic : a.pushed.get(i).update().topics()) {

@@ -1,7 +1,6 @@
 package io.tidemark.sim.script;
 
 import io.tidemark.coordination.cluster.TopicSpec;
-import io.tidemark.model.PartitionState;
 import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimWorld;
@@ -15,7 +14,6 @@ import io.tidemark.sim.script.Statement.LinkAction;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Plays a scenario on a simulated cluster: its statements in order, with everything checked after each event, and at the end the
@@ -28,7 +26,6 @@ public final class ScriptRunner {
     private final ClusterLevers levers;
     private final Gates gates;
     private final Conditions conditions;
-    private @Nullable PartitionState shown;
 
     /** @param waived what brokers do not keep */
     public ScriptRunner(SimScript script, Waiver waived, Trace trace) {
@@ -139,25 +136,12 @@ public final class ScriptRunner {
         } else if (statement instanceof Statement.Overlook overlook) {
             overlook(overlook.invariant());
         } else if (statement instanceof Statement.ShowStates) {
-            world.afterEach(this::noteState);
+            levers.showStates();
         } else if (statement instanceof Statement.Produce produce) {
             cluster.produce(conditions.host(produce.to()), produce.value());
         } else {
             throw new IllegalArgumentException("cannot play " + statement);
         }
-    }
-
-    private void noteState() {
-        PartitionState state = cluster.checks().recorded(SimCluster.PARTITION);
-        if (state != null && !state.equals(shown)) {
-            shown = state;
-            world.note("recorded: " + leader(state) + " in epoch " + state.leaderEpoch() + ", in sync " + state.isr()
-                    + ", eligible " + state.eligible() + ", minimum " + state.effectiveMinIsr());
-        }
-    }
-
-    private static String leader(PartitionState state) {
-        return state.hasLeader() ? "leader " + state.leader() : "no leader";
     }
 
     private void overlook(String invariant) {

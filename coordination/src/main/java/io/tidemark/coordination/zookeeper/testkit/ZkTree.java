@@ -29,6 +29,7 @@ public final class ZkTree {
     private final SortedSet<Long> sessions = new TreeSet<>();
     private final Changes changes;
     private long lastZxid;
+    private long writer;
     private long lastSession = 0x1000;
 
     /** Told of each change after it was made, in order. */
@@ -58,6 +59,11 @@ public final class ZkTree {
         return lastSession;
     }
 
+    /** The session whose operation, or whose end, made the change that {@link Changes} is told of. */
+    public long writer() {
+        return writer;
+    }
+
     /** Whether the session lives. */
     public boolean isOpen(long session) {
         return sessions.contains(session);
@@ -69,6 +75,7 @@ public final class ZkTree {
             return;
         }
         lastZxid++;
+        writer = session;
         List<String> owned = nodes.entrySet().stream()
                 .filter(entry -> entry.getValue().owner == session)
                 .map(Map.Entry::getKey)
@@ -142,6 +149,7 @@ public final class ZkTree {
     }
 
     private Kind apply(long session, ZkOp operation, NavigableMap<String, Node> target) {
+        writer = session;
         if (operation instanceof ZkOp.Create create) {
             return applyCreate(session, create, target);
         }
