@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param brokers live brokers by id; complete in every update
  * @param controllerId the sender
  * @param topics topics of which at least one partition is named here, with only those partitions
- * @param deletedTopics topics to delete, by id: the only command that removes data
+ * @param deletedTopics topics to delete, by id; only this and {@link Movement#deleting} remove data
  * @param policy complete in every update
  */
 public record ClusterUpdate(

@@ -3,7 +3,7 @@ package io.tidemark.model;
 import java.util.List;
 
 /**
- * What the cluster agreed on about one partition: the content of its state node, with the topic's replica assignment.
+ * What the cluster agreed on about one partition: the content of its state node.
  *
  * @param topicId identity of the topic
  * @param partition which partition
@@ -14,8 +14,9 @@ import java.util.List;
  * @param replicas assigned brokers in order of preference
  * @param isr in-sync replicas; never empty once the partition exists
  * @param eligible members that left the ISR while it was below min ISR (KIP-966); empty when ISR is at min ISR
- * @param effectiveMinIsr min(configured, number of assigned replicas); changed by the controller only
+ * @param effectiveMinIsr min(configured, {@link #replicationFactor}); changed by the controller only
  * @param controllerEpoch epoch of the controller that wrote this state
+ * @param movement what reassignments are doing to it
  */
 public record PartitionState(
         TopicId topicId,
@@ -27,7 +28,8 @@ public record PartitionState(
         List<Member> isr,
         List<Member> eligible,
         int effectiveMinIsr,
-        int controllerEpoch) {
+        int controllerEpoch,
+        Movement movement) {
     /** The value of {@link #leader} while the partition has none. */
     public static final int NO_LEADER = -1;
 
@@ -35,6 +37,37 @@ public record PartitionState(
         replicas = List.copyOf(replicas);
         isr = List.copyOf(isr);
         eligible = List.copyOf(eligible);
+    }
+
+    /** The same with other replicas, or another movement; no epoch changes. */
+    public PartitionState withAssignment(List<Integer> assigned, Movement moving) {
+        return new PartitionState(
+                topicId,
+                partition,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                assigned,
+                isr,
+                eligible,
+                effectiveMinIsr,
+                controllerEpoch,
+                moving);
+    }
+
+    /** The number of replicas without those that are being added. */
+    public int replicationFactor() {
+        return replicas.size() - movement.adding().size();
+    }
+
+    /** Whether the broker's replica is being added and is not in sync: the only kind that is throttled or paused. */
+    public boolean isCatchingUp(int brokerId) {
+        return movement.adding().contains(brokerId) && !inIsr(brokerId);
+    }
+
+    /** Whether a hard pause keeps the broker's replica from copying, and so from joining the ISR. */
+    public boolean isPaused(int brokerId) {
+        return movement.bytesPerSecond() == Movement.PAUSED && isCatchingUp(brokerId);
     }
 
     public boolean hasLeader() {

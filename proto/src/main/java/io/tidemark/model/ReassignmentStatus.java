@@ -43,7 +43,7 @@ public record ReassignmentStatus(
         QUEUED,
         /** Replicas of the target are not in sync yet. */
         COPYING,
-        /** The target is reached; a live broker has yet to confirm that its old copy is gone. */
+        /** At its target, or back at its origin; a live broker has yet to confirm that its copy is gone. */
         DELETING_OLD,
         DONE,
         BLOCKED,

@@ -18,6 +18,7 @@ import io.tidemark.replication.partition.Advance;
 import io.tidemark.replication.partition.Became;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
+import io.tidemark.replication.throttle.PushedThrottle;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Scheduler;
@@ -39,8 +40,9 @@ import org.slf4j.LoggerFactory;
  * Gives this broker's replicas the roles that the controller decides (DESIGN section 6, the push contract), and runs what is
  * periodic about them.
  *
- * <p>Nothing here removes data but a topic's deletion by its id: a replica that a full update does not name stops, and its
- * log is reported as stray. A storage failure in one partition goes to the {@link StorageFailureHandler}; the update goes on
+ * <p>Nothing here removes data but a topic's deletion, or a state that tells this broker to delete its copy, both by topic id:
+ * a replica that a full update does not name stops, and its log
+ * is reported as stray. A storage failure in one partition goes to the {@link StorageFailureHandler}; the update goes on
  * with the others (S14).
  *
  * <p>{@link #startup}, {@link #apply} and {@link #shutdown} are called one at a time; everything else is thread-safe. No lock
@@ -85,7 +87,8 @@ public final class ReplicaManager {
             Signals signals,
             IsrProposals proposals,
             DamageReports damages,
-            LiveBrokers live) {}
+            LiveBrokers live,
+            PushedThrottle throttle) {}
 
     /** Which log a recovery election asks about. */
     public record LogEndQuery(TopicId topicId, TopicPartition partition) {}
@@ -161,6 +164,7 @@ public final class ReplicaManager {
 
     /** Takes over what the controller pushed. The push's order and epochs were checked by the caller. */
     public void apply(ClusterUpdate update) {
+        others.throttle().apply(update, clock.monotonicNs());
         update.deletedTopics().forEach(this::delete);
         SortedSet<TopicPartition> named = new TreeSet<>();
         for (TopicState topic : update.topics()) {
@@ -170,6 +174,9 @@ public final class ReplicaManager {
                     named.add(state.partition());
                 }
                 guarded(state.partition(), () -> take(state, config));
+                if (state.movement().deleting().contains(local.id())) {
+                    deleteCopy(state);
+                }
             }
         }
         if (update.full()) {
@@ -230,7 +237,7 @@ public final class ReplicaManager {
         Optional<Partition> replica = find(name);
         if (replica.isPresent() && !replica.get().topicId().equals(state.topicId())) {
             // Created again under its old name while this broker was away: the old data is set aside, not deleted.
-            retire(replica.get());
+            retire(replica.get(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
             replica = Optional.empty();
         }
         if (replica.isEmpty() && !state.isReplica(local.id())) {
@@ -295,18 +302,37 @@ public final class ReplicaManager {
     }
 
     private void deleteLogs(Predicate<Log> doomed) {
-        partitions().stream().filter(partition -> doomed.test(partition.log())).forEach(this::retire);
-        for (Log log : storage.logs().logs().stream().filter(doomed).toList()) {
-            guarded(log.partition(), () -> {
-                storage.logs().delete(log.partition(), log.topicId());
-                storage.checkpoints().forget(List.of(log.partition()));
-            });
+        partitions().stream()
+                .filter(partition -> doomed.test(partition.log()))
+                .forEach(partition -> retire(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+        storage.logs().logs().stream()
+                .filter(doomed)
+                .toList()
+                .forEach(log -> deleteLog(log.partition(), log.topicId()));
+    }
+
+    /** A reassignment took the replica away. One that knows a later state, in which it is added again, stays. */
+    private void deleteCopy(PartitionState state) {
+        Optional<Partition> replica = find(state.partition());
+        if (replica.flatMap(Partition::state)
+                .filter(known -> known.partitionEpoch() > state.partitionEpoch())
+                .isEmpty()) {
+            replica.ifPresent(partition -> retire(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER));
+            deleteLog(state.partition(), state.topicId());
         }
     }
 
+    private void deleteLog(TopicPartition name, TopicId topicId) {
+        guarded(name, () -> {
+            if (storage.logs().delete(name, topicId)) {
+                storage.checkpoints().forget(List.of(name));
+            }
+        });
+    }
+
     /** Ends a replica for good; its log is not touched. */
-    private void retire(Partition partition) {
-        stop(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    private void retire(Partition partition, ErrorCode error) {
+        stop(partition, error);
         others.partitions().remove(partition.partition());
         retiredCuts.addAndGet(partition.belowHighWatermarkCuts());
     }

@@ -27,6 +27,7 @@ import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.replication.produce.ProduceHandler;
+import io.tidemark.replication.throttle.PushedThrottle;
 import io.tidemark.replication.throttle.ReplicationThrottle;
 import io.tidemark.replication.throttle.ThrottleMetrics;
 import io.tidemark.runtime.Clock;
@@ -139,7 +140,13 @@ public final class ReplicationAssembly {
                         data.checkpointInterval(),
                         world.storageFailures()),
                 new ReplicaManager.Collaborators(
-                        table, fetchers, signals, proposals, new DamageReports(self.damages()), live),
+                        table,
+                        fetchers,
+                        signals,
+                        proposals,
+                        new DamageReports(self.damages()),
+                        live,
+                        new PushedThrottle(self.brokerId(), throttle)),
                 world.scheduler(),
                 world.clock());
     }
@@ -229,7 +236,7 @@ public final class ReplicationAssembly {
         return fetchers;
     }
 
-    /** For whoever decides which replicas are copied at a limited rate. */
+    /** Which replicas are copied at a limited rate, as pushes have set it. */
     public ReplicationThrottle throttle() {
         return throttle;
     }

@@ -22,6 +22,8 @@ import io.tidemark.replication.partition.DamageReport;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
+import io.tidemark.replication.throttle.PushedThrottle;
+import io.tidemark.replication.throttle.ReplicationThrottle;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +45,7 @@ final class ReplicaBroker {
     final List<Damaged> damages = new ArrayList<>();
     final List<KafkaStorageException> failures = new ArrayList<>();
     final LiveBrokers live = new LiveBrokers();
+    final ReplicationThrottle throttle = new ReplicationThrottle(1);
     final LogDirectories logs;
 
     /** The partition whose log cannot be opened, if there is one. */
@@ -86,7 +89,8 @@ final class ReplicaBroker {
                         new Told(),
                         proposals,
                         new DamageReports((report, answer) -> damages.add(new Damaged(report, answer))),
-                        live),
+                        live,
+                        new PushedThrottle(1, throttle)),
                 scheduler,
                 scheduler.clock());
         manager.startup();

@@ -16,6 +16,7 @@ import io.tidemark.model.Acks;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -70,7 +71,8 @@ final class ReplicaManagerTest {
                 state.isr(),
                 state.eligible(),
                 state.effectiveMinIsr(),
-                state.controllerEpoch());
+                state.controllerEpoch(),
+                Movement.NONE);
     }
 
     private static ErrorCode append(Partition partition) {

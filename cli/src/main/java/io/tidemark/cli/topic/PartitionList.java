@@ -35,7 +35,8 @@ final class PartitionList implements Callable<Integer> {
         UNDER_MIN_ISR("under-min-isr"),
         AT_MIN_ISR("at-min-isr"),
         UNDER_REPLICATED("under-replicated"),
-        NOT_PREFERRED("not-preferred");
+        NOT_PREFERRED("not-preferred"),
+        REASSIGNING("reassigning");
 
         private final String word;
 
@@ -50,6 +51,7 @@ final class PartitionList implements Callable<Integer> {
                 case AT_MIN_ISR -> partition.isAtMinIsr();
                 case UNDER_REPLICATED -> partition.isUnderReplicated();
                 case NOT_PREFERRED -> partition.isNotPreferred();
+                case REASSIGNING -> partition.isReassigning();
             };
         }
     }
@@ -98,6 +100,9 @@ final class PartitionList implements Callable<Integer> {
     @Option(names = "--not-preferred", description = "led by another than the first replica; default: any")
     private boolean notPreferred;
 
+    @Option(names = "--reassigning", description = "that a reassignment moves now; default: any")
+    private boolean reassigning;
+
     @Override
     public Integer call() {
         Metadata metadata = cluster.ask("cannot list partitions", admin -> admin.describeCluster());
@@ -124,6 +129,7 @@ final class PartitionList implements Callable<Integer> {
         add(wanted, atMinIsr, Condition.AT_MIN_ISR);
         add(wanted, underReplicated, Condition.UNDER_REPLICATED);
         add(wanted, notPreferred, Condition.NOT_PREFERRED);
+        add(wanted, reassigning, Condition.REASSIGNING);
         return wanted;
     }
 

@@ -64,7 +64,7 @@ public final class TopicCommand {
 
         private static int replicas(Metadata.Topic topic) {
             return topic.partitions().values().stream()
-                    .mapToInt(partition -> partition.replicas().size())
+                    .mapToInt(Metadata.Partition::replicationFactor)
                     .max()
                     .orElse(0);
         }

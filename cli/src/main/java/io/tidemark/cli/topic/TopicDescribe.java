@@ -65,7 +65,10 @@ final class TopicDescribe implements Callable<Integer> {
         if (partition.isUnderMinIsr()) {
             return "below min.insync.replicas=" + partition.minIsr();
         }
-        return partition.isUnderReplicated() ? "under-replicated" : "ok";
+        if (partition.isUnderReplicated()) {
+            return "under-replicated";
+        }
+        return partition.isReassigning() ? "reassigning" : "ok";
     }
 
     static String joined(List<Integer> ids) {
@@ -94,6 +97,10 @@ final class TopicDescribe implements Callable<Integer> {
         json.add("replicas", array(partition.replicas()));
         json.add("isr", array(partition.isr()));
         json.add("eligible", array(partition.eligible()));
+        if (partition.isReassigning()) {
+            json.add("adding", array(partition.adding()));
+            json.add("removing", array(partition.removing()));
+        }
         return json;
     }
 

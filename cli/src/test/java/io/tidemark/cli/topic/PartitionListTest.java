@@ -30,7 +30,9 @@ final class PartitionListTest {
     }
 
     private static void add(SortedMap<Integer, Metadata.Partition> all, int number, int leader, List<Integer> isr) {
-        all.put(number, new Metadata.Partition(number, leader, 5, 9, REPLICAS, isr, List.of(), 2));
+        all.put(
+                number,
+                new Metadata.Partition(number, leader, 5, 9, REPLICAS, isr, List.of(), 2, List.of(), List.of()));
     }
 
     private static List<String> orders(Condition... any) {

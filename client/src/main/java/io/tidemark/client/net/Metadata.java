@@ -61,7 +61,11 @@ public record Metadata(
         }
     }
 
-    /** @param leader -1 while there is none */
+    /**
+     * @param leader -1 while there is none
+     * @param adding those of the replicas that a reassignment adds
+     * @param removing those that it takes away once all others are in sync
+     */
     public record Partition(
             int partition,
             int leader,
@@ -70,7 +74,20 @@ public record Metadata(
             List<Integer> replicas,
             List<Integer> isr,
             List<Integer> eligible,
-            int minIsr) {
+            int minIsr,
+            List<Integer> adding,
+            List<Integer> removing) {
+
+        /** A reassignment moves it now; one that is only queued does not show here. */
+        public boolean isReassigning() {
+            return !adding.isEmpty() || !removing.isEmpty();
+        }
+
+        /** The number of replicas without those that are being added. */
+        public int replicationFactor() {
+            return replicas.size() - adding.size();
+        }
+
         /** Nobody leads it: it can be neither written nor read. */
         public boolean isOffline() {
             return leader < 0;
@@ -86,9 +103,9 @@ public record Metadata(
             return isr.size() == minIsr;
         }
 
-        /** Not every replica is in sync. */
+        /** Fewer are in sync than its replication factor. */
         public boolean isUnderReplicated() {
-            return isr.size() < replicas.size();
+            return isr.size() < replicationFactor();
         }
 
         /** Another than the first of its replicas leads it. */

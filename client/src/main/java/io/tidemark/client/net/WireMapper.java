@@ -153,7 +153,9 @@ final class WireMapper {
                             each.getReplicasList(),
                             each.getIsrList(),
                             each.getEligibleList(),
-                            each.getMinIsr()));
+                            each.getMinIsr(),
+                            each.getAddingList(),
+                            each.getRemovingList()));
         }
         return new Metadata.Topic(
                 topic.getName(),

@@ -24,7 +24,7 @@ final class ClusterHealthTest {
     }
 
     private static Metadata.Partition partition(int leader, int partitionEpoch, List<Integer> isr) {
-        return new Metadata.Partition(0, leader, 5, partitionEpoch, ALL, isr, List.of(), 2);
+        return new Metadata.Partition(0, leader, 5, partitionEpoch, ALL, isr, List.of(), 2, List.of(), List.of());
     }
 
     private static Metadata view(int controllerEpoch, List<Integer> live, Metadata.Partition partition) {

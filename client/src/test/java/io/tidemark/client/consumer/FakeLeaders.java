@@ -172,7 +172,9 @@ final class FakeLeaders implements ClientTransport {
         SortedMap<Integer, Metadata.Partition> partitions = new TreeMap<>();
         List<Integer> both = List.of(1, 2);
         logs.forEach((number, log) -> partitions.put(
-                number, new Metadata.Partition(number, log.leader, log.epoch, log.epoch, both, both, List.of(), 1)));
+                number,
+                new Metadata.Partition(
+                        number, log.leader, log.epoch, log.epoch, both, both, List.of(), 1, List.of(), List.of())));
         ErrorCode error = exists ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
         SortedMap<String, Metadata.Topic> topics = new TreeMap<>();
         topics.put(

@@ -78,7 +78,10 @@ public final class FakeCluster implements ClientTransport {
 
     public void lead(int partition, int leader, int epoch) {
         List<Integer> both = List.of(1, 2);
-        partitions.put(partition, new Metadata.Partition(partition, leader, epoch, epoch, both, both, List.of(), 1));
+        partitions.put(
+                partition,
+                new Metadata.Partition(
+                        partition, leader, epoch, epoch, both, both, List.of(), 1, List.of(), List.of()));
     }
 
     /** What came since the last call. */

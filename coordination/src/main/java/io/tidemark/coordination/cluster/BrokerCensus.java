@@ -69,7 +69,7 @@ final class BrokerCensus {
     private void count(PartitionState partition) {
         for (int replica : partition.replicas()) {
             tally(replica).replicas++;
-            if (!partition.inIsr(replica)) {
+            if (!partition.inIsr(replica) && !partition.isCatchingUp(replica)) {
                 tally(replica).outOfSync++;
             }
         }

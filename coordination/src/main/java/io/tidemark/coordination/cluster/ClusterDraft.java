@@ -30,6 +30,7 @@ final class ClusterDraft {
     final CopyOnWrite<Integer, Departure> departures;
     final CopyOnWrite<String, Topic> topics;
     final CopyOnWrite<String, Deletion> deletions;
+    final CopyOnWrite<String, Reassignment> reassignments;
     final CopyOnWrite<TopicPartition, RecoveryRound> recoveries;
     private final ClusterState base;
     private final SafetyRules rules;
@@ -69,6 +70,7 @@ final class ClusterDraft {
         departures = new CopyOnWrite<>(base.departures());
         topics = new CopyOnWrite<>(base.topics());
         deletions = new CopyOnWrite<>(base.deletions());
+        reassignments = new CopyOnWrite<>(base.reassignments());
         recoveries = new CopyOnWrite<>(base.recoveries());
         producerIds = base.producerIds();
         phase = base.phase();
@@ -223,6 +225,22 @@ final class ClusterDraft {
         producerIds = new NextProducerIds(nextId, producerIds.version() + 1);
     }
 
+    /** Records a reassignment, after the partitions that its marks speak of. */
+    void putReassignment(Reassignment next) {
+        Reassignment written = next.written();
+        reassignments.change().put(next.id(), written);
+        writesAfter.add(new StateWrite.PutReassignment(written, next.version()));
+    }
+
+    void removeReassignment(Reassignment ended) {
+        reassignments.change().remove(ended.id());
+        writesAfter.add(new StateWrite.RemoveReassignment(ended));
+    }
+
+    boolean hasWrites() {
+        return !changed.isEmpty() || !writesBefore.isEmpty() || !writesAfter.isEmpty();
+    }
+
     void pushFull(int brokerId) {
         pushes.full.add(brokerId);
     }
@@ -257,7 +275,7 @@ final class ClusterDraft {
         ClusterState next = new ClusterState(
                 base.controllerEpoch(),
                 new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now(), stored),
-                new Catalog(topics.now(), deletions.now(), producerIds),
+                new Catalog(topics.now(), deletions.now(), reassignments.now(), producerIds),
                 new Progress(phase, nextRound, recoveries.now()));
         return new Decision(next, writes, all, notices);
     }

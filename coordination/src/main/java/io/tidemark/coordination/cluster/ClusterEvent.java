@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ConfigChange;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicId;
@@ -81,6 +82,16 @@ public sealed interface ClusterEvent {
             int brokerId,
             long brokerEpoch,
             @Nullable SortedMap<TopicPartition, LogEnd> ends) implements ClusterEvent {}
+
+    /** A broker carried out a push with these states, each of which told it to delete its copy. */
+    record CopiesDeleted(int brokerId, List<PartitionState> told) implements ClusterEvent {
+        public CopiesDeleted {
+            told = List.copyOf(told);
+        }
+    }
+
+    /** Something has changed that reassignments may have waited for. */
+    record ReassignmentsDue() implements ClusterEvent {}
 
     /** Time to ask again for log ends that were not answered. */
     record RecoveryRetryDue() implements ClusterEvent {}

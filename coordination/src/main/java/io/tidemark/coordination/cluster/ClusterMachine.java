@@ -11,7 +11,8 @@ import io.tidemark.model.SafetyRules;
  * <p>Each kind of change has a class of its own: {@link BrokerChange} and {@link Incarnations} for brokers, {@link
  * Placement}, {@link LeaderElection}, {@link RecoveryElection} and {@link EligibleSet} for what that makes of partitions,
  * {@link IsrChange} for what leaders want, {@link DamagedReplicas} for copies that are to be made anew, {@link TopicChange},
- * {@link TopicDeletion}, {@link BrokerMaintenance} and {@link PreferredLeaders} for what operators want.
+ * {@link TopicDeletion}, {@link BrokerMaintenance} and {@link PreferredLeaders} for what operators want, {@link ReassignmentRequests} and {@link
+ * ReassignmentProgress} for partitions that move.
  */
 public final class ClusterMachine {
     private final SafetyRules safety;
@@ -19,6 +20,7 @@ public final class ClusterMachine {
     private final BrokerMaintenance maintenance;
     private final RecoveryElection recovery;
     private final TopicChange topics;
+    private final ReassignmentProgress reassignments;
 
     public ClusterMachine(ClusterSettings settings) {
         safety = settings.rules();
@@ -28,6 +30,7 @@ public final class ClusterMachine {
         brokers = new BrokerChange(settings, rules, settlement);
         maintenance = new BrokerMaintenance(rules, settlement);
         topics = new TopicChange(settings, rules, settlement);
+        reassignments = new ReassignmentProgress(rules);
     }
 
     /** The safety rules that are kept. */
@@ -43,7 +46,15 @@ public final class ClusterMachine {
         } else if (!onBrokerEvent(draft, event) && draft.phase() == Phase.RUNNING) {
             onClusterEvent(draft, event);
         }
+        if (draft.phase() == Phase.RUNNING && (draft.hasWrites() || !onlyLooks(event))) {
+            ReassignmentProgress.schedule(draft);
+        }
         return draft.decide();
+    }
+
+    /** Whether the event frees no move unless it writes; news of brokers may do so without a write. */
+    private static boolean onlyLooks(ClusterEvent event) {
+        return event instanceof ClusterEvent.Request || event instanceof ClusterEvent.ReassignmentsDue;
     }
 
     /** What may happen before the first election, too. */
@@ -73,6 +84,10 @@ public final class ClusterMachine {
             maintenance.settle(draft);
         } else if (event instanceof ClusterEvent.DeletionApplied applied) {
             TopicDeletion.onApplied(draft, applied);
+        } else if (event instanceof ClusterEvent.CopiesDeleted deleted) {
+            ReplicaChange.onDeleted(draft, deleted);
+        } else if (event instanceof ClusterEvent.ReassignmentsDue) {
+            reassignments.advance(draft);
         } else if (event instanceof ClusterEvent.PreferredElectionDue) {
             PreferredLeaders.elect(draft);
         }
@@ -99,6 +114,18 @@ public final class ClusterMachine {
             topics.onConfigs(draft, configs);
         } else if (request instanceof ClusterEvent.LeaderTransferRequested transfer) {
             PreferredLeaders.onTransfer(draft, transfer);
+        } else {
+            answerOnReassignments(draft, request);
+        }
+    }
+
+    private static void answerOnReassignments(ClusterDraft draft, ClusterEvent.Request request) {
+        if (request instanceof ClusterEvent.ReassignmentRequested requested) {
+            ReassignmentRequests.onRequested(draft, requested);
+        } else if (request instanceof ClusterEvent.ReassignmentAltered altered) {
+            ReassignmentRequests.onAltered(draft, altered);
+        } else if (request instanceof ClusterEvent.ReassignmentsAsked asked) {
+            ReassignmentRequests.onAsked(draft, asked);
         }
     }
 }

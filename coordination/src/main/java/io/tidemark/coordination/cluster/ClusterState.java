@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * All that a controller knows: what ZooKeeper holds with the versions of its nodes, and what is under way in this term.
  * Immutable; may be read by any thread.
  *
- * <p>In ZooKeeper stand incarnations, the brokers' policy, topics, deletions and the next producer id; registrations are a copy of the broker
+ * <p>In ZooKeeper stand incarnations, the brokers' policy, topics, deletions, reassignments and the next producer id; registrations are a copy of the broker
  * nodes; questions, departures and recovery rounds are this term's own and end with it.
  */
 public final class ClusterState {
@@ -40,12 +40,16 @@ public final class ClusterState {
         }
     }
 
-    /** What brokers hold: topics and deletions by name, and the ids given to producers. */
+    /** What brokers hold: topics and deletions by name, reassignments by id, and the ids given to producers. */
     record Catalog(
-            SortedMap<String, Topic> topics, SortedMap<String, Deletion> deletions, NextProducerIds producerIds) {
+            SortedMap<String, Topic> topics,
+            SortedMap<String, Deletion> deletions,
+            SortedMap<String, Reassignment> reassignments,
+            NextProducerIds producerIds) {
         Catalog {
             topics = frozen(topics);
             deletions = frozen(deletions);
+            reassignments = frozen(reassignments);
         }
     }
 
@@ -94,13 +98,21 @@ public final class ClusterState {
         return new ClusterState(
                 controllerEpoch,
                 new Brokers(new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>(), VersionedPolicy.NONE),
-                new Catalog(byName, deletions, producerIds),
+                new Catalog(byName, deletions, new TreeMap<>(), producerIds),
                 new Progress(Phase.LOADED, 1, new TreeMap<>()));
     }
 
     /** This with the topics of an earlier term: the fault that {@link SafetyRule#TERM_STARTS_FROM_ZOOKEEPER} rules out. */
     public ClusterState remembering(ClusterState earlier) {
         return new ClusterState(controllerEpoch, brokers, earlier.catalog, progress);
+    }
+
+    /** A {@link #loaded} state with the reassignments that were read. */
+    public ClusterState withReassignments(Collection<Reassignment> read) {
+        SortedMap<String, Reassignment> byId = new TreeMap<>();
+        read.forEach(each -> byId.put(each.id(), each));
+        return new ClusterState(
+                controllerEpoch, brokers, new Catalog(topics(), deletions(), byId, producerIds()), progress);
     }
 
     /** Epoch of the controller whose state this is. */
@@ -172,6 +184,11 @@ public final class ClusterState {
     /** Topics that are being deleted, by name. */
     public SortedMap<String, Deletion> deletions() {
         return catalog.deletions();
+    }
+
+    /** Reassignments by id: those under way, and the latest that have ended. */
+    public SortedMap<String, Reassignment> reassignments() {
+        return catalog.reassignments();
     }
 
     /** Where the next block of producer ids starts. */

@@ -65,6 +65,7 @@ public sealed interface Command {
         public enum Purpose {
             GRACE,
             DRAIN,
+            REASSIGNMENTS,
             RECOVERY_RETRY
         }
 
@@ -74,6 +75,10 @@ public sealed interface Command {
 
         static TimerKey drain() {
             return new TimerKey(Purpose.DRAIN, -1);
+        }
+
+        static TimerKey reassignments() {
+            return new TimerKey(Purpose.REASSIGNMENTS, -1);
         }
 
         static TimerKey recoveryRetry() {

@@ -24,6 +24,10 @@ public record Notice(Kind kind, String text) {
         PROPOSAL_REFUSED,
         /** A damaged copy left the in-sync and the eligible set, to be fetched again. */
         REPLICA_DAMAGED,
+        /** An operator began or altered a reassignment. */
+        REASSIGNMENT_ORDERED,
+        /** A reassignment is completed or cancelled. */
+        REASSIGNMENT_ENDED,
         /** A new topic's name differs from another's only in '.' and '_': their metrics look alike. */
         TOPIC_NAMES_ALIKE
     }

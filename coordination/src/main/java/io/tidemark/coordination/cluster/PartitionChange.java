@@ -59,7 +59,8 @@ final class PartitionChange {
                 old.isr(),
                 eligible,
                 minIsr,
-                old.controllerEpoch());
+                old.controllerEpoch(),
+                old.movement());
     }
 
     /** {@code next} as it is written over {@code old} by the controller of {@code controllerEpoch}; checked. */
@@ -74,7 +75,8 @@ final class PartitionChange {
                 next.isr(),
                 next.eligible(),
                 next.effectiveMinIsr(),
-                controllerEpoch);
+                controllerEpoch,
+                next.movement());
         check(old, stamped);
         return stamped;
     }
@@ -91,7 +93,8 @@ final class PartitionChange {
                 isr,
                 eligible,
                 old.effectiveMinIsr(),
-                old.controllerEpoch());
+                old.controllerEpoch(),
+                old.movement());
     }
 
     private void check(PartitionState old, PartitionState next) {

@@ -109,7 +109,8 @@ final class Placement {
                 partition.isr(),
                 partition.eligible().stream().filter(view::isValid).toList(),
                 partition.effectiveMinIsr(),
-                partition.controllerEpoch());
+                partition.controllerEpoch(),
+                partition.movement());
     }
 
     private List<Member> without(PartitionState partition, List<Member> members, Predicate<Member> out) {

@@ -35,7 +35,7 @@ final class PreferredLeaders {
         }
     }
 
-    /** Gives every partition that has a leader to the first replica, where that may lead. */
+    /** Gives every partition that has a leader and does not move to the first replica, where that may lead. */
     static void elect(ClusterDraft draft) {
         elect(draft, brokerId -> true);
     }
@@ -47,6 +47,7 @@ final class PreferredLeaders {
             int preferred = partition.replicas().get(0);
             if (brokers.test(preferred)
                     && partition.hasLeader()
+                    && !partition.movement().isUnderWay()
                     && partition.leader() != preferred
                     && mayLead(view, partition, preferred)) {
                 draft.put(draft.changes().leader(partition, preferred, partition.isr()));

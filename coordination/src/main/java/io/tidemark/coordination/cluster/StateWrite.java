@@ -44,4 +44,10 @@ public sealed interface StateWrite {
 
     /** Gives a broker the ids from {@code firstId} to {@code nextId - 1}. */
     record PutProducerIds(int brokerId, long firstId, long nextId, int expectedVersion) implements StateWrite {}
+
+    /** Replaces a reassignment's header, or creates it with its chunks; {@code reassignment.version()} is what the write leaves. */
+    record PutReassignment(Reassignment reassignment, int expectedVersion) implements StateWrite {}
+
+    /** Removes the nodes of a reassignment that has ended. */
+    record RemoveReassignment(Reassignment reassignment) implements StateWrite {}
 }

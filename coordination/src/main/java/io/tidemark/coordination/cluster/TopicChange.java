@@ -7,6 +7,7 @@ import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
@@ -166,7 +167,8 @@ final class TopicChange {
                 isr,
                 List.of(),
                 rules.effectiveMinIsr(draft, request.spec().configs(), replicas.size()),
-                draft.controllerEpoch());
+                draft.controllerEpoch(),
+                Movement.NONE);
     }
 
     private static void warnOfAlike(ClusterDraft draft, String name) {

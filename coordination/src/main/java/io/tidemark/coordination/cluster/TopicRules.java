@@ -54,8 +54,7 @@ final class TopicRules {
         draft.forEachPartition(partition -> {
             Topic topic = Objects.requireNonNull(
                     draft.topics.now().get(partition.partition().topic()));
-            int minIsr =
-                    effectiveMinIsr(draft, topic.configs(), partition.replicas().size());
+            int minIsr = effectiveMinIsr(draft, topic.configs(), partition.replicationFactor());
             if (minIsr != partition.effectiveMinIsr()) {
                 draft.put(draft.changes().minIsr(partition, minIsr));
             }

@@ -2,7 +2,9 @@ package io.tidemark.coordination.controller;
 
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.EventLoop;
 import java.util.ArrayList;
@@ -17,6 +19,9 @@ final class Pushes {
     interface Outcome {
         /** The broker carried out a deletion. */
         void deletionApplied(BrokerRegistration broker, DeletedTopic topic);
+
+        /** The broker deleted its copies of these partitions, as their states told it to. */
+        void copiesDeleted(int brokerId, List<PartitionState> told);
 
         /** A broker has seen a newer controller. */
         void deposed(int brokerId);
@@ -92,6 +97,7 @@ final class Pushes {
             case SEND -> {
                 if (answer != null && answer.result() == Push.Result.APPLIED) {
                     push.update().deletedTopics().forEach(topic -> outcome.deletionApplied(session.broker(), topic));
+                    confirmDeletedCopies(session.broker().id(), push.update());
                 }
                 send(session);
             }
@@ -104,6 +110,16 @@ final class Pushes {
                 });
             case RESIGN -> outcome.deposed(session.broker().id());
             case GONE, NOTHING -> {}
+        }
+    }
+
+    private void confirmDeletedCopies(int brokerId, ClusterUpdate applied) {
+        List<PartitionState> told = applied.topics().stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .filter(state -> state.movement().deleting().contains(brokerId))
+                .toList();
+        if (!told.isEmpty()) {
+            outcome.copiesDeleted(brokerId, told);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.coordination.controller;
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Incarnation;
 import io.tidemark.coordination.cluster.NextProducerIds;
+import io.tidemark.coordination.cluster.Reassignment;
 import io.tidemark.coordination.cluster.Topic;
 import io.tidemark.coordination.cluster.VersionedPolicy;
 import io.tidemark.coordination.cluster.VersionedState;
@@ -14,6 +15,7 @@ import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSession.ZkWatch;
+import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
@@ -35,6 +37,7 @@ final class StateLoader {
 
     private final List<Incarnation> incarnations = new ArrayList<>();
     private final SortedMap<String, TopicNodes> topics = new TreeMap<>();
+    private final List<Reassignment> reassignments = new ArrayList<>();
     private final SortedMap<String, String> carried = new TreeMap<>();
     private NextProducerIds producerIds = NextProducerIds.NONE;
     private VersionedPolicy policy = VersionedPolicy.NONE;
@@ -72,6 +75,7 @@ final class StateLoader {
         });
         list(ZkPaths.BROKER_INCARNATIONS, names -> names.forEach(this::incarnation));
         list(ZkPaths.TOPICS, names -> names.forEach(this::topic));
+        list(ZkPaths.REASSIGNMENTS, names -> names.forEach(this::reassignment));
         read(ZkPaths.PRODUCER_ID_BLOCK, ZkCodec::decodeProducerIdBlock, Missing.ALLOWED, (block, version) -> {
             producerIds = new NextProducerIds(block.nextId(), version);
         });
@@ -129,6 +133,35 @@ final class StateLoader {
                 decoder,
                 Missing.IS_A_PROBLEM,
                 (state, version) -> nodes.partitions.put(number, new VersionedState(state, version)));
+    }
+
+    private void reassignment(String id) {
+        read(
+                ZkPaths.reassignment(id),
+                text -> ZkCodec.decodeReassignment(id, text),
+                Missing.IS_A_PROBLEM,
+                (header, version) -> chunks(id, header, version));
+    }
+
+    private void chunks(String id, ZkContent.Reassignment header, int version) {
+        SortedMap<Integer, List<PartitionMove>> chunks = new TreeMap<>();
+        Runnable assemble = () -> ReassignmentNodes.read(id, header, version, chunks.values())
+                .ifPresentOrElse(
+                        reassignments::add,
+                        () -> fail("the marks of " + ZkPaths.reassignment(id) + " do not fit its moves"));
+        for (int number = 0; number < header.chunks(); number++) {
+            int chunk = number;
+            read(
+                    ZkPaths.reassignmentChunk(id, chunk),
+                    text -> ZkCodec.decodeMoves(id, chunk, text),
+                    Missing.IS_A_PROBLEM,
+                    (moves, unchanged) -> {
+                        chunks.put(chunk, moves);
+                        if (chunks.size() == header.chunks()) {
+                            assemble.run();
+                        }
+                    });
+        }
     }
 
     private void list(String path, Consumer<List<String>> taker) {
@@ -199,7 +232,8 @@ final class StateLoader {
         }
         return new Loaded.State(
                 ClusterState.loaded(mandate.controllerEpoch(), incarnations, live, deleting, producerIds)
-                        .withPolicy(policy),
+                        .withPolicy(policy)
+                        .withReassignments(reassignments),
                 carried);
     }
 }

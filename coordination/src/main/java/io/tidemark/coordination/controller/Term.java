@@ -11,6 +11,7 @@ import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.runtime.Cancellable;
 import java.util.ArrayDeque;
@@ -175,6 +176,11 @@ final class Term implements UpdateSource, Pushes.Outcome {
     @Override
     public void deletionApplied(BrokerRegistration broker, DeletedTopic topic) {
         handle(new ClusterEvent.DeletionApplied(broker.id(), broker.brokerEpoch(), topic.id()));
+    }
+
+    @Override
+    public void copiesDeleted(int brokerId, List<PartitionState> told) {
+        handle(new ClusterEvent.CopiesDeleted(brokerId, told));
     }
 
     @Override

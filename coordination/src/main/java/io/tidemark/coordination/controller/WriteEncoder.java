@@ -67,6 +67,17 @@ final class WriteEncoder {
                     new ZkContent.ProducerIdBlock(put.brokerId(), put.firstId(), put.nextId());
             return List.of(put(path, ZkCodec.encodeProducerIdBlock(block, carry.apply(path)), put.expectedVersion()));
         }
+        return encodeReassignment(write);
+    }
+
+    private List<ZkOp> encodeReassignment(StateWrite write) {
+        if (write instanceof StateWrite.PutReassignment put) {
+            return ReassignmentNodes.put(
+                    put, carry.apply(ZkPaths.reassignment(put.reassignment().id())));
+        }
+        if (write instanceof StateWrite.RemoveReassignment remove) {
+            return ReassignmentNodes.remove(remove.reassignment());
+        }
         throw new IllegalStateException("no encoding for " + write);
     }
 

@@ -8,6 +8,7 @@ import io.tidemark.coordination.zookeeper.ZkContent.ProducerIdBlock;
 import io.tidemark.coordination.zookeeper.ZkContent.Topic;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -19,6 +20,8 @@ import io.tidemark.wire.store.v1.ControllerNode;
 import io.tidemark.wire.store.v1.IncarnationNode;
 import io.tidemark.wire.store.v1.PartitionStateNode;
 import io.tidemark.wire.store.v1.ProducerIdBlockNode;
+import io.tidemark.wire.store.v1.ReassignmentChunkNode;
+import io.tidemark.wire.store.v1.ReassignmentNode;
 import io.tidemark.wire.store.v1.StoredOverrides;
 import io.tidemark.wire.store.v1.TopicConfigNode;
 import io.tidemark.wire.store.v1.TopicNode;
@@ -143,12 +146,12 @@ public final class ZkCodec {
         return decode(ZkPaths.topic(topic), text, TopicNode.newBuilder(), read -> ZkMessages.topic(read.build()));
     }
 
-    /** Everything but topic id and replicas, which are the topic node's. */
+    /** Everything but the topic id, which is the topic node's. */
     public static String encodePartition(PartitionState state, String carry) {
         return ZkJson.print(ZkMessages.partition(state), carry);
     }
 
-    /** A partition's state; id and replicas are those of its topic. */
+    /** A partition's state; {@code replicas}, the topic node's, count only if the text names none. */
     public static Decoded<PartitionState> decodePartition(
             TopicPartition partition, TopicId topicId, List<Integer> replicas, String text) {
         return decode(
@@ -195,6 +198,34 @@ public final class ZkCodec {
             return new BrokerPolicy(
                     new TreeSet<>(read.getDrainedList()), new TreeSet<>(read.getRemovedList()), configs);
         });
+    }
+
+    public static String encodeReassignment(ZkContent.Reassignment header, String carry) {
+        return ZkJson.print(ZkMessages.reassignment(header), carry);
+    }
+
+    /** Content of {@link ZkPaths#reassignment}. */
+    public static Decoded<ZkContent.Reassignment> decodeReassignment(String id, String text) {
+        return decode(
+                ZkPaths.reassignment(id),
+                text,
+                ReassignmentNode.newBuilder(),
+                read -> ZkMessages.reassignment(read.build()));
+    }
+
+    public static String encodeMoves(List<PartitionMove> moves) {
+        ReassignmentChunkNode.Builder node = ReassignmentChunkNode.newBuilder().setVersion(ZkMessages.VERSION);
+        moves.forEach(move -> node.addMoves(ZkMessages.move(move)));
+        return ZkJson.print(node.build(), NOTHING_CARRIED);
+    }
+
+    /** Content of {@link ZkPaths#reassignmentChunk}. */
+    public static Decoded<List<PartitionMove>> decodeMoves(String id, int chunk, String text) {
+        return decode(
+                ZkPaths.reassignmentChunk(id, chunk),
+                text,
+                ReassignmentChunkNode.newBuilder(),
+                read -> read.getMovesList().stream().map(ZkMessages::move).toList());
     }
 
     public static String encodeProducerIdBlock(ProducerIdBlock block, String carry) {

@@ -2,6 +2,7 @@ package io.tidemark.coordination.zookeeper;
 
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicId;
 import java.util.Collections;
 import java.util.List;
@@ -58,4 +59,15 @@ public final class ZkContent {
 
     /** {@code /producer_id_block}: ids {@code firstId} to {@code nextId - 1} were handed to a broker last. */
     public record ProducerIdBlock(int brokerId, long firstId, long nextId) {}
+
+    /** {@code /admin/reassignments/<id>}: all of a reassignment but its moves; {@code store.proto} explains the fields. */
+    public record Reassignment(
+            String owner,
+            ReassignmentStatus.State state,
+            long throttleBytesPerSecond,
+            int batchSize,
+            long acceptedAtMs,
+            long endNumber,
+            int chunks,
+            String marks) {}
 }

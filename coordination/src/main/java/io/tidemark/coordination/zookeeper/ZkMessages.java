@@ -7,16 +7,23 @@ import io.tidemark.coordination.zookeeper.ZkContent.Topic;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
+import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.store.v1.BrokerNode;
 import io.tidemark.wire.store.v1.MemberEntry;
 import io.tidemark.wire.store.v1.PartitionStateNode;
 import io.tidemark.wire.store.v1.ProducerIdBlockNode;
+import io.tidemark.wire.store.v1.ReassignmentNode;
 import io.tidemark.wire.store.v1.ReplicaList;
 import io.tidemark.wire.store.v1.StoredEndpoint;
+import io.tidemark.wire.store.v1.StoredMove;
+import io.tidemark.wire.store.v1.StoredMovement;
 import io.tidemark.wire.store.v1.TopicNode;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -104,7 +111,7 @@ final class ZkMessages {
     }
 
     static PartitionStateNode partition(PartitionState state) {
-        return PartitionStateNode.newBuilder()
+        PartitionStateNode.Builder node = PartitionStateNode.newBuilder()
                 .setVersion(VERSION)
                 .setLeader(state.leader())
                 .setLeaderEpoch(state.leaderEpoch())
@@ -113,7 +120,16 @@ final class ZkMessages {
                 .setEffectiveMinIsr(state.effectiveMinIsr())
                 .setPartitionEpoch(state.partitionEpoch())
                 .setControllerEpoch(state.controllerEpoch())
-                .build();
+                .addAllReplicas(state.replicas());
+        Movement movement = state.movement();
+        if (!movement.equals(Movement.NONE)) {
+            node.getMovementBuilder()
+                    .addAllAdding(movement.adding())
+                    .addAllRemoving(movement.removing())
+                    .setBytesPerSecond(movement.bytesPerSecond())
+                    .addAllDeleting(movement.deleting());
+        }
+        return node.build();
     }
 
     static PartitionState partition(
@@ -128,11 +144,69 @@ final class ZkMessages {
                 node.getLeader(),
                 node.getLeaderEpoch(),
                 node.getPartitionEpoch(),
-                replicas,
+                node.getReplicasCount() == 0 ? replicas : node.getReplicasList(),
                 members(node.getIsrList()),
                 members(node.getEligibleList()),
                 node.getEffectiveMinIsr(),
-                node.getControllerEpoch());
+                node.getControllerEpoch(),
+                node.hasMovement() ? movement(node.getMovement(), node.getReplicasList()) : Movement.NONE);
+    }
+
+    private static Movement movement(StoredMovement stored, List<Integer> replicas) {
+        require(replicas.containsAll(stored.getAddingList()), "an adding broker that is no replica");
+        require(Collections.disjoint(replicas, stored.getDeletingList()), "a replica that is to delete its copy");
+        return new Movement(
+                stored.getAddingList(), stored.getRemovingList(), stored.getBytesPerSecond(), stored.getDeletingList());
+    }
+
+    static ReassignmentNode reassignment(ZkContent.Reassignment header) {
+        return ReassignmentNode.newBuilder()
+                .setVersion(VERSION)
+                .setOwner(header.owner())
+                .setState(header.state().name())
+                .setThrottleBytesPerSecond(header.throttleBytesPerSecond())
+                .setBatchSize(header.batchSize())
+                .setAcceptedAtMs(header.acceptedAtMs())
+                .setEndNumber(header.endNumber())
+                .setChunks(header.chunks())
+                .setMarks(header.marks())
+                .build();
+    }
+
+    static ZkContent.Reassignment reassignment(ReassignmentNode node) {
+        require(node.getBatchSize() > 0, "batchSize below 1");
+        require(node.getThrottleBytesPerSecond() >= 0, "a negative throttle");
+        require(node.getChunks() > 0 && node.getChunks() <= node.getMarks().length(), "no chunks, or more than moves");
+        return new ZkContent.Reassignment(
+                node.getOwner(),
+                ReassignmentStatus.State.valueOf(node.getState()),
+                node.getThrottleBytesPerSecond(),
+                node.getBatchSize(),
+                node.getAcceptedAtMs(),
+                node.getEndNumber(),
+                node.getChunks(),
+                node.getMarks());
+    }
+
+    static StoredMove move(PartitionMove move) {
+        return StoredMove.newBuilder()
+                .setTopic(move.partition().topic())
+                .setTopicId(move.topicId().toString())
+                .setPartition(move.partition().partition())
+                .setPartitionEpoch(move.partitionEpoch())
+                .addAllFrom(move.from())
+                .addAllTo(move.to())
+                .build();
+    }
+
+    static PartitionMove move(StoredMove stored) {
+        require(stored.getFromCount() > 0 && stored.getToCount() > 0, "a move without origin or target");
+        return new PartitionMove(
+                TopicId.parse(stored.getTopicId()),
+                new TopicPartition(stored.getTopic(), stored.getPartition()),
+                stored.getPartitionEpoch(),
+                stored.getFromList(),
+                stored.getToList());
     }
 
     static ProducerIdBlock producerIdBlock(ProducerIdBlockNode node) {

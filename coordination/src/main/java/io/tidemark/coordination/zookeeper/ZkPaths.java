@@ -14,11 +14,12 @@ import java.util.OptionalInt;
  * /brokers/incarnations/&lt;id&gt;             incarnation                        controller
  * /controller                            who is controller, ephemeral       that broker
  * /controller_epoch                      guards every controller write      controller
- * /topics/&lt;topic&gt;                        id, replicas, adding, removing     controller
- * /topics/&lt;topic&gt;/partitions/&lt;n&gt;/state   leader, ISR, eligible, epochs      controller
+ * /topics/&lt;topic&gt;                        id, partitions as first placed     controller
+ * /topics/&lt;topic&gt;/partitions/&lt;n&gt;/state   replicas, leader, ISR, epochs      controller
  * /config/brokers                        drained, removed, overrides        controller
  * /config/topics/&lt;topic&gt;                 overrides of the broker's defaults controller
- * /admin                                 operators' requests in progress    controller
+ * /admin/reassignments/&lt;id&gt;              owner, state, throttle, progress   controller
+ * /admin/reassignments/&lt;id&gt;/&lt;n&gt;          a chunk of its moves               controller
  * /producer_id_block                     last block handed out              controller
  * </pre>
  */
@@ -35,11 +36,12 @@ public final class ZkPaths {
     public static final String BROKER_POLICY = "/config/brokers";
     public static final String CONFIG_TOPICS = "/config/topics";
     public static final String ADMIN = "/admin";
+    public static final String REASSIGNMENTS = "/admin/reassignments";
     public static final String PRODUCER_ID_BLOCK = "/producer_id_block";
 
     /** Empty persistent nodes that must exist before anything else, parents first. */
-    public static final List<String> SKELETON =
-            List.of(CLUSTER, BROKERS, BROKER_IDS, BROKER_INCARNATIONS, TOPICS, CONFIG, CONFIG_TOPICS, ADMIN);
+    public static final List<String> SKELETON = List.of(
+            CLUSTER, BROKERS, BROKER_IDS, BROKER_INCARNATIONS, TOPICS, CONFIG, CONFIG_TOPICS, ADMIN, REASSIGNMENTS);
 
     private ZkPaths() {}
 
@@ -76,6 +78,16 @@ public final class ZkPaths {
     /** A topic's configuration. */
     public static String topicConfig(String topic) {
         return CONFIG_TOPICS + "/" + segment(topic);
+    }
+
+    /** A reassignment's header. */
+    public static String reassignment(String id) {
+        return REASSIGNMENTS + "/" + segment(id);
+    }
+
+    /** Some of a reassignment's moves. */
+    public static String reassignmentChunk(String id, int chunk) {
+        return reassignment(id) + "/" + chunk;
     }
 
     /** The number that a child of {@link #BROKER_IDS}, or of a topic's partitions, is named by; empty for other names. */

@@ -30,6 +30,7 @@ final class ClusterFixture {
     static final long TOKEN = 99;
 
     private final TreeMap<Integer, BrokerRegistration> nodes = new TreeMap<>();
+    private final List<StateWrite> writes = new ArrayList<>();
     private SafetyRules rules = SafetyRules.ALL;
     private ClusterState state;
     private long lastEpoch = 100;
@@ -78,6 +79,7 @@ final class ClusterFixture {
             DecisionChecks.check(state, decision);
         }
         state = decision.next();
+        writes.addAll(decision.writes());
         return decision;
     }
 
@@ -164,7 +166,21 @@ final class ClusterFixture {
                         state.topics().values(),
                         state.deletions().values().stream().map(Deletion::topic).toList(),
                         state.producerIds())
-                .withPolicy(state.storedPolicy());
+                .withPolicy(state.storedPolicy())
+                .withReassignments(state.reassignments().values());
+    }
+
+    /** How many writes all decisions so far have made. */
+    int writeCount() {
+        return writes.size();
+    }
+
+    /** Only the first {@code count} of them reached ZooKeeper; another controller takes over from there. */
+    void failOverAfter(int count) {
+        writes.subList(count, writes.size()).clear();
+        StoreModel store = new StoreModel();
+        writes.forEach(store::apply);
+        state = store.load(state.controllerEpoch() + 1);
     }
 
     /** Removes a node without telling the controller. */

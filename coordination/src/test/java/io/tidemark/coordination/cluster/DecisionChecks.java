@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
@@ -45,12 +46,28 @@ final class DecisionChecks {
         assertThat(next.partition(now.partition())).isEqualTo(new VersionedState(now, old.version() + 1));
         assertThat(now.partitionEpoch()).isEqualTo(old.state().partitionEpoch() + 1);
         assertThat(now.controllerEpoch()).isEqualTo(before.controllerEpoch());
-        assertThat(now.replicas()).isEqualTo(old.state().replicas());
+        checkReplicas(before, old.state(), now);
         assertThat(now.isr()).isNotEmpty();
         assertThat(now.replicas()).containsAll(now.isrIds());
         assertThat(now.isrIds()).doesNotHaveDuplicates();
         checkLeader(next, old.state(), now);
         checkEligible(old.state(), now, decision.notices());
+    }
+
+    /** I21: replicas change by an open move alone, and the origin's go only when all of the target are in sync. */
+    private static void checkReplicas(ClusterState before, PartitionState old, PartitionState now) {
+        if (now.replicas().equals(old.replicas())) {
+            return;
+        }
+        PartitionMove move = before.reassignments().values().stream()
+                .flatMap(each -> each.openMoves().stream())
+                .filter(each -> each.partition().equals(now.partition()))
+                .findFirst()
+                .orElseThrow();
+        if (!now.replicas().containsAll(move.from())) {
+            assertThat(now.replicas()).isEqualTo(move.to());
+            assertThat(old.isrIds()).containsAll(move.to());
+        }
     }
 
     private static void checkLeader(ClusterState next, PartitionState old, PartitionState now) {

@@ -4,6 +4,7 @@ import static io.tidemark.coordination.cluster.ClusterFixture.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,16 @@ final class EligibleSetTest {
 
     private static PartitionState state(int minIsr, List<Member> isr, List<Member> eligible) {
         return new PartitionState(
-                ClusterFixture.TOPIC_ID, ClusterFixture.PARTITION, 1, 3, 8, List.of(1, 2, 3), isr, eligible, minIsr, 1);
+                ClusterFixture.TOPIC_ID,
+                ClusterFixture.PARTITION,
+                1,
+                3,
+                8,
+                List.of(1, 2, 3),
+                isr,
+                eligible,
+                minIsr,
+                1,
+                Movement.NONE);
     }
 }

@@ -8,6 +8,7 @@ import io.tidemark.coordination.cluster.LeaderElection.Unclean;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import java.util.List;
 import java.util.SortedMap;
@@ -73,7 +74,8 @@ final class LeaderElectionTest {
                 isr,
                 eligible,
                 2,
-                1);
+                1,
+                Movement.NONE);
     }
 
     private static BrokerView view(String brokers) {

@@ -12,11 +12,13 @@ final class StoreModel {
     private final SortedMap<Integer, Incarnation> incarnations = new TreeMap<>();
     private final SortedMap<String, Topic> topics = new TreeMap<>();
     private final SortedMap<String, Topic> deleting = new TreeMap<>();
+    private final SortedMap<String, Reassignment> reassignments = new TreeMap<>();
     private NextProducerIds producerIds = NextProducerIds.NONE;
 
     ClusterState load(int controllerEpoch) {
         return ClusterState.loaded(
-                controllerEpoch, incarnations.values(), topics.values(), deleting.values(), producerIds);
+                        controllerEpoch, incarnations.values(), topics.values(), deleting.values(), producerIds)
+                .withReassignments(reassignments.values());
     }
 
     SortedMap<String, Topic> topics() {
@@ -49,6 +51,11 @@ final class StoreModel {
             Topic old = Objects.requireNonNull(topics.get(put.topic()));
             assertThat(put.expectedVersion()).isEqualTo(old.configVersion());
             topics.put(put.topic(), old.withConfigs(put.configs()));
+        } else if (write instanceof StateWrite.PutReassignment put) {
+            Reassignment old = reassignments.put(put.reassignment().id(), put.reassignment());
+            assertThat(put.expectedVersion()).isEqualTo(old == null ? StateWrite.NO_NODE : old.version());
+        } else if (write instanceof StateWrite.RemoveReassignment remove) {
+            assertThat(reassignments.remove(remove.reassignment().id())).isEqualTo(remove.reassignment());
         } else if (write instanceof StateWrite.PutProducerIds put) {
             assertThat(put.expectedVersion()).isEqualTo(producerIds.version());
             assertThat(put.firstId()).isEqualTo(producerIds.nextId());

@@ -10,6 +10,7 @@ import io.tidemark.coordination.zookeeper.ZkContent.Topic;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -21,15 +22,16 @@ final class ZkCodecTest {
     private static final TopicId ID = new TopicId(1, 2);
     private static final TopicPartition T0 = new TopicPartition("t", 0);
     private static final List<Integer> REPLICAS = List.of(1, 2, 3);
-    private static final PartitionState STATE =
-            new PartitionState(ID, T0, 2, 5, 9, REPLICAS, List.of(new Member(2, 0), new Member(3, 4)), List.of(), 2, 7);
+    private static final PartitionState STATE = new PartitionState(
+            ID, T0, 2, 5, 9, REPLICAS, List.of(new Member(2, 0), new Member(3, 4)), List.of(), 2, 7, Movement.NONE);
 
     @Test
     void shouldWriteStateThatAPersonCanRead() {
         assertThat(ZkCodec.encodePartition(STATE, ZkCodec.NOTHING_CARRIED))
-                .isEqualTo("{\"version\":1,\"leader\":2,\"leaderEpoch\":5,"
-                        + "\"isr\":[{\"brokerId\":2,\"incarnation\":\"0\"},{\"brokerId\":3,\"incarnation\":\"4\"}],"
-                        + "\"eligible\":[],\"effectiveMinIsr\":2,\"partitionEpoch\":9,\"controllerEpoch\":7}");
+                .isEqualTo(
+                        "{\"version\":1,\"leader\":2,\"leaderEpoch\":5,"
+                                + "\"isr\":[{\"brokerId\":2,\"incarnation\":\"0\"},{\"brokerId\":3,\"incarnation\":\"4\"}],"
+                                + "\"eligible\":[],\"effectiveMinIsr\":2,\"partitionEpoch\":9,\"controllerEpoch\":7,\"replicas\":[1,2,3]}");
     }
 
     @Test

@@ -196,6 +196,8 @@ final class LeaderRole {
     private void gatherLogStarts() {
         SortedMap<Integer, Long> gathered = new TreeMap<>();
         followers.forEach((id, follower) -> gathered.put(id, follower.logStart()));
+        // A paused replica does not fetch, so a deletion of records would wait for it in vain.
+        gathered.keySet().removeIf(confirmed::isPaused);
         logStarts = Collections.unmodifiableSortedMap(gathered);
     }
 
@@ -277,12 +279,16 @@ final class LeaderRole {
         NavigableSet<Integer> named = new TreeSet<>(confirmed.replicas());
         confirmed.isr().stream().map(Member::brokerId).forEach(named::add);
         named.remove(localBrokerId);
+
         localConfirmed = confirmed.inIsr(localBrokerId);
         followers.keySet().retainAll(named);
         for (int brokerId : named) {
             followers
                     .computeIfAbsent(brokerId, id -> new FollowerProgress(id, lagTimeMaxNs))
-                    .place(confirmed.isReplica(brokerId), confirmed.inIsr(brokerId), nowNs);
+                    .place(
+                            confirmed.isReplica(brokerId) && !confirmed.isPaused(brokerId),
+                            confirmed.inIsr(brokerId),
+                            nowNs);
         }
         gatherLogStarts();
     }

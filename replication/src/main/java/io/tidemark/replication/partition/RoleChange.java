@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * same leader epoch, greater partition epoch UPDATED (1)          by content
  * greater leader epoch                       by content           by content
  *
- * by content: no leader, or not a replica    STOPPED
+ * by content: no leader, no replica, paused  STOPPED
  *             this broker leads              LEADER
  *             another broker leads           FOLLOWER
- * (1) STOPPED if this broker is no replica any more
+ * (1) STOPPED if this broker is no replica any more, or is paused
  * </pre>
  *
  * <p>A leader epoch has one leader: a state that names another one is never right and is not acted on.
@@ -49,7 +49,7 @@ final class RoleChange {
     }
 
     private static Change byContent(PartitionState offered, int localBrokerId) {
-        if (!offered.hasLeader() || !offered.isReplica(localBrokerId)) {
+        if (!offered.hasLeader() || !offered.isReplica(localBrokerId) || offered.isPaused(localBrokerId)) {
             return Change.STOPPED;
         }
         return offered.leader() == localBrokerId ? Change.LEADER : Change.FOLLOWER;

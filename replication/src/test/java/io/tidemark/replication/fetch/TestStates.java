@@ -1,6 +1,7 @@
 package io.tidemark.replication.fetch;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import java.util.Arrays;
@@ -23,7 +24,8 @@ public final class TestStates {
                 members,
                 List.of(),
                 1,
-                1);
+                1,
+                Movement.NONE);
     }
 
     public static PartitionState withReplicas(PartitionState like, Integer... replicas) {
@@ -37,7 +39,8 @@ public final class TestStates {
                 like.isr(),
                 like.eligible(),
                 like.effectiveMinIsr(),
-                like.controllerEpoch());
+                like.controllerEpoch(),
+                Movement.NONE);
     }
 
     public static PartitionState withMinIsr(int minIsr, PartitionState like) {
@@ -51,6 +54,7 @@ public final class TestStates {
                 like.isr(),
                 like.eligible(),
                 minIsr,
-                like.controllerEpoch());
+                like.controllerEpoch(),
+                Movement.NONE);
     }
 }

@@ -11,6 +11,7 @@ import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -135,7 +136,18 @@ final class TestCluster {
         List<Member> none = List.of();
         states.put(
                 partition,
-                new PartitionState(TOPIC, partition, PartitionState.NO_LEADER, 0, 0, List.of(ids), none, none, 1, 1));
+                new PartitionState(
+                        TOPIC,
+                        partition,
+                        PartitionState.NO_LEADER,
+                        0,
+                        0,
+                        List.of(ids),
+                        none,
+                        none,
+                        1,
+                        1,
+                        Movement.NONE));
     }
 
     /** Makes the broker leader in a new epoch with that in-sync set. */
@@ -160,7 +172,8 @@ final class TestCluster {
                 isr,
                 List.of(),
                 before.effectiveMinIsr(),
-                1);
+                1,
+                Movement.NONE);
         states.put(before.partition(), state);
         List.copyOf(lives.keySet()).forEach(id -> push(id, state));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,8 @@ final class CutAtDamageTest {
                 like.isr(),
                 List.of(new Member(id, 1)),
                 like.effectiveMinIsr(),
-                like.controllerEpoch());
+                like.controllerEpoch(),
+                Movement.NONE);
     }
 
     // DESIGN 3

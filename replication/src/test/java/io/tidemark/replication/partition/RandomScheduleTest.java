@@ -7,6 +7,7 @@ import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.Acks;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
@@ -200,7 +201,8 @@ final class RandomScheduleTest {
                     isr,
                     List.of(),
                     controller.effectiveMinIsr(),
-                    1);
+                    1,
+                    Movement.NONE);
             pushed.add(controller);
         }
 

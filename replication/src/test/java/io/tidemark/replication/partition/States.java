@@ -1,6 +1,7 @@
 package io.tidemark.replication.partition;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -41,6 +42,16 @@ public final class States {
     public PartitionState at(int partitionEpoch, Integer... isr) {
         List<Member> members = Arrays.stream(isr).map(id -> new Member(id, 1)).toList();
         return new PartitionState(
-                TOPIC_ID, PARTITION, leader, leaderEpoch, partitionEpoch, replicas, members, List.of(), minIsr, 1);
+                TOPIC_ID,
+                PARTITION,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                members,
+                List.of(),
+                minIsr,
+                1,
+                Movement.NONE);
     }
 }

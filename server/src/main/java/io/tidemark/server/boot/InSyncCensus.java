@@ -16,7 +16,7 @@ final class InSyncCensus {
         this.brokerId = brokerId;
     }
 
-    /** Takes over an update; answers how many partitions the broker is assigned to and not in sync with. */
+    /** Takes over an update; answers how many partitions the broker is assigned to and not in sync with, new copies aside. */
     int observe(ClusterUpdate update) {
         if (update.full()) {
             outside.clear();
@@ -31,7 +31,7 @@ final class InSyncCensus {
     }
 
     private void observe(PartitionState state) {
-        if (state.isReplica(brokerId) && !state.inIsr(brokerId)) {
+        if (state.isReplica(brokerId) && !state.inIsr(brokerId) && !state.isCatchingUp(brokerId)) {
             outside.add(state.partition());
         } else {
             outside.remove(state.partition());

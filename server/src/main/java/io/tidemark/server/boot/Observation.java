@@ -2,6 +2,7 @@ package io.tidemark.server.boot;
 
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Notice;
+import io.tidemark.coordination.cluster.ReassignmentReport;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.model.ClusterUpdate;
@@ -16,11 +17,13 @@ import io.tidemark.server.metrics.BrokerMeters;
 import io.tidemark.server.metrics.ControllerMeters;
 import io.tidemark.server.metrics.IsrMeters;
 import io.tidemark.server.metrics.PartitionDetail;
+import io.tidemark.server.metrics.ReassignmentMeters;
 import io.tidemark.server.metrics.TopicMeters;
 import io.tidemark.server.status.ElectionHistory;
 import io.tidemark.server.status.StatusSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -83,6 +86,9 @@ final class Observation {
     SortedMap<String, PageSource> pages(Seen seen) {
         StatusSource status = status(seen);
         BrokerMeters meters = meters(seen);
+        ReassignmentMeters.register(
+                foundation.registry(),
+                () -> seen.controller().get().map(ReassignmentReport::underWay).orElse(List.of()));
         return Pages.of(new Pages.Sources(
                 status::report,
                 () -> scrape(meters),

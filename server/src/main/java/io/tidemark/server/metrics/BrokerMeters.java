@@ -84,6 +84,10 @@ public final class BrokerMeters {
                 "led partitions that have replicas out of sync",
                 c -> c.underReplicated);
         counted(
+                "tidemark.replica.reassigning.partitions",
+                "led partitions that a reassignment moves now",
+                c -> c.reassigning);
+        counted(
                 "tidemark.replica.under.min.isr.partitions",
                 "led partitions with fewer in-sync replicas than the effective min ISR",
                 c -> c.underMinIsr);

@@ -20,6 +20,7 @@ final class Census {
 
     int leaders;
     int underReplicated;
+    int reassigning;
     int underMinIsr;
     int atMinIsr;
     int corrupt;
@@ -55,7 +56,8 @@ final class Census {
         PartitionState state = known.get();
         leaders++;
         int inSync = state.isr().size();
-        underReplicated += inSync < state.replicas().size() ? 1 : 0;
+        underReplicated += inSync < state.replicationFactor() ? 1 : 0;
+        reassigning += state.movement().isUnderWay() ? 1 : 0;
         underMinIsr += inSync < state.effectiveMinIsr() ? 1 : 0;
         atMinIsr += inSync == state.effectiveMinIsr() ? 1 : 0;
     }

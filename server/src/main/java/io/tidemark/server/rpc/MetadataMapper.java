@@ -63,6 +63,8 @@ final class MetadataMapper {
                 .addAllIsr(ids(state.isr()))
                 .addAllEligible(ids(state.eligible()))
                 .setMinIsr(state.effectiveMinIsr())
+                .addAllAdding(state.movement().adding())
+                .addAllRemoving(state.movement().removing())
                 .build();
     }
 

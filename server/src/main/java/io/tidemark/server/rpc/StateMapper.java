@@ -5,6 +5,7 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -58,6 +59,14 @@ final class StateMapper {
                 .setControllerEpoch(state.controllerEpoch());
         state.isr().forEach(member -> wire.addIsr(toWire(member)));
         state.eligible().forEach(member -> wire.addEligible(toWire(member)));
+        Movement movement = state.movement();
+        if (!movement.equals(Movement.NONE)) {
+            wire.getMovementBuilder()
+                    .addAllAdding(movement.adding())
+                    .addAllRemoving(movement.removing())
+                    .setBytesPerSecond(movement.bytesPerSecond())
+                    .addAllDeleting(movement.deleting());
+        }
         return wire.build();
     }
 
@@ -72,7 +81,13 @@ final class StateMapper {
                 members(wire.getIsrList()),
                 members(wire.getEligibleList()),
                 wire.getEffectiveMinIsr(),
-                wire.getControllerEpoch());
+                wire.getControllerEpoch(),
+                wire.hasMovement() ? fromWire(wire.getMovement()) : Movement.NONE);
+    }
+
+    private static Movement fromWire(io.tidemark.wire.internal.v1.Movement wire) {
+        return new Movement(
+                wire.getAddingList(), wire.getRemovingList(), wire.getBytesPerSecond(), wire.getDeletingList());
     }
 
     static io.tidemark.wire.v1.Endpoint toWire(Endpoint endpoint) {

@@ -69,7 +69,7 @@ public record Troubles(int partitions, Map<Kind, Integer> counts, List<Trouble> 
             kind = Kind.OFFLINE;
         } else if (state.isr().size() < state.effectiveMinIsr()) {
             kind = Kind.UNDER_MIN_ISR;
-        } else if (state.isr().size() < state.replicas().size()) {
+        } else if (state.isr().size() < state.replicationFactor()) {
             kind = Kind.UNDER_REPLICATED;
         } else {
             return;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -25,7 +26,17 @@ final class ClusterViewTest {
             partitions.put(
                     numberedLeaders[i],
                     new PartitionState(
-                            id, partition, numberedLeaders[i + 1], 1, 1, List.of(1), List.of(), List.of(), 1, 1));
+                            id,
+                            partition,
+                            numberedLeaders[i + 1],
+                            1,
+                            1,
+                            List.of(1),
+                            List.of(),
+                            List.of(),
+                            1,
+                            1,
+                            Movement.NONE));
         }
         return new TopicState("a", id, new TreeMap<>(), partitions);
     }

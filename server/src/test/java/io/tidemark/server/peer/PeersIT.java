@@ -15,6 +15,7 @@ import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -303,8 +304,8 @@ final class PeersIT extends TwoBrokers {
     private static final IsrProposal PROPOSAL =
             new IsrProposal(ID, PARTITION, 7, 8, List.of(new IsrProposal.ProposedMember(1, 101)));
 
-    private static final PartitionState DECIDED =
-            new PartitionState(ID, PARTITION, 1, 7, 9, List.of(1, 2), List.of(new Member(1, 5)), List.of(), 1, 3);
+    private static final PartitionState DECIDED = new PartitionState(
+            ID, PARTITION, 1, 7, 9, List.of(1, 2), List.of(new Member(1, 5)), List.of(), 1, 3, Movement.NONE);
 
     @Test
     void shouldProposeToTheControllerWhereverItIs() throws Exception {

@@ -10,6 +10,7 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -182,7 +183,17 @@ final class LocalControllerTest {
     void shouldCarryAProposalThereAndTheStateBack() {
         // given
         PartitionState state = new PartitionState(
-                ID, PARTITION, 1, 7, 9, List.of(1, 2), List.of(new Member(1, 5)), List.of(new Member(2, 6)), 1, 3);
+                ID,
+                PARTITION,
+                1,
+                7,
+                9,
+                List.of(1, 2),
+                List.of(new Member(1, 5)),
+                List.of(new Member(2, 6)),
+                1,
+                3,
+                Movement.NONE);
         answer = new Answer.IsrState(state);
         List<ProposeIsrResponse> got = new ArrayList<>();
 

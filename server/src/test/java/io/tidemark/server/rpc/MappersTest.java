@@ -14,6 +14,7 @@ import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -49,7 +50,8 @@ final class MappersTest {
                 List.of(new Member(2, 0), new Member(1, 4)),
                 List.of(new Member(3, 1)),
                 2,
-                9);
+                9,
+                Movement.NONE);
         TreeMap<String, String> configs = new TreeMap<>();
         configs.put("min.insync.replicas", "2");
         TreeMap<Integer, PartitionState> partitions = new TreeMap<>();

@@ -7,6 +7,7 @@ import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -38,7 +39,8 @@ final class MetadataMapperTest {
                         List.of(new Member(1, 9)),
                         List.of(new Member(2, 3)),
                         2,
-                        1));
+                        1,
+                        Movement.NONE));
         TreeMap<String, String> configs = new TreeMap<>();
         configs.put("min.insync.replicas", "2");
         TreeMap<Integer, BrokerRegistration> brokers = new TreeMap<>();

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.metadata.MetadataCache;
@@ -96,7 +97,8 @@ final class ElectionHistoryTest {
                 List.of(new Member(2, 1)),
                 List.of(new Member(3, 1)),
                 2,
-                1);
+                1,
+                Movement.NONE);
         assertThat(reason(withEligible, partition(0, 3, 5, 3), 3)).contains("eligible member");
     }
 

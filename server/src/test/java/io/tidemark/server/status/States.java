@@ -4,6 +4,7 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -30,7 +31,8 @@ public final class States {
                 List.of(isr).stream().map(id -> new Member(id, 1)).toList(),
                 List.of(),
                 2,
-                1);
+                1,
+                Movement.NONE);
     }
 
     public static TopicState topic(PartitionState... partitions) {

@@ -63,7 +63,9 @@ final class MetadataAnswers {
                 state.replicas(),
                 ids(state.isr()),
                 ids(state.eligible()),
-                state.effectiveMinIsr());
+                state.effectiveMinIsr(),
+                state.movement().adding(),
+                state.movement().removing());
     }
 
     private static List<Integer> ids(List<Member> members) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -267,7 +268,8 @@ final class AccountableTest {
                     isr.stream().map(id -> new Member(id, 1)).toList(),
                     List.of(),
                     minIsr,
-                    1);
+                    1,
+                    Movement.NONE);
             states.add(state);
             accountable.recorded(state);
         }

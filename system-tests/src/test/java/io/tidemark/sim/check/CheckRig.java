@@ -1,6 +1,7 @@
 package io.tidemark.sim.check;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.PartitionView.Role;
@@ -57,7 +58,8 @@ final class CheckRig {
                 Arrays.stream(isr).map(id -> new Member(id, 1)).toList(),
                 List.of(),
                 2,
-                1);
+                1,
+                Movement.NONE);
     }
 
     FakeReplica replica(int id) {

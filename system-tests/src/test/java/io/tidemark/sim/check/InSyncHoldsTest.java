@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.PartitionView.Role;
 import java.util.List;
@@ -119,6 +120,7 @@ final class InSyncHoldsTest {
                 plain.isr(),
                 List.of(eligible),
                 plain.effectiveMinIsr(),
-                plain.controllerEpoch());
+                plain.controllerEpoch(),
+                Movement.NONE);
     }
 }

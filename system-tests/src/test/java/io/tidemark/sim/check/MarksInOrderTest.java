@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.PartitionView.Role;
 import java.util.List;
@@ -89,7 +90,8 @@ final class MarksInOrderTest {
                 List.of(new Member(1, 2)),
                 plain.eligible(),
                 2,
-                1);
+                1,
+                Movement.NONE);
         rig.record(recovered);
         rig.replica(2).cuts = 1;
         rig.replica(2).cutTo(0).shows(recovered, Role.FOLLOWER, 0);

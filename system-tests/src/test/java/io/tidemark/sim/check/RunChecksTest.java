@@ -14,6 +14,7 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.Acks;
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Codec;
@@ -129,7 +130,8 @@ final class RunChecksTest {
                 List.of(new Member(BROKER, 1)),
                 List.of(),
                 1,
-                1);
+                1,
+                Movement.NONE);
         recorded.state(state);
         Process now = Objects.requireNonNull(process);
         Log log = now.logs.open(PARTITION, RecordedCluster.TOPIC_ID, LogConfig.DEFAULTS);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.sim.check.CheckSettings.Unclean;
 import java.util.Arrays;
@@ -34,7 +35,8 @@ final class StateStepsTest {
                 members(isr),
                 members(eligible),
                 minIsr,
-                1);
+                1,
+                Movement.NONE);
     }
 
     private static List<Member> members(String text) {

@@ -3,6 +3,7 @@ package io.tidemark.sim.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.sim.check.StateStep.Kind;
 import java.util.List;
@@ -36,7 +37,8 @@ final class StateWatchTest {
                 List.of(entry),
                 plain.eligible(),
                 2,
-                1);
+                1,
+                Movement.NONE);
     }
 
     private List<Kind> kinds() {

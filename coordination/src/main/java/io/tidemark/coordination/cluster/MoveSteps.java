@@ -1,0 +1,122 @@
+package io.tidemark.coordination.cluster;
+
+import io.tidemark.coordination.cluster.Reassignment.Mark;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.PartitionState;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is next for one move (I21, OPERATIONS 1.3). It is found from the partition's state and the move's mark alone, so a new
+ * controller goes on wherever the last one stopped. The first row that fits decides:
+ *
+ * <pre>
+ *   partition        when                                                       next
+ *   gone                                                                        ABANDON
+ *   under way        cancelled, and the adding replicas can be spared (1)       REVERT
+ *   under way        every replica of the target is live and validly in sync    COMPLETE
+ *   under way                                                                   COPY, perhaps blocked
+ *   at its origin    not cancelled, and the target is another list              BEGIN, perhaps blocked
+ *   at rest          a live broker has yet to delete its copy                   AWAIT_DELETION
+ *   at its target                                                               END_DONE
+ *   at its origin                                                               END_CANCELLED
+ * </pre>
+ *
+ * (1) None of them is in sync or eligible, so no acknowledgement rests on them; or min ISR replicas of the origin are live and
+ * validly in sync.
+ */
+final class MoveSteps {
+    private final BrokerView view;
+
+    MoveSteps(BrokerView view) {
+        this.view = view;
+    }
+
+    /** The last column of the table. */
+    enum Action {
+        BEGIN,
+        COPY,
+        COMPLETE,
+        REVERT,
+        AWAIT_DELETION,
+        END_DONE,
+        END_CANCELLED,
+        ABANDON;
+
+        /** Whether the move takes a place in its batch: old and new copies exist side by side. */
+        boolean isInBatch() {
+            return this == COPY || this == COMPLETE || this == REVERT || this == AWAIT_DELETION;
+        }
+    }
+
+    /** @param obstacle why the move is blocked, for people; else empty */
+    record Next(Action action, String obstacle) {
+        Next(Action action) {
+            this(action, "");
+        }
+
+        boolean isBlocked() {
+            return !obstacle.isEmpty();
+        }
+    }
+
+    /** @param mark of a move that has not ended */
+    Next next(PartitionMove move, Mark mark, @Nullable PartitionState state) {
+        if (state == null || !state.topicId().equals(move.topicId())) {
+            return new Next(Action.ABANDON);
+        }
+        if (state.movement().isUnderWay()) {
+            return underWay(move, mark, state);
+        }
+        boolean arrived = state.replicas().equals(move.to());
+        if (!arrived && mark == Mark.OPEN) {
+            Optional<String> drained = move.adding().stream()
+                    .filter(view::isDrained)
+                    .findFirst()
+                    .map(broker -> "target broker " + broker + " is drained");
+            return new Next(Action.BEGIN, drained.orElseGet(() -> obstacle(state, move.adding())));
+        }
+        if (state.movement().deleting().stream().anyMatch(view::isLive)) {
+            return new Next(Action.AWAIT_DELETION);
+        }
+        return new Next(arrived ? Action.END_DONE : Action.END_CANCELLED);
+    }
+
+    private Next underWay(PartitionMove move, Mark mark, PartitionState state) {
+        if (mark == Mark.CANCELLING && canSpareAdding(move, state)) {
+            return new Next(Action.REVERT);
+        }
+        if (inSync(state, move.to()) == move.to().size()) {
+            return new Next(Action.COMPLETE);
+        }
+        if (mark == Mark.CANCELLING) {
+            return new Next(
+                    Action.COPY,
+                    "acknowledged records rest on the new copies until " + state.effectiveMinIsr() + " of the origin "
+                            + move.from() + " are in sync");
+        }
+        return new Next(Action.COPY, obstacle(state, move.to()));
+    }
+
+    private boolean canSpareAdding(PartitionMove move, PartitionState state) {
+        boolean countedOn = Stream.concat(state.isr().stream(), state.eligible().stream())
+                .anyMatch(member -> !move.from().contains(member.brokerId()));
+        return !countedOn || inSync(state, move.from()) >= state.effectiveMinIsr();
+    }
+
+    private long inSync(PartitionState state, List<Integer> brokers) {
+        return state.isr().stream()
+                .filter(member -> brokers.contains(member.brokerId()) && view.isElectable(member))
+                .count();
+    }
+
+    private String obstacle(PartitionState state, List<Integer> needed) {
+        return needed.stream()
+                .filter(broker -> !view.isLive(broker))
+                .findFirst()
+                .map(broker -> "target broker " + broker + " is down")
+                .orElse(state.hasLeader() ? "" : "the partition has no leader");
+    }
+}

@@ -1,0 +1,122 @@
+package io.tidemark.coordination.cluster;
+
+import io.tidemark.model.Movement;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.ReassignmentStatus.State;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * An accepted reassignment as ZooKeeper holds it: what the operator wants, and which moves have ended. How far an open move
+ * is, is not recorded here: the partition's state says so ({@link MoveSteps}).
+ *
+ * @param spec with the throttle that is wanted now
+ * @param state never BLOCKED, which is found anew whenever somebody asks
+ * @param marks one for each move
+ * @param endNumber greater for one that ended later; 0 until it has ended
+ * @param chunks how many nodes hold the moves
+ * @param version of the header's node
+ */
+public record Reassignment(
+        ReassignmentSpec spec,
+        long acceptedAtMs,
+        State state,
+        List<Mark> marks,
+        long endNumber,
+        int chunks,
+        int version) {
+    /** Leaves room in 64 KiB for what stands around the moves. */
+    private static final int CHUNK_BYTES = 65_000;
+
+    /** A move's field names, topic id, partition and epoch as JSON, at most. */
+    private static final int MOVE_BYTES = 130;
+
+    public Reassignment {
+        marks = List.copyOf(marks);
+    }
+
+    /** What is recorded of one move. */
+    public enum Mark {
+        OPEN,
+        CANCELLING,
+        CANCELLED,
+        DONE,
+        TOPIC_DELETED;
+
+        /** Whether the partition is free for other reassignments. */
+        boolean hasEnded() {
+            return this != OPEN && this != CANCELLING;
+        }
+    }
+
+    static Reassignment accepted(ReassignmentSpec spec, long nowMs) {
+        List<Mark> marks = Collections.nCopies(spec.moves().size(), Mark.OPEN);
+        return new Reassignment(
+                spec, nowMs, State.RUNNING, marks, 0, chunked(spec.moves()).size(), StateWrite.NO_NODE);
+    }
+
+    /** The moves in their order, in parts of which each fits a node of 64 KiB. */
+    public static List<List<PartitionMove>> chunked(List<PartitionMove> moves) {
+        List<List<PartitionMove>> chunks = new ArrayList<>();
+        int room = 0;
+        for (PartitionMove move : moves) {
+            int bytes = MOVE_BYTES + (move.partition().topic() + move.from() + move.to()).length();
+            if (bytes > room) {
+                chunks.add(new ArrayList<>());
+                room = CHUNK_BYTES;
+            }
+            chunks.get(chunks.size() - 1).add(move);
+            room -= bytes;
+        }
+        return chunks;
+    }
+
+    public String id() {
+        return spec.id();
+    }
+
+    /** The moves that have not ended, queued ones too. */
+    public List<PartitionMove> openMoves() {
+        return IntStream.range(0, marks.size())
+                .filter(index -> !marks.get(index).hasEnded())
+                .mapToObj(spec.moves()::get)
+                .toList();
+    }
+
+    /** As {@link Movement#bytesPerSecond}. */
+    long rate() {
+        return state == State.HARD_PAUSED ? Movement.PAUSED : spec.throttleBytesPerSecond();
+    }
+
+    Reassignment with(State next, List<Mark> marked) {
+        return new Reassignment(spec, acceptedAtMs, next, marked, endNumber, chunks, version);
+    }
+
+    Reassignment withThrottle(long bytesPerSecond) {
+        ReassignmentSpec next =
+                new ReassignmentSpec(id(), spec.owner(), bytesPerSecond, spec.batchSize(), spec.moves());
+        return new Reassignment(next, acceptedAtMs, state, marks, endNumber, chunks, version);
+    }
+
+    /** Once all moves have ended: cancelled if none is done, or if cancelling the whole kept any from being done. */
+    Reassignment ended(long number) {
+        boolean cancelled = !marks.contains(Mark.DONE) || (state == State.CANCELLING && marks.contains(Mark.CANCELLED));
+        return new Reassignment(
+                        spec,
+                        acceptedAtMs,
+                        cancelled ? State.CANCELLED : State.COMPLETED,
+                        marks,
+                        number,
+                        chunks,
+                        version)
+                .withThrottle(ReassignmentSpec.UNTHROTTLED);
+    }
+
+    /** As a write of its header leaves it. */
+    Reassignment written() {
+        return new Reassignment(spec, acceptedAtMs, state, marks, endNumber, chunks, version + 1);
+    }
+}

@@ -1,0 +1,122 @@
+package io.tidemark.coordination.cluster;
+
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** What speaks against a new reassignment. One objection to one move refuses all of them (OPERATIONS 1.3). */
+final class ReassignmentAdmission {
+    static final int MAX_MOVES = 5_000;
+
+    /** All nodes are created in one ZooKeeper request, which must stay below 1 MiB. */
+    private static final int MAX_CHUNKS = 14;
+
+    private static final int MAX_UNDER_WAY = 32;
+    private static final int MAX_MOVES_UNDER_WAY = 20_000;
+    private static final int LONGEST_OWNER = 255;
+    private static final Pattern LEGAL_ID = Pattern.compile("[a-zA-Z0-9-]{1,64}");
+
+    private ReassignmentAdmission() {}
+
+    static Optional<Answer.Refused> refusal(ClusterDraft draft, ReassignmentSpec spec) {
+        List<Reassignment> underWay = draft.reassignments.now().values().stream()
+                .filter(each -> !each.state().hasEnded())
+                .toList();
+        SortedMap<TopicPartition, String> taken = new TreeMap<>();
+        underWay.forEach(each -> each.openMoves().forEach(move -> taken.put(move.partition(), each.id())));
+        return malformed(spec)
+                .flatMap(problem -> refused(ErrorCode.INVALID_REQUEST, problem))
+                .or(() -> crowded(underWay, spec))
+                .or(() -> spec.moves().stream()
+                        .flatMap(move -> conflict(draft, taken, move).or(() -> badTarget(draft.view(), move)).stream())
+                        .findFirst());
+    }
+
+    private static Optional<String> malformed(ReassignmentSpec spec) {
+        List<PartitionMove> moves = spec.moves();
+        if (!LEGAL_ID.matcher(spec.id()).matches() || spec.owner().length() > LONGEST_OWNER) {
+            return Optional.of("an id has 1 to 64 of a-z A-Z 0-9 -, an owner at most " + LONGEST_OWNER + " characters");
+        }
+        if (spec.batchSize() < 1 || spec.throttleBytesPerSecond() < 0) {
+            return Optional.of("the batch size is at least 1, and the throttle is not negative");
+        }
+        if (moves.isEmpty()
+                || moves.size() > MAX_MOVES
+                || Reassignment.chunked(moves).size() > MAX_CHUNKS) {
+            return Optional.of("a reassignment has 1 to " + MAX_MOVES + " moves, fewer with long topic names, not "
+                    + moves.size());
+        }
+        SortedSet<TopicPartition> named = new TreeSet<>();
+        return moves.stream()
+                .filter(move -> !named.add(move.partition()))
+                .findFirst()
+                .map(move -> name(move) + " is moved twice");
+    }
+
+    private static Optional<Answer.Refused> crowded(List<Reassignment> underWay, ReassignmentSpec spec) {
+        int moves = underWay.stream().mapToInt(each -> each.marks().size()).sum();
+        return underWay.size() < MAX_UNDER_WAY && moves + spec.moves().size() <= MAX_MOVES_UNDER_WAY
+                ? Optional.empty()
+                : refused(
+                        ErrorCode.REASSIGNMENT_IN_PROGRESS,
+                        "at most " + MAX_UNDER_WAY + " reassignments with " + MAX_MOVES_UNDER_WAY
+                                + " moves in all run at once");
+    }
+
+    private static Optional<Answer.Refused> conflict(
+            ClusterDraft draft, SortedMap<TopicPartition, String> taken, PartitionMove move) {
+        PartitionState state = draft.partition(move.partition());
+        if (state == null) {
+            return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no partition " + name(move));
+        }
+        if (!state.topicId().equals(move.topicId())) {
+            return refused(
+                    ErrorCode.INVALID_UPDATE_VERSION,
+                    "the topic of " + name(move) + " was created again since the plan");
+        }
+        if (taken.containsKey(move.partition())) {
+            return refused(
+                    ErrorCode.REASSIGNMENT_IN_PROGRESS,
+                    name(move) + " is moved by reassignment " + taken.get(move.partition()));
+        }
+        if (state.partitionEpoch() != move.partitionEpoch() || !state.replicas().equals(move.from())) {
+            return refused(
+                    ErrorCode.INVALID_UPDATE_VERSION,
+                    name(move) + " has changed since the plan: it is on " + state.replicas() + " in partition epoch "
+                            + state.partitionEpoch());
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Answer.Refused> badTarget(BrokerView view, PartitionMove move) {
+        if (move.to().isEmpty() || new TreeSet<>(move.to()).size() < move.to().size()) {
+            return refused(
+                    ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+                    "the target of " + name(move) + " is empty or names a broker twice");
+        }
+        return move.adding().stream()
+                .filter(broker -> !view.isLive(broker) || view.isDrained(broker))
+                .findFirst()
+                .flatMap(broker -> refused(
+                        ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+                        "broker " + broker + " cannot take " + name(move) + ": it is "
+                                + (view.isLive(broker) ? "drained" : "not alive")));
+    }
+
+    private static String name(PartitionMove move) {
+        return TopicRules.brief(move.partition().toString());
+    }
+
+    private static Optional<Answer.Refused> refused(ErrorCode error, String message) {
+        return Optional.of(new Answer.Refused(error, message));
+    }
+}

@@ -1,0 +1,132 @@
+package io.tidemark.coordination.cluster;
+
+import io.tidemark.coordination.cluster.Reassignment.Mark;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.ReassignmentStatus.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Takes every open move one step further ({@link MoveSteps}), so many at a time as its batch allows, and ends reassignments.
+ *
+ * <p>Steps are decisions of their own, due after any other that may have made one possible. So no write is both an election or a
+ * proposal and a change of replicas, and an operator's wish is on record before anything follows from it.
+ */
+final class ReassignmentProgress {
+    /** So many ended reassignments are remembered. */
+    static final int HISTORY = 20;
+
+    /** Fewer are if they have more moves than this together: each new controller reads them. */
+    private static final int HISTORY_MOVES = 10_000;
+
+    private final ReplicaChange replicas;
+
+    ReassignmentProgress(TopicRules rules) {
+        replicas = new ReplicaChange(rules);
+    }
+
+    /** Asks for {@link #advance} once this decision is committed, if any reassignment is under way. */
+    static void schedule(ClusterDraft draft) {
+        if (draft.reassignments.now().values().stream()
+                .anyMatch(each -> !each.state().hasEnded())) {
+            draft.command(new Command.StartTimer(
+                    Command.TimerKey.reassignments(), Duration.ZERO, new ClusterEvent.ReassignmentsDue()));
+        }
+    }
+
+    void advance(ClusterDraft draft) {
+        for (Reassignment each : List.copyOf(draft.reassignments.now().values())) {
+            if (!each.state().hasEnded()) {
+                record(draft, each, stepAll(draft, each));
+            }
+        }
+        forgetOldest(draft);
+    }
+
+    private List<Mark> stepAll(ClusterDraft draft, Reassignment reassignment) {
+        MoveSteps steps = new MoveSteps(draft.view());
+        List<Mark> marks = new ArrayList<>(reassignment.marks());
+        List<PartitionMove> ready = new ArrayList<>();
+        int room = reassignment.state() == State.RUNNING ? reassignment.spec().batchSize() : 0;
+        for (int index = 0; index < marks.size(); index++) {
+            if (marks.get(index).hasEnded()) {
+                continue;
+            }
+            PartitionMove move = reassignment.spec().moves().get(index);
+            MoveSteps.Next next = steps.next(move, marks.get(index), draft.partition(move.partition()));
+            if (next.action().isInBatch()) {
+                room--;
+            } else if (next.action() == MoveSteps.Action.BEGIN && !next.isBlocked()) {
+                ready.add(move);
+            }
+            step(draft, move, next.action(), reassignment.rate());
+            marks.set(index, marked(next.action(), marks.get(index)));
+        }
+        ready.stream()
+                .limit(Math.max(0, room))
+                .forEach(move -> replicas.begin(draft, state(draft, move), move, reassignment.rate()));
+        return marks;
+    }
+
+    private void step(ClusterDraft draft, PartitionMove move, MoveSteps.Action action, long rate) {
+        switch (action) {
+            // To arrive where it is changes the leader at most, which is all that a move to the same list asks for.
+            case COMPLETE, END_DONE -> replicas.arrive(draft, state(draft, move), move.to());
+            case REVERT -> replicas.arrive(draft, state(draft, move), move.from());
+            case COPY -> {
+                PartitionState state = state(draft, move);
+                if (state.movement().bytesPerSecond() != rate) {
+                    draft.put(state.withAssignment(
+                            state.replicas(), state.movement().withRate(rate)));
+                }
+            }
+            case BEGIN, AWAIT_DELETION, END_CANCELLED, ABANDON -> {}
+        }
+    }
+
+    private static Mark marked(MoveSteps.Action action, Mark before) {
+        return switch (action) {
+            case END_DONE -> Mark.DONE;
+            case END_CANCELLED -> Mark.CANCELLED;
+            case ABANDON -> Mark.TOPIC_DELETED;
+            case BEGIN, COPY, COMPLETE, REVERT, AWAIT_DELETION -> before;
+        };
+    }
+
+    private static PartitionState state(ClusterDraft draft, PartitionMove move) {
+        return Objects.requireNonNull(draft.partition(move.partition()));
+    }
+
+    private static void record(ClusterDraft draft, Reassignment before, List<Mark> marks) {
+        Reassignment next = before.with(before.state(), marks);
+        if (marks.stream().allMatch(Mark::hasEnded)) {
+            long last = draft.reassignments.now().values().stream()
+                    .mapToLong(Reassignment::endNumber)
+                    .max()
+                    .orElse(0);
+            next = next.ended(last + 1);
+            draft.notice(Notice.Kind.REASSIGNMENT_ENDED, "reassignment " + next.id() + " is " + next.state());
+        }
+        if (!next.equals(before)) {
+            draft.putReassignment(next);
+        }
+    }
+
+    private static void forgetOldest(ClusterDraft draft) {
+        List<Reassignment> latestFirst = draft.reassignments.now().values().stream()
+                .filter(each -> each.state().hasEnded())
+                .sorted(Comparator.comparingLong(Reassignment::endNumber).reversed())
+                .toList();
+        int moves = 0;
+        for (int index = 0; index < latestFirst.size(); index++) {
+            moves += latestFirst.get(index).marks().size();
+            if (index >= HISTORY || moves > HISTORY_MOVES) {
+                draft.removeReassignment(latestFirst.get(index));
+            }
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.tidemark.coordination.cluster;
+
+import io.tidemark.coordination.cluster.Reassignment.Mark;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.ReassignmentStatus.Move;
+import io.tidemark.model.ReassignmentStatus.State;
+import io.tidemark.model.ReassignmentStatus.Step;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/** What operators are told of reassignments. Pure. */
+public final class ReassignmentReport {
+    private ReassignmentReport() {}
+
+    /** Those that have not ended, the oldest first. */
+    public static List<ReassignmentStatus> underWay(ClusterState state) {
+        return of(
+                new ClusterDraft(state),
+                state.reassignments().values().stream()
+                        .filter(each -> !each.state().hasEnded())
+                        .toList());
+    }
+
+    static List<ReassignmentStatus> of(ClusterDraft draft, Collection<Reassignment> reassignments) {
+        return reassignments.stream()
+                .sorted(Comparator.comparingLong(Reassignment::acceptedAtMs))
+                .map(each -> status(draft, each))
+                .toList();
+    }
+
+    private static ReassignmentStatus status(ClusterDraft draft, Reassignment reassignment) {
+        ReassignmentSpec spec = reassignment.spec();
+        MoveSteps steps = new MoveSteps(draft.view());
+        List<Move> moves = new ArrayList<>();
+        List<MoveSteps.Next> open = new ArrayList<>();
+        for (int index = 0; index < spec.moves().size(); index++) {
+            PartitionMove move = spec.moves().get(index);
+            Mark mark = reassignment.marks().get(index);
+            MoveSteps.Next next = switch (mark) {
+                case OPEN, CANCELLING -> steps.next(move, mark, draft.partition(move.partition()));
+                case DONE -> new MoveSteps.Next(MoveSteps.Action.END_DONE);
+                case CANCELLED -> new MoveSteps.Next(MoveSteps.Action.END_CANCELLED);
+                case TOPIC_DELETED -> new MoveSteps.Next(MoveSteps.Action.ABANDON);
+            };
+            moves.add(next.isBlocked() ? new Move(move, Step.BLOCKED, next.obstacle()) : told(move, next.action()));
+            if (!mark.hasEnded()) {
+                open.add(next);
+            }
+        }
+        boolean blocked = reassignment.state() == State.RUNNING && isStuck(open, spec.batchSize());
+        return new ReassignmentStatus(
+                spec.id(),
+                spec.owner(),
+                blocked ? State.BLOCKED : reassignment.state(),
+                spec.throttleBytesPerSecond(),
+                spec.batchSize(),
+                reassignment.acceptedAtMs(),
+                moves);
+    }
+
+    /** Whether each move is blocked, or queued behind a batch of blocked ones. */
+    private static boolean isStuck(List<MoveSteps.Next> open, int batchSize) {
+        boolean full = open.stream().filter(next -> next.action().isInBatch()).count() >= batchSize;
+        return open.stream().allMatch(next -> next.isBlocked() || (full && next.action() == MoveSteps.Action.BEGIN));
+    }
+
+    private static Move told(PartitionMove move, MoveSteps.Action action) {
+        return switch (action) {
+            case BEGIN -> new Move(move, Step.QUEUED, "");
+            case COPY, COMPLETE, REVERT -> new Move(move, Step.COPYING, "");
+            case AWAIT_DELETION -> new Move(move, Step.DELETING_OLD, "");
+            case END_DONE -> new Move(move, Step.DONE, "");
+            case END_CANCELLED -> new Move(move, Step.CANCELLED, "cancelled by an operator");
+            case ABANDON -> new Move(move, Step.CANCELLED, "its topic was deleted");
+        };
+    }
+}
