@@ -27,6 +27,15 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Test
     void shouldDecideWithoutDoing() {
-        checkDeciders(named("BatchAccumulator", "FetchBuffer", "RetryRules"));
+        checkDeciders(named(
+                "BatchAccumulator",
+                "FetchBuffer",
+                "RetryRules",
+                "Planner",
+                "Draft",
+                "ReplicaBalance",
+                "LeaderBalance",
+                "PlanCheck",
+                "CopyRate"));
     }
 }

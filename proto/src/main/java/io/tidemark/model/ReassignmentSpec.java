@@ -16,6 +16,9 @@ public record ReassignmentSpec(
     /** The throttle of copies that go as fast as they can. */
     public static final long UNTHROTTLED = 0;
 
+    /** The most moves that the controller accepts as one reassignment. */
+    public static final int MAX_MOVES = 5_000;
+
     public ReassignmentSpec {
         moves = List.copyOf(moves);
     }

@@ -1,0 +1,202 @@
+package io.tidemark.client.reassign;
+
+import io.tidemark.client.net.Metadata;
+import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Where replicas are and how large they are, at one moment: all that a plan is made from.
+ *
+ * @param brokers the live ones
+ */
+public record ClusterLayout(
+        String clusterId, SortedMap<Integer, Broker> brokers, SortedMap<TopicPartition, Partition> partitions) {
+    public ClusterLayout {
+        brokers = Collections.unmodifiableSortedMap(brokers);
+        partitions = Collections.unmodifiableSortedMap(partitions);
+    }
+
+    /** Whether a live broker may get new replicas. */
+    public enum Availability {
+        READY,
+        DRAINED,
+        /** Registered, and did not say what it holds. */
+        SILENT
+    }
+
+    /**
+     * A live broker.
+     *
+     * @param rack empty if it has none
+     * @param diskBytes size of the file systems of its log directories; 0 if it is not known
+     * @param usedBytes how much of that is taken, by whatever, or is promised to running reassignments
+     */
+    public record Broker(int id, String rack, Availability availability, long diskBytes, long usedBytes) {
+        /** How full the disk is with so many bytes more; 0 if its size is not known. */
+        public double percentWith(long moreBytes) {
+            return diskBytes == 0 ? 0 : 100.0 * (usedBytes + moreBytes) / diskBytes;
+        }
+    }
+
+    /**
+     * A partition.
+     *
+     * @param copies by broker, as far as brokers told of them; strays too
+     * @param movedBy id of the reassignment that has yet to finish with it, or empty
+     */
+    public record Partition(
+            TopicId topicId,
+            TopicPartition name,
+            Metadata.Partition state,
+            Map<Integer, BrokerReplicas.Replica> copies,
+            String movedBy) {
+        /** The leader's copy, if there is a leader and it answered as one. */
+        public Optional<BrokerReplicas.Replica> leaderCopy() {
+            return Optional.ofNullable(copies.get(state.leader()))
+                    .filter(copy -> copy.role() == BrokerReplicas.Role.LEADER);
+        }
+
+        /** What a new replica has to copy: the size of the leader's log, else of the largest. */
+        public long sizeBytes() {
+            return leaderCopy()
+                    .map(BrokerReplicas.Replica::sizeBytes)
+                    .orElseGet(() -> copies.values().stream()
+                            .mapToLong(BrokerReplicas.Replica::sizeBytes)
+                            .max()
+                            .orElse(0));
+        }
+
+        /** The move from where it is now. */
+        public PartitionMove moveTo(List<Integer> target) {
+            return new PartitionMove(topicId, name, state.partitionEpoch(), state.replicas(), target);
+        }
+
+        /** Bytes appended since an earlier reading; 0 after a change of leader, since positions of two logs do not compare. */
+        long appendedSince(ClusterLayout earlier) {
+            Partition before = earlier.partitions.get(name);
+            if (before == null || before.state.leaderEpoch() != state.leaderEpoch()) {
+                return 0;
+            }
+            return leaderCopy()
+                    .flatMap(now ->
+                            before.leaderCopy().map(then -> Math.max(0, now.endPosition() - then.endPosition())))
+                    .orElse(0L);
+        }
+    }
+
+    /** Joins what the cluster, its brokers and its controller said. */
+    public static ClusterLayout of(
+            Metadata metadata, List<BrokerReplicas> reports, List<ReassignmentStatus> reassignments) {
+        Map<TopicPartition, Map<Integer, BrokerReplicas.Replica>> copies = new HashMap<>();
+        reports.forEach(report -> report.replicas()
+                .forEach(copy -> copies.computeIfAbsent(copy.partition(), name -> new TreeMap<>())
+                        .put(report.brokerId(), copy)));
+        Map<TopicPartition, String> movedBy = new HashMap<>();
+        reassignments.forEach(each -> unfinished(each).forEach(move -> movedBy.put(move.partition(), each.id())));
+        SortedMap<TopicPartition, Partition> partitions = new TreeMap<>();
+        for (Metadata.Topic topic : metadata.topics().values()) {
+            topic.partitions().forEach((number, state) -> {
+                TopicPartition name = new TopicPartition(topic.name(), number);
+                partitions.put(
+                        name,
+                        new Partition(
+                                TopicId.parse(topic.topicId()),
+                                name,
+                                state,
+                                copies.getOrDefault(name, Map.of()),
+                                movedBy.getOrDefault(name, "")));
+            });
+        }
+        Map<Integer, Long> promised = new HashMap<>();
+        reassignments.stream().flatMap(ClusterLayout::unfinished).forEach(move -> {
+            Partition partition = partitions.get(move.partition());
+            if (partition != null) {
+                move.adding().forEach(id -> promised.merge(id, CopyProgress.bytesLeft(partition, id), Long::sum));
+            }
+        });
+        SortedMap<Integer, Broker> brokers = new TreeMap<>();
+        metadata.brokers()
+                .forEach((id, broker) -> brokers.put(
+                        id,
+                        reports.stream()
+                                .filter(report -> report.brokerId() == id)
+                                .findAny()
+                                .map(report -> broker(broker, report, promised.getOrDefault(id, 0L)))
+                                .orElseGet(() -> new Broker(id, broker.rack(), Availability.SILENT, 0, 0))));
+        return new ClusterLayout(metadata.clusterId(), brokers, partitions);
+    }
+
+    /** The moves of a reassignment that are neither done nor cancelled. */
+    public static Stream<PartitionMove> unfinished(ReassignmentStatus status) {
+        return status.moves().stream()
+                .filter(move ->
+                        move.step() != ReassignmentStatus.Step.DONE && move.step() != ReassignmentStatus.Step.CANCELLED)
+                .map(ReassignmentStatus.Move::move);
+    }
+
+    private static Broker broker(Metadata.Broker broker, BrokerReplicas report, long promisedBytes) {
+        long total = report.directories().stream()
+                .mapToLong(BrokerReplicas.Directory::totalBytes)
+                .sum();
+        long usable = report.directories().stream()
+                .mapToLong(BrokerReplicas.Directory::usableBytes)
+                .sum();
+        return new Broker(
+                broker.id(),
+                broker.rack(),
+                broker.drained() ? Availability.DRAINED : Availability.READY,
+                total,
+                total - usable + promisedBytes);
+    }
+
+    /** The partition of a move, unless its topic was deleted since. */
+    public Optional<Partition> partitionOf(PartitionMove move) {
+        return Optional.ofNullable(partitions.get(move.partition()))
+                .filter(found -> found.topicId().equals(move.topicId()));
+    }
+
+    /** The partitions that are assigned to a broker, live or not. */
+    List<Partition> partitionsOn(int broker) {
+        return partitions.values().stream()
+                .filter(each -> each.state().replicas().contains(broker))
+                .toList();
+    }
+
+    /** Whether the broker may get new replicas. */
+    boolean isReady(int id) {
+        Broker broker = brokers.get(id);
+        return broker != null && broker.availability() == Availability.READY;
+    }
+
+    boolean isLive(int id) {
+        return brokers.containsKey(id);
+    }
+
+    /** Empty for a broker that has none, or is down. */
+    String rackOf(int id) {
+        Broker broker = brokers.get(id);
+        return broker == null ? "" : broker.rack();
+    }
+
+    /** In how many known racks these brokers are. */
+    int racksOf(Collection<Integer> ids) {
+        Set<String> racks = new HashSet<>();
+        ids.forEach(id -> racks.add(rackOf(id)));
+        racks.remove("");
+        return racks.size();
+    }
+}

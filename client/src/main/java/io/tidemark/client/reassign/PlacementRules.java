@@ -1,0 +1,88 @@
+package io.tidemark.client.reassign;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntToLongFunction;
+
+/**
+ * The hard rules that every move keeps, whether the planner chose it or a person (OPERATIONS 1.3).
+ *
+ * <p>A disk's peak is what it holds now and all that it receives. What leaves it is not subtracted: an old copy goes only after its move and
+ * {@code file.delete.delay.ms}, and any move may be blocked or cancelled while later ones go on. So the bound holds for every batch size and throttle.
+ *
+ * @param diskLimitPercent how full a disk that receives a copy may get
+ */
+public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
+    public PlacementRules {
+        waivers = Set.copyOf(waivers);
+    }
+
+    /** A loss of redundancy that the operator accepts where there is no other way. */
+    public enum Waiver {
+        /** A replica of a leaving broker is dropped if the remaining brokers are too few. */
+        FEWER_REPLICAS,
+        /** A partition may end in fewer racks than it is in. */
+        FEWER_RACKS
+    }
+
+    /**
+     * Why the partition may not go to the target, if it may not.
+     *
+     * @param incomingBytes what a broker receives by the moves of other partitions
+     */
+    Optional<String> objection(
+            ClusterLayout layout,
+            ClusterLayout.Partition partition,
+            List<Integer> target,
+            IntToLongFunction incomingBytes) {
+        List<Integer> origin = partition.state().replicas();
+        if (!partition.movedBy().isEmpty()) {
+            return Optional.of("reassignment " + partition.movedBy() + " is moving it");
+        }
+        if (partition.state().isOffline()) {
+            return Optional.of("it has no leader to copy from");
+        }
+        if (target.isEmpty() || new HashSet<>(target).size() < target.size()) {
+            return Optional.of("replicas must be one or more distinct brokers, not " + target);
+        }
+        if (target.size() < Math.min(origin.size(), partition.state().minIsr())) {
+            return Optional.of("replication factor " + target.size() + " is below min.insync.replicas="
+                    + partition.state().minIsr());
+        }
+        for (int id : target) {
+            // A replica that stays needs no room, but must be live: a move ends when its whole target is in sync.
+
+            Optional<String> refusal = origin.contains(id) && layout.isLive(id)
+                    ? Optional.empty()
+                    : refusal(layout, id, incomingBytes.applyAsLong(id) + partition.sizeBytes());
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+        }
+        int racks = layout.racksOf(origin);
+        if (layout.racksOf(target) < Math.min(racks, target.size()) && !waivers.contains(Waiver.FEWER_RACKS)) {
+            return Optional.of("its racks would go from " + racks + " to " + layout.racksOf(target));
+        }
+        return Optional.empty();
+    }
+
+    /** Why the broker cannot receive so many bytes, if it cannot. */
+    Optional<String> refusal(ClusterLayout layout, int id, long bytes) {
+        ClusterLayout.Broker broker = layout.brokers().get(id);
+        if (broker == null) {
+            return Optional.of("broker " + id + " is down or unknown");
+        }
+        return switch (broker.availability()) {
+            case DRAINED -> Optional.of("broker " + id + " is drained");
+            case SILENT -> Optional.of("broker " + id + " does not answer");
+            case READY ->
+                broker.percentWith(bytes) <= diskLimitPercent
+                        ? Optional.empty()
+                        : Optional.of(
+                                "the disk of broker " + id + " would be " + (long) Math.ceil(broker.percentWith(bytes))
+                                        + " % full, above the limit of " + diskLimitPercent + " %");
+        };
+    }
+}

@@ -1,0 +1,109 @@
+package io.tidemark.client.reassign;
+
+import io.tidemark.client.reassign.Draft.Entry;
+import io.tidemark.client.reassign.Draft.Load;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/** Evens out replicas and bytes, greedily from the fullest broker to the emptiest. Each step lowers a sum of squares, so it ends. */
+final class ReplicaBalance {
+    /** Brokers whose bytes differ by less than this share of the mean are even. */
+    private static final double TOLERANCE = 0.1;
+
+    /** Nor is a smaller difference than this worth a move. */
+    private static final long MIN_TOLERANCE_BYTES = 100_000_000;
+
+    private final Draft draft;
+    private final long toleranceBytes;
+
+    ReplicaBalance(Draft draft, Planner.Objective objective) {
+        this.draft = draft;
+        double meanBytes =
+                draft.ready().stream().mapToLong(load -> load.bytes).average().orElse(0);
+        this.toleranceBytes = objective == Planner.Objective.COUNT
+                ? Long.MAX_VALUE
+                : Math.max(MIN_TOLERANCE_BYTES, (long) (meanBytes * TOLERANCE));
+    }
+
+    /** Gives replicas to the receivers while another broker has two more than they. */
+    void evenCounts(Predicate<Integer> receivers) {
+        repeat(
+                Comparator.<Load>comparingInt(load -> load.replicas.size()).thenComparingLong(load -> load.bytes),
+                (from, to) -> receivers.test(to.broker) && from.replicas.size() - to.replicas.size() > 1,
+                this::give);
+    }
+
+    /** Exchanges large replicas for small ones, which keeps the counts; answers whether there was any to exchange. */
+    boolean evenBytes() {
+        return repeat(
+                Comparator.comparingLong(load -> load.bytes),
+                (from, to) -> from.bytes - to.bytes > toleranceBytes,
+                this::exchange);
+    }
+
+    private boolean give(Load from, Load to) {
+        long gapBytes = from.bytes - to.bytes;
+        // Replicas of this size close the gap in bytes together with the gap in numbers; without one, the smallest cost
+        // least.
+        long wantedBytes = gapBytes > toleranceBytes ? gapBytes / (from.replicas.size() - to.replicas.size()) : 0;
+        Optional<Entry> given = from.nearest(wantedBytes, entry -> draft.mayShift(entry, from, to));
+        given.ifPresent(entry -> draft.shift(entry, from, to, "balance replicas"));
+        return given.isPresent();
+    }
+
+    private boolean exchange(Load from, Load to) {
+        long gapBytes = from.bytes - to.bytes;
+        Entry small = to.nearest(0, entry -> draft.mayShift(entry, to, from)).orElse(null);
+        if (small == null) {
+            return false;
+        }
+        Optional<Entry> large = from.nearest(small.sizeBytes + gapBytes / 2, entry -> {
+            long netBytes = entry.sizeBytes - small.sizeBytes;
+            // Much copying for a gap that hardly narrows is not worth it.
+            return Math.min(netBytes, gapBytes - netBytes) > entry.sizeBytes * TOLERANCE
+                    && draft.mayShift(entry, from, to);
+        });
+        large.ifPresent(entry -> {
+            draft.shift(entry, from, to, "balance bytes");
+            draft.shift(small, to, from, "balance bytes");
+        });
+        return large.isPresent();
+    }
+
+    /** Takes steps until none is left; a pair without one is not searched again before the next round. Answers whether any was taken. */
+    private boolean repeat(Comparator<Load> order, BiPredicate<Load, Load> uneven, BiPredicate<Load, Load> step) {
+        Set<List<Load>> exhausted = new HashSet<>();
+        int steps = 0;
+        int stepsBefore;
+        do {
+            stepsBefore = steps;
+            exhausted.clear();
+            while (stepOnce(draft.ready().stream().sorted(order).toList(), uneven, step, exhausted)) {
+                steps++;
+            }
+        } while (steps > stepsBefore);
+        return steps > 0;
+    }
+
+    private static boolean stepOnce(
+            List<Load> emptiestFirst,
+            BiPredicate<Load, Load> uneven,
+            BiPredicate<Load, Load> step,
+            Set<List<Load>> exhausted) {
+        for (Load to : emptiestFirst) {
+            for (int i = emptiestFirst.size() - 1; uneven.test(emptiestFirst.get(i), to); i--) {
+                Load from = emptiestFirst.get(i);
+                if (!exhausted.contains(List.of(from, to)) && step.test(from, to)) {
+                    return true;
+                }
+                exhausted.add(List.of(from, to));
+            }
+        }
+        return false;
+    }
+}
