@@ -6,6 +6,7 @@ import io.tidemark.cli.dev.DevCommand;
 import io.tidemark.cli.errors.ErrorCommand;
 import io.tidemark.cli.log.LogCommand;
 import io.tidemark.cli.perf.PerfCommand;
+import io.tidemark.cli.reassign.ReassignCommand;
 import io.tidemark.cli.records.ConsumeCommand;
 import io.tidemark.cli.records.ProduceCommand;
 import io.tidemark.cli.topic.BrokerCommand;
@@ -50,6 +51,7 @@ final class Commands {
             new Entry("partition", "Find and change single partitions.", () -> PartitionCommand.class),
             new Entry("broker", "Show brokers.", () -> BrokerCommand.class),
             new Entry("cluster", "Show the cluster and whether it is well.", () -> ClusterCommand.class),
+            new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
             new Entry("produce", "Write each line of a file as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Read committed records of a topic.", () -> ConsumeCommand.class),
             new Entry("perf", "Measure producers and consumers.", () -> PerfCommand.class),

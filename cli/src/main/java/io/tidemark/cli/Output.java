@@ -104,6 +104,14 @@ public final class Output {
         }
     }
 
+    /** One reading of work under way, for {@code -o jsonl} alone: the other formats show only how it ends. */
+    public void event(Supplier<JsonObject> json) {
+        if (format == Format.jsonl) {
+            json(json.get());
+            out.flush();
+        }
+    }
+
     /** A line for people alone, after a table. */
     public void remark(String text) {
         if (format == Format.table) {

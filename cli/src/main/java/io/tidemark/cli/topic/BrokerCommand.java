@@ -5,6 +5,7 @@ import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.reassign.DecommissionCommand;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.Endpoint;
 import java.util.List;
@@ -19,7 +20,12 @@ import picocli.CommandLine.Mixin;
         description = "Show brokers.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker list", "  tidemark broker list -o json -b 10.0.0.1:9092,10.0.0.2:9092"},
-        subcommands = {BrokerCommand.ListAll.class})
+        subcommands = {
+            BrokerCommand.ListAll.class,
+            DecommissionCommand.Start.class,
+            DecommissionCommand.Status.class,
+            DecommissionCommand.Undo.class
+        })
 public final class BrokerCommand {
     /** A broker and what it does. */
     private record Row(Metadata.Broker broker, long leads, boolean controller) {}

@@ -1,0 +1,168 @@
+package io.tidemark.cli.reassign;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.Confirmation;
+import io.tidemark.cli.DryRun;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.client.reassign.ClusterLayout;
+import io.tidemark.model.ReassignmentAction;
+import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.TopicPartition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that change a reassignment while it is active. */
+abstract class AlterCommand extends SessionCommand {
+    @Parameters(index = "0", paramLabel = "ID", description = "the reassignment")
+    String id = "";
+
+    @Mixin
+    DryRun dryRun = new DryRun();
+
+    /**
+     * Carries the action out, unless this is a dry run, and says how the reassignment stands; answers the exit code.
+     *
+     * @param effect of the action, for people
+     */
+    final int alter(Session session, ReassignmentStatus before, ReassignmentAction action, String effect) {
+        ReassignmentStatus status = session.alter(before.id(), action, dryRun);
+        JsonObject json = StatusReport.header(status);
+        json.addProperty("dryRun", dryRun.isAsked());
+        session.output()
+                .sentence(
+                        json,
+                        status.id(),
+                        (dryRun.isAsked()
+                                        ? "dry run, nothing is changed; otherwise "
+                                        : status.id() + " is " + Notation.word(status.state()) + ": ")
+                                + effect);
+        return ExitCode.OK;
+    }
+
+    @Command(
+            name = "throttle",
+            description = "Change how fast a reassignment copies.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tidemark reassign throttle r-5f3a09c1 100MB", "  tidemark reassign throttle r-5f3a09c1 none"})
+    static final class Throttle extends AlterCommand {
+        @Parameters(
+                index = "1",
+                paramLabel = "RATE",
+                description = "per broker and second, with a unit (50MB, 400Mbit), or none")
+        private String rate = "";
+
+        @Option(
+                names = "--force",
+                description = "accept a throttle below 1MB or below the partitions' inflow; default: refuse it")
+        private boolean force;
+
+        @Override
+        int run(Session session) {
+            long bytesPerSecond = Arguments.throttle(rate);
+            ReassignmentStatus status = session.status(id);
+            if (!force) {
+                session.requireEnough(
+                        bytesPerSecond, ClusterLayout.unfinished(status).toList(), status.batchSize());
+            }
+            return alter(
+                    session,
+                    status,
+                    new ReassignmentAction.Throttle(bytesPerSecond),
+                    "the throttle goes from " + Notation.throttle(status.throttleBytesPerSecond()) + " to "
+                            + Notation.throttle(bytesPerSecond));
+        }
+    }
+
+    @Command(
+            name = "pause",
+            description = "Begin no further moves of a reassignment.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tidemark reassign pause r-5f3a09c1", "  tidemark reassign pause r-5f3a09c1 --hard"})
+    static final class Pause extends AlterCommand {
+        @Option(names = "--hard", description = "also stop the copying; default: moves under way finish")
+        private boolean hard;
+
+        @Override
+        int run(Session session) {
+            return hard
+                    ? alter(session, session.status(id), new ReassignmentAction.HardPause(), "copying stops")
+                    : alter(
+                            session,
+                            session.status(id),
+                            new ReassignmentAction.Pause(),
+                            "moves under way finish, and no others begin");
+        }
+    }
+
+    @Command(
+            name = "resume",
+            description = "Let a paused reassignment go on.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tidemark reassign resume r-5f3a09c1", "  tidemark reassign resume r-5f3a09c1 -o json"})
+    static final class Resume extends AlterCommand {
+        @Override
+        int run(Session session) {
+            return alter(session, session.status(id), new ReassignmentAction.Resume(), "its moves go on");
+        }
+    }
+
+    @Command(
+            name = "cancel",
+            description = {
+                "Send unfinished moves back to their origin and delete their partial copies.",
+                "TOPIC/PARTITION in the place of ID cancels that move alone. Finished moves stay: see rollback.",
+                "Asks on a terminal; elsewhere it needs --yes."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  tidemark reassign cancel r-5f3a09c1 --wait", "  tidemark reassign cancel orders/3 --yes"})
+    static final class Cancel extends AlterCommand {
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Mixin
+        private Watch watch = new Watch();
+
+        @Override
+        int run(Session session) {
+            if (id.contains("/")) {
+                return cancelMove(session, Arguments.partition(id));
+            }
+            ReassignmentStatus status = session.status(id);
+            String effect =
+                    confirmed(Notation.count(ClusterLayout.unfinished(status).count(), "partition"));
+            if (watch.isWanted() && !dryRun.isAsked()) {
+                return watch.await(
+                        session,
+                        session.alter(id, new ReassignmentAction.Cancel(), dryRun),
+                        ReassignmentStatus.State.CANCELLED);
+            }
+            return alter(session, status, new ReassignmentAction.Cancel(), effect);
+        }
+
+        private int cancelMove(Session session, TopicPartition partition) {
+            if (watch.isWanted()) {
+                throw new CommandFailure(
+                        ExitCode.USAGE, "--wait waits for a whole reassignment, not for one partition");
+            }
+            ReassignmentStatus status = session.active().stream()
+                    .filter(each -> ClusterLayout.unfinished(each)
+                            .anyMatch(move -> move.partition().equals(partition)))
+                    .findAny()
+                    .orElseThrow(() -> new CommandFailure(
+                            ExitCode.FAILED, "no reassignment is moving " + id, "tidemark reassign list"));
+            return alter(session, status, new ReassignmentAction.CancelMove(partition), confirmed(id));
+        }
+
+        /** Asks the person, unless this is a dry run; answers the effect. */
+        private String confirmed(String partitions) {
+            String effect = partitions + " will go back to the origin, and partial copies are deleted";
+            if (!dryRun.isAsked()) {
+                confirmation.require(effect + ".", "nothing is cancelled");
+            }
+            return effect;
+        }
+    }
+}

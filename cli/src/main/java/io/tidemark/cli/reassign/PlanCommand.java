@@ -1,0 +1,145 @@
+package io.tidemark.cli.reassign;
+
+import io.tidemark.client.reassign.ClusterLayout;
+import io.tidemark.client.reassign.Plan;
+import io.tidemark.client.reassign.Planner;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark reassign plan}. */
+@Command(
+        name = "plan",
+        description = {
+            "Work out the moves that reach a goal; changes nothing.",
+            "  add-broker ID,..     give these brokers their share",
+            "  decommission ID,..   move everything off these brokers",
+            "  replace OLD=NEW ..   put one broker in the place of another",
+            "  rebalance            even out replicas, bytes and leaders",
+            "  leaders              even out preferred leaders; copies nothing",
+            "  repair-racks         spread each partition over the racks",
+            "  set-rf TOPIC=N ..    change replication factors",
+            "  move T/P=ID,.. ..    give partitions exactly these replicas",
+            "Exit status 2: some partitions cannot reach the goal; each is listed."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  tidemark reassign plan add-broker 4,5 -f plan.json",
+            "  tidemark reassign plan rebalance --max-bytes 500GB -f plan.json",
+            "  tidemark reassign plan move orders/0=1,2,3 -f plan.json"
+        })
+final class PlanCommand extends SessionCommand {
+    @Parameters(index = "0", paramLabel = "GOAL", description = "one of the goals above")
+    private String goal = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "ARGUMENT",
+            description = "brokers, topics or partitions, as the goal needs them")
+    private List<String> words = new ArrayList<>();
+
+    @Option(
+            names = "--topics",
+            paramLabel = "REGEX",
+            description = "only topics whose whole name matches; default: all")
+    private Pattern topics = Pattern.compile(".*");
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "REGEX",
+            description = "no topics whose whole name matches; default: none")
+    private Pattern excluded = Pattern.compile("");
+
+    @Option(
+            names = "--max-moves",
+            paramLabel = "N",
+            description =
+                    "move at most so many partitions; default ${DEFAULT-VALUE}, the most that a reassignment takes")
+    private int maxMoves = ReassignmentSpec.MAX_MOVES;
+
+    @Option(
+            names = "--max-bytes",
+            paramLabel = "SIZE",
+            description = "copy at most so much, such as 500GB; default: no limit")
+    private @Nullable String maxBytes;
+
+    @Option(
+            names = "--objective",
+            paramLabel = "WHAT",
+            description = "count evens out replicas by moving the smallest, bytes also their sizes; default bytes")
+    private Planner.Objective objective = Planner.Objective.BYTES;
+
+    @Mixin
+    private RuleOptions rules = new RuleOptions();
+
+    @Mixin
+    private Proposal proposal = new Proposal();
+
+    @Override
+    int run(Session session) {
+        Function<Planner, Plan> wanted = goal();
+        long limitBytes = maxBytes == null ? Long.MAX_VALUE : Arguments.bytes(maxBytes);
+        if (maxMoves < 1 || maxMoves > ReassignmentSpec.MAX_MOVES) {
+            throw Arguments.expected("--max-moves from 1 to " + ReassignmentSpec.MAX_MOVES, String.valueOf(maxMoves));
+        }
+        ClusterLayout layout = session.layout();
+        Predicate<String> selected =
+                topics.asMatchPredicate().and(excluded.asMatchPredicate().negate());
+        if (layout.partitions().keySet().stream().map(TopicPartition::topic).noneMatch(selected)) {
+            session.output().note("no topic is selected");
+        }
+        return proposal.offer(
+                rules.plan(layout, selected, wanted).limitedTo(maxMoves, limitBytes), layout, session.output());
+    }
+
+    private Function<Planner, Plan> goal() {
+        return switch (goal) {
+            case "add-broker" -> with(brokers(), (planner, added) -> planner.addBrokers(added, objective));
+            case "decommission" -> with(brokers(), Planner::decommission);
+            case "replace" ->
+                with(Arguments.pairs(words, "OLD=NEW", Arguments::number, Arguments::number), Planner::replace);
+            case "rebalance" -> alone(planner -> planner.rebalance(objective));
+            case "leaders" -> alone(Planner::leaders);
+            case "repair-racks" -> alone(Planner::repairRacks);
+            case "set-rf" ->
+                with(
+                        Arguments.pairs(words, "TOPIC=N", topic -> topic, Arguments::number),
+                        Planner::setReplicationFactors);
+            case "move" ->
+                with(
+                        Arguments.pairs(words, "TOPIC/PARTITION=ID,..", Arguments::partition, Arguments::brokers),
+                        Planner::move);
+            default ->
+                throw Arguments.expected(
+                        "add-broker, decommission, replace, rebalance, leaders, repair-racks, set-rf or move", goal);
+        };
+    }
+
+    private Set<Integer> brokers() {
+        return new TreeSet<>(Arguments.brokers(String.join(",", words)));
+    }
+
+    private Function<Planner, Plan> alone(Function<Planner, Plan> wanted) {
+        if (!words.isEmpty()) {
+            throw Arguments.expected("nothing after " + goal, words.get(0));
+        }
+        return wanted;
+    }
+
+    /** The argument is read before the cluster is asked, so that a slip is told at once. */
+    private static <T> Function<Planner, Plan> with(T argument, BiFunction<Planner, T, Plan> wanted) {
+        return planner -> wanted.apply(planner, argument);
+    }
+}

@@ -1,0 +1,124 @@
+package io.tidemark.cli.reassign;
+
+import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.DryRun;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Output;
+import io.tidemark.cli.dev.Pause;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.net.Metadata;
+import io.tidemark.client.reassign.ClusterLayout;
+import io.tidemark.client.reassign.CopyRate;
+import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.ReassignmentAction;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.SystemClock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One command's connection to the cluster and its output. A question that gets no answer fails the command. */
+record Session(ClusterOptions cluster, Admin admin, Output output) {
+    static final Clock CLOCK = new SystemClock();
+
+    /** Between the two readings that a rate is made of. */
+    static final Duration SAMPLE = Duration.ofSeconds(1);
+
+    /** A broker that takes longer to say what it holds is taken for silent. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** The cluster now; all brokers are asked at once. */
+    ClusterLayout layout() {
+        List<ReassignmentStatus> reassignments = reassignments();
+        Metadata metadata = cluster.answer("cannot describe the cluster", admin.describeCluster());
+        List<CompletableFuture<Optional<BrokerReplicas>>> asked = metadata.brokers().values().stream()
+                .map(broker -> admin.describeReplicas(broker.client())
+                        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                        .handle((report, silence) -> Optional.ofNullable(report)))
+                .toList();
+        return ClusterLayout.of(
+                metadata,
+                asked.stream().flatMap(answer -> answer.join().stream()).toList(),
+                reassignments);
+    }
+
+    /** All that the controller knows, oldest first. */
+    List<ReassignmentStatus> reassignments() {
+        return cluster.answer("cannot list reassignments", admin.listReassignments()).stream()
+                .sorted(Comparator.comparingLong(ReassignmentStatus::acceptedAtMs))
+                .toList();
+    }
+
+    List<ReassignmentStatus> active() {
+        return reassignments().stream().filter(each -> !each.state().hasEnded()).toList();
+    }
+
+    ReassignmentStatus status(String id) {
+        return cluster.answer("cannot describe reassignment " + id, admin.describeReassignment(id));
+    }
+
+    /** The named reassignment; without a name the only active one, else the newest. */
+    ReassignmentStatus statusOrLatest(@Nullable String id) {
+        if (id != null) {
+            return status(id);
+        }
+        List<ReassignmentStatus> active = active();
+        if (active.size() > 1) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, active.size() + " reassignments are active: name one", "tidemark reassign list");
+        }
+        return (active.isEmpty() ? reassignments() : active)
+                .stream()
+                        .reduce((older, newer) -> newer)
+                        .orElseThrow(() -> new CommandFailure(
+                                ExitCode.FAILED, "there is no reassignment", "tidemark reassign plan --help"));
+    }
+
+    ReassignmentStatus alter(String id, ReassignmentAction action, DryRun dryRun) {
+        return cluster.answer("cannot change reassignment " + id, admin.alterReassignment(id, action, dryRun.effect()));
+    }
+
+    /** Refuses a throttle that is below the floor, or under which the moves would never catch up with their producers. */
+    void requireEnough(long throttleBytesPerSecond, List<PartitionMove> moves, int batchSize) {
+        if (throttleBytesPerSecond == ReassignmentSpec.UNTHROTTLED) {
+            return;
+        }
+        String throttle = "a throttle of " + Notation.throttle(throttleBytesPerSecond);
+        if (throttleBytesPerSecond < Arguments.MIN_THROTTLE_BYTES_PER_SECOND) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    throttle + " is below " + Notation.throttle(Arguments.MIN_THROTTLE_BYTES_PER_SECOND),
+                    "check the unit, or use --force");
+        }
+        ClusterLayout before = layout();
+        long startNs = CLOCK.monotonicNs();
+        pause(SAMPLE);
+        long inflow = Math.round(CopyRate.bytesToKeepUp(moves, batchSize, before, layout()) / secondsSince(startNs));
+        if (throttleBytesPerSecond <= inflow) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    throttle + " would never finish: one broker needs " + Notation.throttle(inflow)
+                            + " just to keep up with producers",
+                    "use a throttle above " + Notation.throttle(inflow) + ", or --force");
+        }
+    }
+
+    static double secondsSince(long startNs) {
+        return (CLOCK.monotonicNs() - startNs) / 1e9;
+    }
+
+    static void pause(Duration time) {
+        boolean unused = Pause.until(() -> false, time);
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CommandFailure(ExitCode.INTERRUPTED, "interrupted");
+        }
+    }
+}

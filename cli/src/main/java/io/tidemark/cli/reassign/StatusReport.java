@@ -1,0 +1,158 @@
+package io.tidemark.cli.reassign;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.Listing;
+import io.tidemark.cli.Output;
+import io.tidemark.cli.Units;
+import io.tidemark.client.reassign.CopyProgress;
+import io.tidemark.client.reassign.CopyRate;
+import io.tidemark.model.ReassignmentStatus;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** One reading of a reassignment, as it is shown. Bytes that are not known are shown as such, never as 0. */
+record StatusReport(CopyProgress progress, CopyRate rate) {
+    static final Listing<ReassignmentStatus> REASSIGNMENTS = Listing.<ReassignmentStatus>of(
+                    StatusReport::header, ReassignmentStatus::id)
+            .text("ID", ReassignmentStatus::id)
+            .text("STATE", each -> Notation.word(each.state()))
+            .amount("DONE", each -> done(each) + "/" + each.moves().size())
+            .amount("THROTTLE", each -> Notation.throttle(each.throttleBytesPerSecond()))
+            .text("OWNER", ReassignmentStatus::owner)
+            .text("ACCEPTED", each -> Notation.time(each.acceptedAtMs()));
+
+    private static final Listing<CopyProgress.Move> MOVES = Listing.<CopyProgress.Move>of(
+                    StatusReport::move, StatusReport::name)
+            .text("PARTITION", StatusReport::name)
+            .text("FROM", each -> Notation.ids(each.status().move().from()))
+            .text("TO", each -> Notation.ids(each.status().move().to()))
+            .amount("TOTAL", each -> Units.bytes(each.totalBytes()))
+            .amount("LEFT", each -> each.isKnown() ? Units.bytes(each.bytesLeft()) : "?")
+            .text("STEP", each -> step(each.status()));
+
+    private static final Listing<Flow> BROKERS = Listing.<Flow>of(Flow::json, each -> String.valueOf(each.broker()))
+            .number("BROKER", Flow::broker)
+            .amount("LEFT IN", each -> Units.bytes(each.inBytes()))
+            .amount("LEFT OUT", each -> Units.bytes(each.outBytes()));
+
+    /** What a broker has yet to receive and to send. */
+    private record Flow(int broker, long inBytes, long outBytes) {
+        Flow plus(Flow other) {
+            return new Flow(broker, inBytes + other.inBytes, outBytes + other.outBytes);
+        }
+
+        JsonObject json() {
+            JsonObject json = new JsonObject();
+            json.addProperty("id", broker);
+            json.addProperty("inBytesLeft", inBytes);
+            json.addProperty("outBytesLeft", outBytes);
+            return json;
+        }
+    }
+
+    ReassignmentStatus status() {
+        return progress.status();
+    }
+
+    void print(Output output) {
+        if (!output.isForPrograms()) {
+            PlanReport.table(output, MOVES, progress.moves());
+            PlanReport.table(output, BROKERS, flows());
+        }
+        printSummary(output);
+    }
+
+    void printSummary(Output output) {
+        String pace = status().state().hasEnded()
+                ? ""
+                : "\nthrottle " + Notation.throttle(status().throttleBytesPerSecond()) + ", inflow "
+                        + Units.bytes(rate.inflowBytesPerSecond()) + "/s, batch " + status().batchSize() + ", owner "
+                        + status().owner() + ", accepted " + Notation.time(status().acceptedAtMs());
+        output.sentence(json(), status().id(), status().id() + " " + line() + pace);
+    }
+
+    /** Short enough for one line of a terminal. */
+    String line() {
+        String moves = Notation.word(status().state()) + ": " + done(status()) + "/"
+                + status().moves().size() + " done";
+        if (status().state().hasEnded()) {
+            return moves;
+        }
+        if (!progress.isKnown()) {
+            return moves + ", bytes left unknown: a leader does not answer";
+        }
+        long total = progress.totalBytes();
+        return moves
+                + (total == 0
+                        ? ""
+                        : ", " + 100 * (total - progress.bytesLeft()) / total + " %, "
+                                + Units.bytes(progress.bytesLeft()) + " left")
+                + (rate.seconds() == 0 ? "" : ", " + Units.bytes(rate.bytesPerSecond()) + "/s")
+                + rate.etaSeconds(progress)
+                        .map(seconds -> ", ETA " + Units.seconds(seconds))
+                        .orElse("");
+    }
+
+    static String step(ReassignmentStatus.Move move) {
+        return Notation.word(move.step()) + (move.reason().isEmpty() ? "" : ": " + move.reason());
+    }
+
+    JsonObject json() {
+        JsonObject json = header(status());
+        json.addProperty("totalBytes", progress.totalBytes());
+        json.addProperty("bytesLeft", progress.isKnown() ? progress.bytesLeft() : null);
+        json.addProperty("bytesPerSecond", rate.seconds() == 0 ? null : rate.bytesPerSecond());
+        json.addProperty("inflowBytesPerSecond", rate.seconds() == 0 ? null : rate.inflowBytesPerSecond());
+        json.addProperty(
+                "etaMs",
+                rate.etaSeconds(progress).map(TimeUnit.SECONDS::toMillis).orElse(null));
+        json.add("brokers", Notation.array(flows(), Flow::json));
+        json.add("moves", Notation.array(progress.moves(), StatusReport::move));
+        return json;
+    }
+
+    static JsonObject header(ReassignmentStatus status) {
+        JsonObject json = new JsonObject();
+        json.addProperty("id", status.id());
+        json.addProperty("state", Notation.word(status.state()));
+        json.addProperty("owner", status.owner());
+        json.addProperty("acceptedAtMs", status.acceptedAtMs());
+        json.addProperty("throttleBytesPerSecond", status.throttleBytesPerSecond());
+        json.addProperty("batchSize", status.batchSize());
+        json.addProperty("movesDone", done(status));
+        json.addProperty("movesTotal", status.moves().size());
+        return json;
+    }
+
+    private Collection<Flow> flows() {
+        SortedMap<Integer, Flow> flows = new TreeMap<>();
+        progress.moves().stream()
+                .filter(CopyProgress.Move::isKnown)
+                .forEach(move -> move.leftBytes().forEach((target, bytes) -> {
+                    flows.merge(target, new Flow(target, bytes, 0), Flow::plus);
+                    flows.merge(move.source(), new Flow(move.source(), 0, bytes), Flow::plus);
+                }));
+        return flows.values();
+    }
+
+    private static long done(ReassignmentStatus status) {
+        return status.moves().stream()
+                .filter(move -> move.step() == ReassignmentStatus.Step.DONE)
+                .count();
+    }
+
+    private static String name(CopyProgress.Move move) {
+        return Notation.name(move.status().move().partition());
+    }
+
+    private static JsonObject move(CopyProgress.Move move) {
+        JsonObject json = Notation.move(move.status().move());
+        json.addProperty("step", Notation.word(move.status().step()));
+        json.addProperty("reason", move.status().reason());
+        json.addProperty("totalBytes", move.totalBytes());
+        json.addProperty("bytesLeft", move.isKnown() ? move.bytesLeft() : null);
+        return json;
+    }
+}

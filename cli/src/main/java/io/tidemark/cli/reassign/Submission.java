@@ -1,0 +1,134 @@
+package io.tidemark.cli.reassign;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.Confirmation;
+import io.tidemark.cli.DryRun;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.reassign.ClusterLayout;
+import io.tidemark.client.reassign.PlacementRules;
+import io.tidemark.client.reassign.Plan;
+import io.tidemark.client.reassign.PlanCheck;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.runtime.SystemRandomness;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Takes a plan to the controller: checks, prompt, compare-and-set. Mixed into the commands that start a reassignment. */
+final class Submission {
+    private static final String WHAT = "cannot start the reassignment";
+    private static final int ATTEMPTS = 10;
+    private static final Duration NEWS_TRAVELS = Duration.ofMillis(300);
+
+    @Mixin
+    private ThrottleOption throttle = new ThrottleOption();
+
+    @Option(
+            names = "--batch",
+            paramLabel = "N",
+            defaultValue = "10",
+            description = "partitions that move at once; default ${DEFAULT-VALUE}")
+    private int batchSize;
+
+    @Option(
+            names = "--force",
+            description = "accept a throttle below 1MB or below the partitions' inflow; default: refuse it")
+    private boolean force;
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
+
+    /**
+     * Shows the plan, makes every check and asks the person. Fails the command unless all agree.
+     *
+     * @param effect what is asked about, beside the moves
+     * @return whether to go on: not in a dry run
+     */
+    boolean approve(Session session, PlanCheck check, ClusterLayout layout, String effect) {
+        if (batchSize < 1) {
+            throw Arguments.expected("a --batch from 1", String.valueOf(batchSize));
+        }
+        if (dryRun.isAsked() || !session.output().isForPrograms()) {
+            report(check, layout).print(session.output());
+        }
+        List<PartitionMove> moves = moves(check);
+        if (!force && !moves.isEmpty()) {
+            session.requireEnough(throttle.bytesPerSecond(), moves, batchSize);
+        }
+        if (!dryRun.isAsked()) {
+            confirmation.require(effect + ": " + report(check, layout).cost() + ".", "nothing is changed");
+            return true;
+        }
+        if (!moves.isEmpty()) {
+            session.cluster().answer(WHAT, session.admin().checkReassignment(spec("dry-run", moves)));
+        }
+        session.output().progress("dry run: it would be accepted; nothing is changed");
+        return false;
+    }
+
+    PlanReport report(PlanCheck check, ClusterLayout layout) {
+        return new PlanReport(check, layout, throttle.bytesPerSecond());
+    }
+
+    /** Starts the approved moves. They are checked again, since the prompt may have stood for long, and again whenever an epoch moves on meanwhile. */
+    ReassignmentStatus start(Session session, Plan approved, PlacementRules rules, String idPrefix) {
+        String id = idPrefix + HexFormat.of().toHexDigits((int) new SystemRandomness().nextLong());
+        for (int attempt = 1; ; attempt++) {
+            CompletableFuture<ReassignmentStatus> answer =
+                    session.admin().startReassignment(spec(id, moves(PlanCheck.of(approved, session.layout(), rules))));
+            if (attempt == ATTEMPTS
+                    || !answer.handle((accepted, failure) -> isStale(failure)).join()) {
+                return session.cluster().answer(WHAT + " " + id, answer);
+            }
+            Session.pause(NEWS_TRAVELS);
+        }
+    }
+
+    /** Tells of a reassignment that was accepted, and waits for it if that is wanted; answers the exit code. */
+    static int announce(Session session, ReassignmentStatus status, Watch watch) {
+        String sentence = "reassignment " + status.id() + " is " + Notation.word(status.state());
+        if (watch.isWanted()) {
+            session.output().progress(sentence);
+            return watch.await(session, status, ReassignmentStatus.State.COMPLETED);
+        }
+        JsonObject json = StatusReport.header(status);
+        json.add("moves", Notation.array(status.moves(), each -> Notation.move(each.move())));
+        session.output().sentence(json, status.id(), sentence);
+        session.output().progress("next: " + Watch.attach(status));
+        return ExitCode.OK;
+    }
+
+    private static boolean isStale(@Nullable Throwable failure) {
+        return failure instanceof TidemarkException refusal && refusal.error() == ErrorCode.INVALID_UPDATE_VERSION;
+    }
+
+    private static List<PartitionMove> moves(PlanCheck check) {
+        if (!check.conflicts().isEmpty()) {
+            Plan.Problem first = check.conflicts().get(0);
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "nothing is started: the plan has "
+                            + Notation.count(check.conflicts().size(), "conflict") + "; "
+                            + Notation.name(first.partition()) + ": " + first.reason(),
+                    "remove the cause, or make a new plan");
+        }
+        return check.remaining().moves().stream().map(Plan.Move::move).toList();
+    }
+
+    private ReassignmentSpec spec(String id, List<PartitionMove> moves) {
+        return new ReassignmentSpec(
+                id, System.getProperty("user.name", "unknown"), throttle.bytesPerSecond(), batchSize, moves);
+    }
+}

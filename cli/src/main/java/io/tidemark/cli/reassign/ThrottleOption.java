@@ -1,0 +1,18 @@
+package io.tidemark.cli.reassign;
+
+import picocli.CommandLine.Option;
+
+/** {@code --throttle}: the limit of a reassignment, or what the time of a plan is estimated with. */
+final class ThrottleOption {
+    @Option(
+            names = "--throttle",
+            paramLabel = "RATE",
+            defaultValue = "50MB",
+            description = "what each broker may send, and receive, per second for new replicas,"
+                    + " with a unit (50MB, 400Mbit), or none; default ${DEFAULT-VALUE}")
+    private String rate = "";
+
+    long bytesPerSecond() {
+        return Arguments.throttle(rate);
+    }
+}

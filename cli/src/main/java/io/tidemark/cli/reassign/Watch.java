@@ -1,0 +1,134 @@
+package io.tidemark.cli.reassign;
+
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Output;
+import io.tidemark.cli.Progress;
+import io.tidemark.cli.ProgressOption;
+import io.tidemark.client.reassign.CopyProgress;
+import io.tidemark.client.reassign.CopyRate;
+import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.TopicPartition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Reads a reassignment again and again; mixed into the commands that can wait for one. */
+final class Watch {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    @Mixin
+    private ProgressOption progressOption = new ProgressOption();
+
+    @Option(
+            names = {"--wait", "--watch"},
+            description = "show progress until the reassignment ends, at most for --timeout if that is given;"
+                    + " default: return at once")
+    private boolean wanted;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "SECONDS",
+            defaultValue = "1",
+            description = "seconds between two readings, at least 1; default ${DEFAULT-VALUE}")
+    private int intervalSeconds;
+
+    /** A report and the time at which its sizes were read. */
+    private record Reading(StatusReport report, long atNs) {
+        static Reading first(Session session, ReassignmentStatus status) {
+            return new Reading(
+                    new StatusReport(CopyProgress.of(status, session.layout()), CopyRate.UNKNOWN),
+                    Session.CLOCK.monotonicNs());
+        }
+
+        Reading next(Session session) {
+            CopyProgress now = CopyProgress.of(session.status(report.status().id()), session.layout());
+            return new Reading(
+                    new StatusReport(now, report.rate().next(report.progress(), now, Session.secondsSince(atNs))),
+                    Session.CLOCK.monotonicNs());
+        }
+
+        boolean hasEnded() {
+            return report.status().state().hasEnded();
+        }
+    }
+
+    boolean isWanted() {
+        return wanted;
+    }
+
+    /** How it stands, from two readings if there is a rate to tell. */
+    static StatusReport look(Session session, ReassignmentStatus status) {
+        Reading first = Reading.first(session, status);
+        if (first.hasEnded()) {
+            return first.report();
+        }
+        Session.pause(Session.SAMPLE);
+        return first.next(session).report();
+    }
+
+    /** Follows it to its end and prints that; answers the exit code, which is OK for the expected end alone. */
+    int await(Session session, ReassignmentStatus status, ReassignmentStatus.State expected) {
+        StatusReport last = follow(session, status);
+        last.printSummary(session.output());
+        if (!last.status().state().hasEnded()) {
+            throw new CommandFailure(ExitCode.TIMED_OUT, "--timeout ran out; the cluster goes on", attach(status));
+        }
+        return last.status().state() == expected ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private StatusReport follow(Session session, ReassignmentStatus status) {
+        Output output = session.output();
+        long startNs = Session.CLOCK.monotonicNs();
+        // The default of --timeout suits one answer; a move may take days.
+        long limitNs = command.commandLine().getParseResult().hasMatchedOption("--timeout")
+                ? session.cluster().timeout().toNanos()
+                : Long.MAX_VALUE;
+        Reading reading = Reading.first(session, status);
+        AtomicReference<String> line = new AtomicReference<>(reading.report().line());
+        Map<TopicPartition, ReassignmentStatus.Step> told = new HashMap<>();
+        try (Progress progress =
+                progressOption.start(progressOption.mode(output), () -> Objects.requireNonNull(line.get()))) {
+            progress.onInterrupt(() -> output.note("detached; the cluster goes on; re-attach with: " + attach(status)));
+            while (!reading.hasEnded() && Session.CLOCK.monotonicNs() - startNs < limitNs) {
+                tellNews(reading.report().status(), told, progress);
+                output.event(reading.report()::json);
+                Session.pause(Duration.ofSeconds(Math.max(1, intervalSeconds)));
+                try {
+                    reading = reading.next(session);
+                } catch (CommandFailure failure) {
+                    // A reassignment outlives a controller, and so does the wait for it.
+                    if (failure.exitCode() != ExitCode.CANNOT_CONNECT && failure.exitCode() != ExitCode.TIMED_OUT) {
+                        throw new CommandFailure(
+                                failure.exitCode(), String.valueOf(failure.getMessage()), attach(status));
+                    }
+                    progress.note(failure.getMessage() + "; trying again");
+                }
+                line.set(reading.report().line());
+            }
+            tellNews(reading.report().status(), told, progress);
+        }
+        return reading.report();
+    }
+
+    private static void tellNews(
+            ReassignmentStatus status, Map<TopicPartition, ReassignmentStatus.Step> told, Progress progress) {
+        for (ReassignmentStatus.Move move : status.moves()) {
+            if (told.put(move.move().partition(), move.step()) != move.step()
+                    && move.step() != ReassignmentStatus.Step.QUEUED) {
+                progress.step(Notation.name(move.move().partition()) + " " + StatusReport.step(move));
+            }
+        }
+    }
+
+    static String attach(ReassignmentStatus status) {
+        return "tidemark reassign status " + status.id() + " --watch";
+    }
+}
