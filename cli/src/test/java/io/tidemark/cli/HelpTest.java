@@ -20,9 +20,12 @@ final class HelpTest {
     private static final int WIDTH = 80;
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
+    /** Built once: to read all commands takes a tenth of a second. */
+    private static final CommandLine ALL = Tidemark.commandLine();
+
     static Stream<String> commands() {
         List<String> names = new ArrayList<>();
-        collect(Tidemark.commandLine().getCommandSpec(), names);
+        collect(ALL.getCommandSpec(), names);
         return names.stream();
     }
 
@@ -32,7 +35,7 @@ final class HelpTest {
     }
 
     private static CommandSpec spec(String qualifiedName) {
-        CommandLine line = Tidemark.commandLine();
+        CommandLine line = ALL;
         for (String name : qualifiedName.split(" ", -1)) {
             line = name.equals("tidemark") ? line : line.getSubcommands().get(name);
         }
@@ -66,7 +69,7 @@ final class HelpTest {
     void shouldGiveExamplesThatCanBeTyped(String name) {
         examples(spec(name)).forEach(example -> {
             String command = example.replaceAll("^.*?\\btidemark ", "").replaceAll(" *([|>)]|&&).*", "");
-            Tidemark.commandLine().parseArgs(words(command));
+            ALL.parseArgs(words(command));
         });
     }
 

@@ -27,7 +27,7 @@ final class PlanFileTest {
     private static final ClusterLayout.Partition PARTITION = new ClusterLayout.Partition(
             new TopicId(1, 2),
             NAME,
-            new Metadata.Partition(0, 1, 0, 5, List.of(1, 2), List.of(1, 2), List.of(), 1),
+            new Metadata.Partition(0, 1, 0, 5, List.of(1, 2), List.of(1, 2), List.of(), 1, List.of(), List.of()),
             Map.of(),
             "");
     private static final ClusterLayout LAYOUT =

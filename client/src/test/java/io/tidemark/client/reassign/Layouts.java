@@ -78,7 +78,16 @@ final class Layouts {
     /** Led by the first of the ISR. */
     static Metadata.Partition state(int number, int epoch, List<Integer> replicas, List<Integer> isr, int minIsr) {
         return new Metadata.Partition(
-                number, isr.isEmpty() ? -1 : isr.get(0), 0, epoch, replicas, isr, List.of(), minIsr);
+                number,
+                isr.isEmpty() ? -1 : isr.get(0),
+                0,
+                epoch,
+                replicas,
+                isr,
+                List.of(),
+                minIsr,
+                List.of(),
+                List.of());
     }
 
     Layouts apply(Plan plan) {

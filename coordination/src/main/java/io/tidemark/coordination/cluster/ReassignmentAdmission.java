@@ -15,8 +15,6 @@ import java.util.regex.Pattern;
 
 /** What speaks against a new reassignment. One objection to one move refuses all of them (OPERATIONS 1.3). */
 final class ReassignmentAdmission {
-    static final int MAX_MOVES = 5_000;
-
     /** All nodes are created in one ZooKeeper request, which must stay below 1 MiB. */
     private static final int MAX_CHUNKS = 14;
 
@@ -50,10 +48,10 @@ final class ReassignmentAdmission {
             return Optional.of("the batch size is at least 1, and the throttle is not negative");
         }
         if (moves.isEmpty()
-                || moves.size() > MAX_MOVES
+                || moves.size() > ReassignmentSpec.MAX_MOVES
                 || Reassignment.chunked(moves).size() > MAX_CHUNKS) {
-            return Optional.of("a reassignment has 1 to " + MAX_MOVES + " moves, fewer with long topic names, not "
-                    + moves.size());
+            return Optional.of("a reassignment has 1 to " + ReassignmentSpec.MAX_MOVES
+                    + " moves, fewer with long topic names, not " + moves.size());
         }
         SortedSet<TopicPartition> named = new TreeSet<>();
         return moves.stream()
