@@ -6,6 +6,8 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.wire.v1.ReplicaList;
+import java.util.List;
 import java.util.Objects;
 
 /** What all admin calls have in common; every response has the fields {@code error} and {@code error_message}. */
@@ -54,6 +56,18 @@ public final class AdminMapper {
             throw new IllegalArgumentException("a topic's name and a partition from 0 are needed");
         }
         return new TopicPartition(wire.getTopic(), wire.getPartition());
+    }
+
+    /** The messages of an assignment: for each partition its brokers. */
+    public static List<ReplicaList> replicaLists(List<List<Integer>> assignment) {
+        return assignment.stream()
+                .map(brokers -> ReplicaList.newBuilder().addAllBrokers(brokers).build())
+                .toList();
+    }
+
+    /** The assignment that the messages name. */
+    public static List<List<Integer>> assignment(List<ReplicaList> wire) {
+        return wire.stream().map(ReplicaList::getBrokersList).toList();
     }
 
     /** The constant that has the name of the wire's, without that one's first word. */

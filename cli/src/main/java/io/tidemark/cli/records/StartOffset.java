@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param position asked of the broker; null if the offset is given
  * @param offset the offset that is given, else -1
  */
-record StartOffset(@Nullable LogPosition position, long offset) {
+public record StartOffset(@Nullable LogPosition position, long offset) {
     static final String USAGE = "start, end, an offset, @TIME (ISO-8601 or epoch milliseconds), or an age as -5m";
 
     private static final Pattern OFFSET = Pattern.compile("\\d{1,19}");
@@ -28,7 +28,7 @@ record StartOffset(@Nullable LogPosition position, long offset) {
     private static final Pattern EPOCH_MS = Pattern.compile("@(\\d{1,18})");
 
     /** Reads what {@code -o} was given; the command fails before anybody is asked if it means nothing. */
-    static StartOffset parse(String text, Clock clock) {
+    public static StartOffset parse(String text, Clock clock) {
         if (text.equals("start")) {
             return new StartOffset(LogPosition.EARLIEST, -1);
         }

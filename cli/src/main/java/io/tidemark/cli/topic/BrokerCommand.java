@@ -22,6 +22,7 @@ import picocli.CommandLine.Mixin;
         footer = {"  tidemark broker list", "  tidemark broker list -o json -b 10.0.0.1:9092,10.0.0.2:9092"},
         subcommands = {
             BrokerCommand.ListAll.class,
+            BrokerLogDirs.class,
             DecommissionCommand.Start.class,
             DecommissionCommand.Status.class,
             DecommissionCommand.Undo.class

@@ -3,6 +3,7 @@ package io.tidemark.cli.topic;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.OutputOption;
 import io.tidemark.cli.TopicLookup;
@@ -20,7 +21,12 @@ import picocli.CommandLine.Parameters;
         description = "Find and change single partitions.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark partition list --under-replicated", "  tidemark partition transfer-leader orders/0 2"},
-        subcommands = {PartitionList.class, PartitionCommand.TransferLeader.class})
+        subcommands = {
+            PartitionList.class,
+            PartitionDescribe.class,
+            PartitionElect.class,
+            PartitionCommand.TransferLeader.class
+        })
 public final class PartitionCommand {
     /** Moves leadership. */
     @Command(
@@ -38,6 +44,9 @@ public final class PartitionCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
+        @Mixin
+        private DryRun dryRun = new DryRun();
+
         @Parameters(index = "0", paramLabel = "TOPIC/PARTITION", description = "which partition")
         private String partition = "";
 
@@ -54,9 +63,13 @@ public final class PartitionCommand {
             json.addProperty("partition", parsed.partition());
             json.addProperty("leader", broker);
             json.addProperty("leaderEpoch", epoch);
+            json.addProperty("changed", !dryRun.isAsked());
             output.output()
                     .sentence(
-                            json, partition, "broker " + broker + " leads " + partition + " in leader epoch " + epoch);
+                            json,
+                            partition,
+                            "broker " + broker + (dryRun.isAsked() ? " would lead " : " leads ") + partition
+                                    + " in leader epoch " + epoch);
             return ExitCode.OK;
         }
 
@@ -65,20 +78,23 @@ public final class PartitionCommand {
             if (!topic.partitions().containsKey(wanted.partition())) {
                 throw TopicLookup.noPartition(what, topic, wanted.partition());
             }
-            return cluster.answer(what, admin.transferLeader(wanted, broker));
+            return cluster.answer(what, admin.transferLeader(wanted, broker, dryRun.effect()));
         }
+    }
 
-        private static TopicPartition parse(String text) {
-            int slash = text.lastIndexOf('/');
-            try {
-                return new TopicPartition(
-                        text.substring(0, Math.max(0, slash)), Integer.parseInt(text.substring(slash + 1)));
-            } catch (IllegalArgumentException e) {
-                throw new CommandFailure(
-                        ExitCode.USAGE,
-                        "expected TOPIC/PARTITION, not \"" + text + "\"",
-                        "tidemark partition transfer-leader orders/0 2, for example");
-            }
+    /** As people write a partition. */
+    static String name(TopicPartition partition) {
+        return partition.topic() + "/" + partition.partition();
+    }
+
+    static TopicPartition parse(String text) {
+        int slash = text.lastIndexOf('/');
+        try {
+            return new TopicPartition(
+                    text.substring(0, Math.max(0, slash)), Integer.parseInt(text.substring(slash + 1)));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "expected TOPIC/PARTITION, not \"" + text + "\"", "orders/0, for example");
         }
     }
 }

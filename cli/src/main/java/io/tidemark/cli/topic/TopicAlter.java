@@ -4,12 +4,12 @@ import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.Confirmation;
+import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.OutputOption;
 import io.tidemark.cli.TopicLookup;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Wire;
-import io.tidemark.client.net.Wire.Effect;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,8 +62,8 @@ final class TopicAlter implements Callable<Integer> {
             description = "a setting for which the brokers' default is to hold again; may be repeated; default: none")
     private List<String> unset = new ArrayList<>();
 
-    @Option(names = "--dry-run", description = "say what the settings would be; default: change them")
-    private boolean dryRun;
+    @Mixin
+    private DryRun dryRun = new DryRun();
 
     @Override
     public Integer call() {
@@ -79,23 +79,24 @@ final class TopicAlter implements Callable<Integer> {
         configs.forEach(overrides::addProperty);
         JsonObject json = new JsonObject();
         json.addProperty("name", name);
-        json.addProperty("changed", !dryRun);
+        json.addProperty("changed", !dryRun.isAsked());
         json.add("configs", overrides);
         String settings = configs.isEmpty() ? "no settings of its own" : configs.toString();
-        output.output().sentence(json, name, "topic " + name + (dryRun ? " would have " : " has ") + settings);
+        output.output()
+                .sentence(json, name, "topic " + name + (dryRun.isAsked() ? " would have " : " has ") + settings);
         return ExitCode.OK;
     }
 
     private SortedMap<String, String> alter(Admin admin, String what) {
         var unused = new TopicLookup(cluster, what).find(admin, name);
-        if (!dryRun && "true".equals(set.get(UNCLEAN_ELECTION))) {
+        if (!dryRun.isAsked()
+                && "true".equals(set.getOrDefault(UNCLEAN_ELECTION, "").strip())) {
             confirmation.require(
                     name,
                     "A replica that lacks acknowledged records of " + name + " may lead then, and they are gone.",
                     "topic " + name + " is not changed");
         }
-        Effect effect = dryRun ? Effect.SAID : Effect.APPLIED;
         return cluster.answer(
-                what, admin.alterTopic(new Wire.TopicAlteration(name, new TreeMap<>(set), unset, effect)));
+                what, admin.alterTopic(new Wire.TopicAlteration(name, new TreeMap<>(set), unset, dryRun.effect())));
     }
 }

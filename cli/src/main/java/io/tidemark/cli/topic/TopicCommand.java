@@ -3,6 +3,7 @@ package io.tidemark.cli.topic;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.Confirmation;
+import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.OutputOption;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
             TopicCommand.ListAll.class,
             TopicDescribe.class,
             TopicAlter.class,
+            TopicAddPartitions.class,
             TopicCommand.Delete.class,
             TopicTrim.class
         })
@@ -95,6 +97,9 @@ public final class TopicCommand {
         @Mixin
         private Confirmation confirmation = new Confirmation();
 
+        @Mixin
+        private DryRun dryRun = new DryRun();
+
         @Parameters(paramLabel = "NAME", description = "name of the topic")
         private String name = "";
 
@@ -102,13 +107,16 @@ public final class TopicCommand {
         public Integer call() {
             String what = "cannot delete topic " + name;
             String id = new TopicLookup(cluster, what).find(name).topicId();
-            confirmation.require(
-                    name, "All records of " + name + " will be gone.", "topic " + name + " is not deleted");
-            cluster.ask(what, admin -> admin.deleteTopic(name));
+            if (!dryRun.isAsked()) {
+                confirmation.require(
+                        name, "All records of " + name + " will be gone.", "topic " + name + " is not deleted");
+                cluster.ask(what, admin -> admin.deleteTopic(name));
+            }
             JsonObject json = new JsonObject();
             json.addProperty("name", name);
             json.addProperty("topicId", id);
-            output.output().sentence(json, name, "deleted topic " + name);
+            json.addProperty("changed", !dryRun.isAsked());
+            output.output().sentence(json, name, (dryRun.isAsked() ? "would delete topic " : "deleted topic ") + name);
             return ExitCode.OK;
         }
     }

@@ -3,19 +3,25 @@ package io.tidemark.cli.topic;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Output;
 import io.tidemark.cli.OutputOption;
 import io.tidemark.cli.Progress;
 import io.tidemark.cli.ProgressOption;
+import io.tidemark.cli.TopicLookup;
 import io.tidemark.cli.dev.Pause;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
+import io.tidemark.model.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,7 +37,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark topic create orders",
-            "  tidemark topic create orders --partitions 6 --replication-factor 3",
+            "  tidemark topic create orders --replica-assignment 1:2,2:3 --if-not-exists",
             "  tidemark topic create orders -p 6 -r 3 -c min.insync.replicas=2"
         })
 final class TopicCreate implements Callable<Integer> {
@@ -43,6 +49,12 @@ final class TopicCreate implements Callable<Integer> {
 
     @Mixin
     private ProgressOption progress = new ProgressOption();
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Mixin
+    private AssignmentOption assignment = new AssignmentOption();
 
     @Parameters(paramLabel = "NAME", description = "name of the topic")
     private String name = "";
@@ -67,6 +79,11 @@ final class TopicCreate implements Callable<Integer> {
             description = "a topic setting; may be repeated; default: the cluster's settings")
     private Map<String, String> configs = new LinkedHashMap<>();
 
+    @Option(
+            names = "--if-not-exists",
+            description = "succeed if there is a topic of that name, whatever it is like; default: fail")
+    private boolean ifNotExists;
+
     @Override
     public Integer call() {
         if (partitions < 0 || replicationFactor < 0) {
@@ -77,19 +94,41 @@ final class TopicCreate implements Callable<Integer> {
 
     private int create(Admin admin) {
         Output out = output.output();
-        Wire.TopicCreation creation =
-                new Wire.TopicCreation(name, partitions, replicationFactor, new TreeMap<>(configs));
-        String id = cluster.answer("cannot create topic " + name, admin.createTopic(creation));
-        JsonObject json = new JsonObject();
-        json.addProperty("name", name);
-        json.addProperty("topicId", id);
-        out.sentence(json, name, "created topic " + name + " (id " + id + ")");
+        Wire.TopicCreation creation = new Wire.TopicCreation(
+                name, partitions, replicationFactor, new TreeMap<>(configs), assignment.parse(), dryRun.effect());
+        String what = "cannot create topic " + name;
+        CompletableFuture<String> created = admin.createTopic(creation);
+        if (ifNotExists
+                && created.handle((made, failure) -> failure instanceof TidemarkException refusal
+                                && refusal.error() == ErrorCode.TOPIC_ALREADY_EXISTS)
+                        .join()) {
+            // The name of a topic that is being deleted is taken too, and no topic is found then.
+            String existing = new TopicLookup(cluster, what + ", whose name is still taken")
+                    .find(admin, name)
+                    .topicId();
+            out.sentence(json(existing, false), name, "topic " + name + " exists already (id " + existing + ")");
+            return ExitCode.OK;
+        }
+        String id = cluster.answer(what, created);
+        if (dryRun.isAsked()) {
+            out.sentence(json(null, false), name, "would create topic " + name);
+            return ExitCode.OK;
+        }
+        out.sentence(json(id, true), name, "created topic " + name + " (id " + id + ")");
         String line = "waiting for a leader of each partition of " + name;
         try (Progress waiting = progress.start(progress.mode(out), () -> line)) {
             waiting.onInterrupt(
                     () -> waiting.note("interrupted: topic " + name + " is made; its leaders were not waited for"));
             return awaitLeaders(admin, waiting);
         }
+    }
+
+    private JsonObject json(@Nullable String id, boolean changed) {
+        JsonObject json = new JsonObject();
+        json.addProperty("name", name);
+        json.addProperty("topicId", id);
+        json.addProperty("changed", changed);
+        return json;
     }
 
     private int awaitLeaders(Admin admin, Progress waiting) {

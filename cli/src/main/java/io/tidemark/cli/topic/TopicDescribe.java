@@ -10,10 +10,13 @@ import io.tidemark.cli.TopicLookup;
 import io.tidemark.client.net.Metadata;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark topic describe}. */
@@ -32,9 +35,17 @@ final class TopicDescribe implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "name of the topic")
     private String name = "";
 
+    @Option(
+            names = "--health",
+            description = "only the partitions in trouble, and exit code 2 if there is one; default: all")
+    private boolean health;
+
     @Override
     public Integer call() {
         Metadata.Topic topic = new TopicLookup(cluster, "cannot describe topic " + name).find(name);
+        if (health) {
+            return showHealth(topic);
+        }
         List<String> head = new ArrayList<>();
         head.add("topic " + topic.name() + ", id " + topic.topicId());
         topic.configs().forEach((key, value) -> head.add("  " + key + "=" + value));
@@ -45,6 +56,17 @@ final class TopicDescribe implements Callable<Integer> {
                         listing(topic.name()),
                         topic.partitions().values());
         return ExitCode.OK;
+    }
+
+    private int showHealth(Metadata.Topic topic) {
+        SortedMap<Integer, Metadata.Partition> troubled = new TreeMap<>(topic.partitions());
+        troubled.values().removeIf(each -> !each.isOffline() && !each.isUnderMinIsr() && !each.isUnderReplicated());
+        JsonObject json = json(new Metadata.Topic(name, topic.error(), topic.topicId(), topic.configs(), troubled));
+        json.addProperty("healthy", troubled.isEmpty());
+        String head = "topic " + name + ": " + troubled.size() + " of "
+                + topic.partitions().size() + " partitions in trouble";
+        output.output().tree(json, List.of(head), listing(name), troubled.values());
+        return troubled.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
     }
 
     static Listing<Metadata.Partition> listing(String topic) {
@@ -104,7 +126,7 @@ final class TopicDescribe implements Callable<Integer> {
         return json;
     }
 
-    private static JsonArray array(List<Integer> ids) {
+    static JsonArray array(List<Integer> ids) {
         JsonArray array = new JsonArray();
         ids.forEach(array::add);
         return array;

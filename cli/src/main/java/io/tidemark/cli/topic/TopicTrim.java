@@ -4,14 +4,23 @@ import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.Confirmation;
+import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Listing;
 import io.tidemark.cli.OutputOption;
 import io.tidemark.cli.TopicLookup;
+import io.tidemark.cli.records.StartOffset;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.runtime.SystemClock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,17 +30,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "trim",
         description = {
-            "Delete the records of one partition below an offset; returns when every live replica has deleted them.",
+            "Delete the records before an offset or a time; returns when every live replica has deleted them.",
             "Asks on a terminal; elsewhere it needs --yes."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark topic trim orders --partition 0 --to 1000",
+            "  tidemark topic trim orders --to 2026-03-01T10:00 --dry-run",
             "  tidemark topic trim orders -p 0 --to latest --yes -o json"
         })
 final class TopicTrim implements Callable<Integer> {
-    private static final String LATEST = "latest";
-    private static final Pattern OFFSET = Pattern.compile("\\d{1,18}");
+    private static final Pattern DATE = Pattern.compile("\\d{4}-.*");
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -42,63 +51,132 @@ final class TopicTrim implements Callable<Integer> {
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
     @Parameters(paramLabel = "NAME", description = "name of the topic")
     private String name = "";
 
     @Option(
             names = {"-p", "--partition"},
             paramLabel = "P",
-            required = true,
-            description = "number of the partition")
-    private int partition;
+            description = "number of the partition; default: all, unless --to is an offset")
+    private @Nullable Integer partition;
 
     @Option(
             names = "--to",
-            paramLabel = "OFFSET",
+            paramLabel = "OFFSET|TIME",
             required = true,
-            description = "first offset to keep, or latest for everything that is committed")
+            description =
+                    "what is kept begins at this offset, or with the first record of this time or later (ISO-8601,"
+                            + " @epoch milliseconds, or an age as -7d); latest keeps nothing that is committed")
     private String to = "";
+
+    /** Where a partition starts, or is to. */
+    private record Start(TopicPartition partition, long offset) {}
 
     @Override
     public Integer call() {
-        long beforeOffset = parse(to);
-        if (partition < 0) {
+        StartOffset place = parse(to);
+        if (partition != null && partition < 0) {
             throw new CommandFailure(ExitCode.USAGE, "--partition is a number from 0, not " + partition);
         }
-        String where = name + "/" + partition;
+        if (partition == null && place.position() == null) {
+            throw new CommandFailure(ExitCode.USAGE, "an offset belongs to one partition: name it by --partition");
+        }
+        return cluster.talk(admin -> trim(admin, place));
+    }
+
+    private int trim(Admin admin, StartOffset place) {
+        String where = partition == null ? name : name + "/" + partition;
         String what = "cannot delete records of " + where;
-        long start = cluster.talk(admin -> delete(admin, beforeOffset, what));
-        JsonObject json = new JsonObject();
-        json.addProperty("topic", name);
-        json.addProperty("partition", partition);
-        json.addProperty("logStartOffset", start);
-        output.output().sentence(json, Long.toString(start), where + " starts at offset " + start + " now");
+        Metadata.Topic topic = new TopicLookup(cluster, what).find(admin, name);
+        if (partition != null && !topic.partitions().containsKey(partition)) {
+            throw TopicLookup.noPartition(what, topic, partition);
+        }
+        // All offsets are fixed before the question: what is written while a person thinks stays.
+        List<Start> plan = new ArrayList<>();
+        LogPosition position = place.position();
+        for (int number : partition == null ? topic.partitions().keySet() : List.of(partition)) {
+            TopicPartition each = new TopicPartition(name, number);
+            plan.add(new Start(
+                    each, position == null ? place.offset() : cluster.answer(what, admin.listOffset(each, position))));
+        }
+        if (!dryRun.isAsked()) {
+            String question = plan.stream()
+                    .map(start -> "Records before " + start.offset() + " of " + PartitionCommand.name(start.partition())
+                            + " will be gone.")
+                    .collect(Collectors.joining("\n"));
+            confirmation.require(name, question, "records of " + where + " are not deleted");
+        }
+        List<Start> done = new ArrayList<>();
+        try {
+            plan.forEach(start -> done.add(new Start(start.partition(), carryOut(admin, topic, start))));
+        } finally {
+            if (!done.isEmpty()) {
+                show(done);
+            }
+        }
         return ExitCode.OK;
     }
 
-    private long delete(Admin admin, long beforeOffset, String what) {
-        Metadata.Topic topic = new TopicLookup(cluster, what).find(admin, name);
-        if (!topic.partitions().containsKey(partition)) {
-            throw TopicLookup.noPartition(what, topic, partition);
+    /** Answers where the partition starts afterwards; in a dry run, where it would. */
+    private long carryOut(Admin admin, Metadata.Topic topic, Start wanted) {
+        String what = "cannot delete records of " + PartitionCommand.name(wanted.partition());
+        if (!dryRun.isAsked()) {
+            return cluster.answer(what, admin.deleteRecords(wanted.partition(), wanted.offset()));
         }
-        String which = beforeOffset == Admin.TO_HIGH_WATERMARK ? "All records" : "Records before " + beforeOffset;
-        confirmation.require(
-                name,
-                which + " of " + name + "/" + partition + " will be gone.",
-                "records of " + name + "/" + partition + " are not deleted");
-        return cluster.answer(what, admin.deleteRecords(new TopicPartition(name, partition), beforeOffset));
+        if ("compact".equals(topic.configs().get("cleanup.policy"))) {
+            throw new CommandFailure(ExitCode.FAILED, what + ": the topic is only compacted");
+        }
+        long end = cluster.answer(what, admin.listOffset(wanted.partition(), LogPosition.LATEST));
+        if (wanted.offset() > end) {
+            throw new CommandFailure(
+                    ExitCode.FAILED, what + ": " + wanted.offset() + " is above the high watermark " + end);
+        }
+        return Math.max(
+                wanted.offset(), cluster.answer(what, admin.listOffset(wanted.partition(), LogPosition.EARLIEST)));
     }
 
-    private static long parse(String text) {
-        if (text.equals(LATEST)) {
-            return Admin.TO_HIGH_WATERMARK;
+    private void show(List<Start> starts) {
+        if (partition == null) {
+            output.output()
+                    .list(
+                            Listing.<Start>of(this::json, start -> Long.toString(start.offset()))
+                                    .text("PARTITION", start -> PartitionCommand.name(start.partition()))
+                                    .number(dryRun.isAsked() ? "WOULD START AT" : "STARTS AT", Start::offset),
+                            starts);
+        } else {
+            Start only = starts.get(0);
+            output.output()
+                    .sentence(
+                            json(only),
+                            Long.toString(only.offset()),
+                            PartitionCommand.name(only.partition()) + (dryRun.isAsked() ? " would start" : " starts")
+                                    + " at offset " + only.offset());
         }
-        if (OFFSET.matcher(text).matches()) {
-            return Long.parseLong(text);
+    }
+
+    private JsonObject json(Start start) {
+        JsonObject json = new JsonObject();
+        json.addProperty("topic", name);
+        json.addProperty("partition", start.partition().partition());
+        json.addProperty("logStartOffset", start.offset());
+        json.addProperty("changed", !dryRun.isAsked());
+        return json;
+    }
+
+    private static StartOffset parse(String text) {
+        if (text.equals("latest")) {
+            return new StartOffset(LogPosition.LATEST, -1);
         }
-        throw new CommandFailure(
-                ExitCode.USAGE,
-                "--to is an offset from 0 or latest, not \"" + text + "\"",
-                "tidemark topic trim orders --partition 0 --to 1000, for example");
+        try {
+            return StartOffset.parse(DATE.matcher(text).matches() ? "@" + text : text, new SystemClock());
+        } catch (CommandFailure e) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--to is an offset from 0, a time or latest, not \"" + text + "\"",
+                    "tidemark topic trim orders --to 2026-03-01T10:00, for example");
+        }
     }
 }

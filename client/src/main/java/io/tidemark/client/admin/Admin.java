@@ -15,6 +15,8 @@ import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ConfigChange;
+import io.tidemark.model.ElectionResult;
+import io.tidemark.model.ElectionType;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.ReassignmentAction;
@@ -23,7 +25,9 @@ import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StopObstacle;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -85,6 +89,17 @@ public final class Admin implements AutoCloseable {
         return change(AdminRequests.createTopic(topic));
     }
 
+    /**
+     * Gives a topic more partitions, all or none; answers the brokers of each new one when that is durable.
+     *
+     * @param total that the topic has afterwards; if it has as many, nothing is done
+     * @param assignment for each new partition its brokers; empty if the controller is to choose
+     */
+    public CompletableFuture<List<List<Integer>>> addPartitions(
+            String topic, int total, List<List<Integer>> assignment, Wire.Effect effect) {
+        return ask(AdminRequests.addPartitions(topic, total, assignment, effect));
+    }
+
     /** Deletes a topic and its data; answers when its name is free. */
     public CompletableFuture<String> deleteTopic(String topic) {
         return change(AdminRequests.deleteTopic(topic));
@@ -97,7 +112,57 @@ public final class Admin implements AutoCloseable {
 
     /** Moves a partition's leadership to an in-sync replica; answers the new leader epoch. */
     public CompletableFuture<Integer> transferLeader(TopicPartition partition, int toBroker) {
-        return change(AdminRequests.transferLeader(partition, toBroker));
+        return transferLeader(partition, toBroker, Wire.Effect.APPLIED);
+    }
+
+    /** The same, or only its check. */
+    public CompletableFuture<Integer> transferLeader(TopicPartition partition, int toBroker, Wire.Effect effect) {
+        return change(AdminRequests.transferLeader(partition, toBroker, effect));
+    }
+
+    /** Has leaders elected; answers a result for each partition, in their natural order. Fails if one is unknown. */
+    public CompletableFuture<List<ElectionResult>> electLeaders(
+            ElectionType type, Collection<TopicPartition> partitions, Wire.Effect effect) {
+        return ask(AdminRequests.electLeaders(type, partitions, effect));
+    }
+
+    /** The offset of a place in a partition's log, as its leader tells it. */
+    public CompletableFuture<Long> listOffset(TopicPartition partition, Wire.LogPosition position) {
+        Wire.MetadataCall whoLeads = new Wire.MetadataCall(List.of(partition.topic()), Wire.MetadataCall.Scope.NAMED);
+        return attempt(
+                Kind.QUESTION,
+                (broker, answer) -> broker.metadata(
+                        whoLeads,
+                        told -> cluster.loop()
+                                .execute(() -> askLeader(
+                                        Objects.requireNonNullElse(told.orNull(), Metadata.NONE),
+                                        partition,
+                                        position,
+                                        answer))));
+    }
+
+    private void askLeader(
+            Metadata metadata, TopicPartition partition, Wire.LogPosition position, Consumer<Reply<Long>> answer) {
+        Metadata.Partition state = metadata.partition(partition);
+        Metadata.Broker leader = state == null ? null : metadata.brokers().get(state.leader());
+        if (state == null || leader == null) {
+            answer.accept(Reply.failed(ErrorCode.LEADER_NOT_AVAILABLE, "no leader of " + partition + " is known"));
+            return;
+        }
+        var unused = cluster.at(leader.client())
+                .listOffsets(
+                        List.of(new Wire.OffsetQuery(partition, state.leaderEpoch(), position)),
+                        reply -> answer.accept(offset(reply)));
+    }
+
+    private static Reply<Long> offset(Reply<List<Wire.OffsetResult>> reply) {
+        if (reply instanceof Reply.Failure<?> failure) {
+            return Reply.failed(failure.error(), failure.message());
+        }
+        Wire.OffsetResult result = Objects.requireNonNull(reply.orNull()).get(0);
+        return result.error() == ErrorCode.NONE
+                ? Reply.of(result.offset())
+                : Reply.failed(result.error(), result.message());
     }
 
     /**

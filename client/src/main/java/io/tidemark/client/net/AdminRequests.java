@@ -2,17 +2,21 @@ package io.tidemark.client.net;
 
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
+import io.tidemark.mapping.ElectionMapper;
 import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.mapping.ReplicasMapper;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ConfigChange;
+import io.tidemark.model.ElectionResult;
+import io.tidemark.model.ElectionType;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StopObstacle;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.wire.v1.AddPartitionsRequest;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.CheckStopRequest;
@@ -28,6 +32,7 @@ import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.ResignControllerRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,6 +50,8 @@ public final class AdminRequests {
                         .setPartitions(topic.partitions())
                         .setReplicationFactor(topic.replicationFactor())
                         .putAllConfigs(topic.configs())
+                        .addAllAssignment(AdminMapper.replicaLists(topic.assignment()))
+                        .setValidateOnly(topic.effect() == Wire.Effect.SAID)
                         .build(),
                 CreateTopicResponse::getTopicId);
     }
@@ -70,13 +77,40 @@ public final class AdminRequests {
                 response -> new TreeMap<>(response.getConfigsMap()));
     }
 
+    /** Answers the assignment of the new partitions. */
+    public static AdminRequest<?, ?, List<List<Integer>>> addPartitions(
+            String topic, int total, List<List<Integer>> assignment, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getAddPartitionsMethod(),
+                AddPartitionsRequest.newBuilder()
+                        .setName(topic)
+                        .setTotal(total)
+                        .addAllAssignment(AdminMapper.replicaLists(assignment))
+                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .build(),
+                response -> AdminMapper.assignment(response.getAssignmentList()));
+    }
+
+    /** Answers a result for each partition. */
+    public static AdminRequest<?, ?, List<ElectionResult>> electLeaders(
+            ElectionType type, Collection<TopicPartition> partitions, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getElectLeadersMethod(),
+                ElectionMapper.toWire(type, partitions)
+                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .build(),
+                ElectionMapper::fromWire);
+    }
+
     /** Answers the new leader epoch. */
-    public static AdminRequest<?, ?, Integer> transferLeader(TopicPartition partition, int toBroker) {
+    public static AdminRequest<?, ?, Integer> transferLeader(
+            TopicPartition partition, int toBroker, Wire.Effect effect) {
         return new AdminRequest<>(
                 AdminServiceGrpc.getTransferLeaderMethod(),
                 TransferLeaderRequest.newBuilder()
                         .setPartition(AdminMapper.toWire(partition))
                         .setToBroker(toBroker)
+                        .setValidateOnly(effect == Wire.Effect.SAID)
                         .build(),
                 TransferLeaderResponse::getLeaderEpoch);
     }

@@ -98,7 +98,22 @@ public final class Wire {
         SAID
     }
 
-    /** @param configs overrides */
+    /**
+     * A topic that is wanted; a number that is 0 is taken from the assignment, or else from the cluster's defaults.
+     *
+     * @param configs overrides
+     * @param assignment for each partition its brokers in order of preference; empty if the controller is to choose
+     */
     public record TopicCreation(
-            String name, int partitions, int replicationFactor, SortedMap<String, String> configs) {}
+            String name,
+            int partitions,
+            int replicationFactor,
+            SortedMap<String, String> configs,
+            List<List<Integer>> assignment,
+            Effect effect) {
+        /** One that is made, on brokers that the controller chooses. */
+        public TopicCreation(String name, int partitions, int replicationFactor, SortedMap<String, String> configs) {
+            this(name, partitions, replicationFactor, configs, List.of(), Effect.APPLIED);
+        }
+    }
 }

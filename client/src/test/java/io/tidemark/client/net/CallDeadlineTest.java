@@ -38,7 +38,7 @@ final class CallDeadlineTest {
         CREATE(to -> to.admin(
                 AdminRequests.createTopic(new Wire.TopicCreation("orders", 1, 1, new TreeMap<>())), reply -> {})),
         DELETE(to -> to.admin(AdminRequests.deleteTopic("orders"), reply -> {})),
-        TRANSFER(to -> to.admin(AdminRequests.transferLeader(PARTITION, 1), reply -> {})),
+        TRANSFER(to -> to.admin(AdminRequests.transferLeader(PARTITION, 1, Wire.Effect.APPLIED), reply -> {})),
         DELETE_RECORDS(to -> to.admin(AdminRequests.deleteRecords(PARTITION, 1), reply -> {}));
 
         private final Consumer<BrokerConnection> call;

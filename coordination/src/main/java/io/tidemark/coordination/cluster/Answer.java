@@ -1,6 +1,7 @@
 package io.tidemark.coordination.cluster;
 
 import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.ElectionResult;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentStatus;
@@ -60,6 +61,20 @@ public sealed interface Answer {
 
     /** The topic exists. */
     record TopicCreated(TopicId topicId) implements Answer {}
+
+    /** @param assignment of the new partitions, which are the topic's last; empty if it had them all */
+    record PartitionsAdded(List<List<Integer>> assignment) implements Answer {
+        public PartitionsAdded {
+            assignment = assignment.stream().map(List::copyOf).toList();
+        }
+    }
+
+    /** @param results ordered by partition */
+    record Elections(List<ElectionResult> results) implements Answer {
+        public Elections {
+            results = List.copyOf(results);
+        }
+    }
 
     /** @param configs all overrides that the topic has, or would have */
     record TopicConfigs(SortedMap<String, String> configs) implements Answer {

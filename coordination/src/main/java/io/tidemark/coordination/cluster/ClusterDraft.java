@@ -173,6 +173,16 @@ final class ClusterDraft {
                 .forEach(each -> pushes.touched.add(each.state().partition()));
     }
 
+    /** Gives the topic more partitions, in one write. */
+    void addPartitions(Topic topic, SortedMap<Integer, VersionedState> added) {
+        SortedMap<Integer, VersionedState> all = new TreeMap<>(topic.partitions());
+        all.putAll(added);
+        Topic grown = topic.withPartitions(all).withTopicVersion(topic.topicVersion() + 1);
+        topics.change().put(topic.name(), grown);
+        writesBefore.add(new StateWrite.AddPartitions(grown, added.firstKey(), topic.topicVersion()));
+        added.values().forEach(each -> pushes.touched.add(each.state().partition()));
+    }
+
     /** Takes the topic out of the cluster and tells brokers to delete it. */
     void beginDeletion(Deletion deletion, int expectedVersion) {
         String name = deletion.topic().name();

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ConfigChange;
+import io.tidemark.model.ElectionType;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
@@ -149,7 +150,26 @@ public sealed interface ClusterEvent {
      * @param topicId a fresh random one
      * @param random chooses where the round-robin assignment starts
      */
-    record TopicCreationRequested(long token, TopicSpec spec, TopicId topicId, long random) implements Request {}
+    record TopicCreationRequested(long token, TopicSpec spec, TopicId topicId, long random, Effect effect)
+            implements Request {
+        /** One that is applied. */
+        public TopicCreationRequested(long token, TopicSpec spec, TopicId topicId, long random) {
+            this(token, spec, topicId, random, Effect.APPLIED);
+        }
+    }
+
+    /**
+     * Answered by {@link Answer.PartitionsAdded}.
+     *
+     * @param total partitions that the topic is to have
+     * @param assignment for each new partition its brokers; empty if the controller is to choose
+     */
+    record PartitionsRequested(long token, String topic, int total, List<List<Integer>> assignment, Effect effect)
+            implements Request {
+        public PartitionsRequested {
+            assignment = assignment.stream().map(List::copyOf).toList();
+        }
+    }
 
     /** Answered by {@link Answer.Done} when the topic's nodes are gone and its name is free. */
     record TopicDeletionRequested(long token, String topic) implements Request {}
@@ -176,7 +196,21 @@ public sealed interface ClusterEvent {
     }
 
     /** An operator wants another leader. Answered by {@link Answer.LeaderTransferred}. */
-    record LeaderTransferRequested(long token, TopicPartition partition, int toBroker) implements Request {}
+    record LeaderTransferRequested(long token, TopicPartition partition, int toBroker, Effect effect)
+            implements Request {
+        /** One that is applied. */
+        public LeaderTransferRequested(long token, TopicPartition partition, int toBroker) {
+            this(token, partition, toBroker, Effect.APPLIED);
+        }
+    }
+
+    /** An operator wants leaders elected. Answered by {@link Answer.Elections}. */
+    record ElectionRequested(long token, ElectionType type, SortedSet<TopicPartition> partitions, Effect effect)
+            implements Request {
+        public ElectionRequested {
+            partitions = Collections.unmodifiableSortedSet(new TreeSet<>(partitions));
+        }
+    }
 
     /**
      * An operator wants partitions moved: all of them are accepted or none. The same id with the same moves may be asked for

@@ -108,6 +108,10 @@ public final class ClusterMachine {
             ProducerIdBlocks.onRequest(draft, ids);
         } else if (request instanceof ClusterEvent.TopicCreationRequested creation) {
             topics.onCreate(draft, creation);
+        } else if (request instanceof ClusterEvent.PartitionsRequested more) {
+            topics.onAddPartitions(draft, more);
+        } else if (request instanceof ClusterEvent.ElectionRequested election) {
+            RequestedElections.onRequest(draft, election);
         } else if (request instanceof ClusterEvent.TopicDeletionRequested deletion) {
             TopicDeletion.onRequest(draft, deletion);
         } else if (request instanceof ClusterEvent.TopicConfigsRequested configs) {

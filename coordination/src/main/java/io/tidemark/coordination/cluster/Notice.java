@@ -18,7 +18,7 @@ public record Notice(Kind kind, String text) {
         ELIGIBLE_ELECTION,
         /** The longest of all void logs leads: acknowledged records may be lost (I12). */
         RECOVERY_ELECTION,
-        /** A replica that may lack acknowledged records leads, because the topic allows it (I14). */
+        /** A replica that may lack acknowledged records leads, because the topic or an operator allows it (I14). */
         UNCLEAN_ELECTION,
         /** An in-sync set proposal was refused. */
         PROPOSAL_REFUSED,

@@ -24,7 +24,10 @@ final class PreferredLeaders {
         } else if (draft.view().isDrained(request.toBroker())) {
             draft.refuse(request.token(), ErrorCode.INELIGIBLE_REPLICA, "broker " + request.toBroker() + " is drained");
         } else if (mayLead(draft.view(), current, request.toBroker())) {
-            PartitionState moved = draft.put(draft.changes().leader(current, request.toBroker(), current.isr()));
+            PartitionState moved = draft.changes().leader(current, request.toBroker(), current.isr());
+            if (request.effect() == ClusterEvent.Effect.APPLIED) {
+                draft.put(moved);
+            }
             draft.reply(request.token(), new Answer.LeaderTransferred(moved.leaderEpoch()));
         } else {
             draft.refuse(
@@ -55,7 +58,7 @@ final class PreferredLeaders {
         });
     }
 
-    private static boolean mayLead(BrokerView view, PartitionState partition, int brokerId) {
+    static boolean mayLead(BrokerView view, PartitionState partition, int brokerId) {
         Optional<Member> entry = partition.isr().stream()
                 .filter(member -> member.brokerId() == brokerId)
                 .findFirst();

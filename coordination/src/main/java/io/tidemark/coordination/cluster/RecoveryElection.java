@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * their recorded, void entries until the ISR reaches min ISR. One replica is the case of one member.
  *
  * <p>A round dies with the registration of any broker that was asked; a broker that does not answer is asked again later.
+ *
+ * <p>An operator may cut the wait for absent brokers short: the live replicas are asked instead, and the election is an unclean
+ * one (I14). That consent is for one round: it is not stored, and nobody is asked again.
  */
 final class RecoveryElection {
     private final ClusterSettings settings;
@@ -31,7 +34,6 @@ final class RecoveryElection {
     /** Forgets rounds that have lost their ground, and asks wherever a round is possible and none is under way. */
     void review(ClusterDraft draft) {
         BrokerView view = draft.view();
-        SortedMap<Integer, SortedMap<TopicPartition, TopicId>> questions = new TreeMap<>();
         SortedMap<TopicPartition, SortedMap<Integer, Long>> wanted = wanted(draft, view);
         if (!draft.recoveries.now().isEmpty()) {
             draft.recoveries
@@ -40,12 +42,27 @@ final class RecoveryElection {
                     .removeIf(entry -> !entry.getValue().asked().equals(wanted.get(entry.getKey())));
         }
         wanted.keySet().removeAll(draft.recoveries.now().keySet());
+        ask(draft, wanted, Notice.Kind.RECOVERY_ELECTION);
+    }
+
+    /** Asks the live replicas of partitions without a leader, unless a round is under way. */
+    static void force(ClusterDraft draft, List<PartitionState> partitions) {
+        BrokerView view = draft.view();
+        SortedMap<TopicPartition, SortedMap<Integer, Long>> wanted = new TreeMap<>();
+        partitions.forEach(partition -> wanted.put(partition.partition(), live(partition, view)));
+        wanted.keySet().removeAll(draft.recoveries.now().keySet());
+        ask(draft, wanted, Notice.Kind.UNCLEAN_ELECTION);
+    }
+
+    private static void ask(
+            ClusterDraft draft, SortedMap<TopicPartition, SortedMap<Integer, Long>> wanted, Notice.Kind kind) {
         if (wanted.isEmpty()) {
             return;
         }
+        SortedMap<Integer, SortedMap<TopicPartition, TopicId>> questions = new TreeMap<>();
         long round = draft.takeRound();
         wanted.forEach((partition, asked) -> {
-            draft.recoveries.change().put(partition, new RecoveryRound(round, asked, new TreeMap<>()));
+            draft.recoveries.change().put(partition, new RecoveryRound(round, kind, asked, new TreeMap<>()));
             TopicId topicId = Objects.requireNonNull(draft.partition(partition)).topicId();
             asked.keySet()
                     .forEach(id -> questions
@@ -53,12 +70,19 @@ final class RecoveryElection {
                             .put(partition, topicId));
         });
         questions.forEach((id, logs) -> draft.command(new Command.DescribeLogEnds(
-                round, Objects.requireNonNull(view.brokers().registrations().get(id)), logs)));
+                round, Objects.requireNonNull(draft.registrations.now().get(id)), logs)));
     }
 
     /** An answer, or none. */
     void onAnswer(ClusterDraft draft, ClusterEvent.LogEndsAnswered answer) {
         BrokerView view = draft.view();
+        // An operator's round also asks replicas that are being added, and their move may be cancelled meanwhile.
+        if (draft.recoveries.now().entrySet().stream()
+                .anyMatch(each -> !Objects.requireNonNull(draft.partition(each.getKey()))
+                        .replicas()
+                        .containsAll(each.getValue().asked().keySet()))) {
+            review(draft);
+        }
         SortedSet<TopicPartition> open = new TreeSet<>();
         draft.recoveries.now().forEach((partition, round) -> {
             Long epoch = round.asked().get(answer.brokerId());
@@ -91,7 +115,7 @@ final class RecoveryElection {
         int winner = winner(partition, round);
         draft.put(draft.changes().leader(partition, winner, List.of(view.entry(winner))));
         draft.notice(
-                Notice.Kind.RECOVERY_ELECTION,
+                round.kind(),
                 partition.partition() + ": broker " + winner + " leads with the longest log of " + round.answers());
     }
 
@@ -113,13 +137,32 @@ final class RecoveryElection {
         SortedMap<TopicPartition, SortedMap<Integer, Long>> wanted = new TreeMap<>();
         draft.forEachPartition(partition -> {
             if (!partition.hasLeader()) {
-                SortedMap<Integer, Long> asked = asked(partition, view);
+                SortedMap<Integer, Long> asked =
+                        isForced(draft, partition, view) ? live(partition, view) : asked(partition, view);
                 if (!asked.isEmpty()) {
                     wanted.put(partition.partition(), asked);
                 }
             }
         });
         return wanted;
+    }
+
+    /** Whether an operator's round is under way, and those that it asked are still the live replicas. */
+    private static boolean isForced(ClusterDraft draft, PartitionState partition, BrokerView view) {
+        RecoveryRound round = draft.recoveries.now().get(partition.partition());
+        return round != null
+                && round.kind() == Notice.Kind.UNCLEAN_ELECTION
+                && round.asked().equals(live(partition, view));
+    }
+
+    private static SortedMap<Integer, Long> live(PartitionState partition, BrokerView view) {
+        SortedMap<Integer, Long> epochs = new TreeMap<>();
+        view.brokers().registrations().forEach((id, broker) -> {
+            if (partition.isReplica(id) && view.isLive(id)) {
+                epochs.put(id, broker.brokerEpoch());
+            }
+        });
+        return epochs;
     }
 
     private static SortedMap<Integer, Long> asked(PartitionState partition, BrokerView view) {

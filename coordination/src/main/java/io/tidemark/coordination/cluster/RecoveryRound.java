@@ -9,10 +9,12 @@ import java.util.TreeMap;
  * under its current broker epoch, how far its log goes.
  *
  * @param round number of the round; answers to another one do not count
+ * @param kind RECOVERY_ELECTION; or UNCLEAN_ELECTION, if an operator had the live replicas asked instead
  * @param asked broker epoch by broker id
  * @param answers what came so far, by broker id
  */
-public record RecoveryRound(long round, SortedMap<Integer, Long> asked, SortedMap<Integer, LogEnd> answers) {
+public record RecoveryRound(
+        long round, Notice.Kind kind, SortedMap<Integer, Long> asked, SortedMap<Integer, LogEnd> answers) {
     public RecoveryRound {
         asked = Collections.unmodifiableSortedMap(new TreeMap<>(asked));
         answers = Collections.unmodifiableSortedMap(new TreeMap<>(answers));
@@ -21,7 +23,7 @@ public record RecoveryRound(long round, SortedMap<Integer, Long> asked, SortedMa
     RecoveryRound withAnswer(int brokerId, LogEnd end) {
         SortedMap<Integer, LogEnd> more = new TreeMap<>(answers);
         more.put(brokerId, end);
-        return new RecoveryRound(round, asked, more);
+        return new RecoveryRound(round, kind, asked, more);
     }
 
     boolean isComplete() {

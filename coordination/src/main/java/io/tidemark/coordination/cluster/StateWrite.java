@@ -29,6 +29,9 @@ public sealed interface StateWrite {
     /** Creates the nodes of a topic, its configuration and all its partitions. */
     record CreateTopic(Topic topic) implements StateWrite {}
 
+    /** Creates the nodes of the partitions from {@code first} on, and names them in the topic node. */
+    record AddPartitions(Topic topic, int first, int expectedVersion) implements StateWrite {}
+
     /** Marks the topic node for deletion; {@code topic.topicVersion()} is what the write leaves. */
     record MarkTopicDeleting(Topic topic, int expectedVersion) implements StateWrite {}
 

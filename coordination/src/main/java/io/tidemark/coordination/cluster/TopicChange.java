@@ -11,19 +11,21 @@ import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Topics that come, and their configuration. */
+/** Topics that come and grow, and their configuration. */
 final class TopicChange {
     /** Kafka's rule: the name is also a directory's and a metric's. */
     private static final Pattern LEGAL_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
-    /** A topic is created in one ZooKeeper request; a larger one than 1 MiB costs the controller its session. */
+    /** A topic is created, and removed, in one ZooKeeper request; a larger one than 1 MiB costs the controller its session. */
     private static final long MAX_CREATION_BYTES = 900_000;
 
     private static final long PARTITION_BYTES = 330;
@@ -47,25 +49,85 @@ final class TopicChange {
     /** Creates a topic: every replica is in sync from the start, the first assigned leads in leader epoch 0. */
     void onCreate(ClusterDraft draft, TopicCreationRequested request) {
         TopicSpec wanted = withDefaults(draft, request.spec());
-        BrokerView view = draft.view();
-        List<Integer> brokers = view.brokers().registrations().values().stream()
-                .map(BrokerRegistration::id)
-                .filter(id -> view.isLive(id) && !view.isDrained(id))
-                .toList();
-        Optional<Answer.Refused> refusal = refusal(draft, wanted, brokers.size());
+
+        SortedMap<Integer, String> racks = racks(draft.view());
+        Optional<Answer.Refused> refusal =
+                nameRefusal(draft, wanted.name()).or(() -> refusal(wanted, wanted.partitions(), racks.keySet()));
         if (refusal.isPresent()) {
             draft.reply(request.token(), refusal.get());
             return;
         }
-        List<List<Integer>> assignment =
-                Assignment.roundRobin(brokers, wanted.partitions(), wanted.replicationFactor(), request.random());
-        SortedMap<Integer, VersionedState> partitions = new TreeMap<>();
-        for (int number = 0; number < wanted.partitions(); number++) {
-            partitions.put(number, new VersionedState(first(draft, request, number, assignment.get(number)), 0));
+        if (request.effect() == Effect.APPLIED) {
+            List<List<Integer>> assignment = wanted.assignment().isEmpty()
+                    ? Assignment.spread(
+                            racks, List.of(), wanted.partitions(), wanted.replicationFactor(), request.random())
+                    : wanted.assignment();
+            Topic empty = new Topic(wanted.name(), request.topicId(), 0, 0, wanted.configs(), new TreeMap<>());
+            warnOfAlike(draft, wanted.name());
+            draft.create(empty.withPartitions(newPartitions(draft, empty, assignment)));
         }
-        warnOfAlike(draft, wanted.name());
-        draft.create(new Topic(wanted.name(), request.topicId(), 0, 0, wanted.configs(), partitions));
         draft.reply(request.token(), new Answer.TopicCreated(request.topicId()));
+    }
+
+    /**
+     * Adds partitions with as many replicas as the topic's last one has. The request names the total, so that its repetition
+     * after a controller's death adds nothing more.
+     */
+    void onAddPartitions(ClusterDraft draft, ClusterEvent.PartitionsRequested request) {
+        Topic topic = draft.topics.now().get(request.topic());
+        if (topic == null) {
+            draft.refuse(request.token(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no topic " + request.topic());
+            return;
+        }
+        List<List<Integer>> existing = topic.partitions().values().stream()
+                .map(each -> each.state().replicas())
+                .toList();
+        if (request.total() < existing.size()) {
+            draft.refuse(
+                    request.token(),
+                    ErrorCode.INVALID_PARTITIONS,
+                    "topic " + topic.name() + " has " + existing.size() + " partitions, and none can be taken away");
+            return;
+        }
+        int count = request.total() - existing.size();
+        if (count == 0 && endsWith(existing, request.assignment())) {
+            draft.reply(request.token(), new Answer.PartitionsAdded(List.of()));
+            return;
+        }
+        int factor = Objects.requireNonNull(topic.partitions().get(existing.size() - 1))
+                .state()
+                .replicationFactor();
+        SortedMap<Integer, String> racks = racks(draft.view());
+        Optional<Answer.Refused> refusal = refusal(
+                new TopicSpec(topic.name(), request.total(), factor, topic.configs(), request.assignment()),
+                count,
+                racks.keySet());
+        if (refusal.isPresent()) {
+            draft.reply(request.token(), refusal.get());
+            return;
+        }
+        List<List<Integer>> assignment = request.assignment().isEmpty()
+                ? Assignment.spread(racks, existing, count, factor, topic.id().low())
+                : request.assignment();
+        if (request.effect() == Effect.APPLIED) {
+            draft.addPartitions(topic, newPartitions(draft, topic, assignment));
+        }
+        draft.reply(request.token(), new Answer.PartitionsAdded(assignment));
+    }
+
+    private static boolean endsWith(List<List<Integer>> all, List<List<Integer>> last) {
+        return all.subList(Math.max(0, all.size() - last.size()), all.size()).equals(last);
+    }
+
+    /** Of the brokers that take new replicas. */
+    private static SortedMap<Integer, String> racks(BrokerView view) {
+        SortedMap<Integer, String> racks = new TreeMap<>();
+        for (BrokerRegistration broker : view.brokers().registrations().values()) {
+            if (view.isLive(broker.id()) && !view.isDrained(broker.id())) {
+                racks.put(broker.id(), broker.rack());
+            }
+        }
+        return racks;
     }
 
     /** Changes a topic's overrides: min ISR may change, and a leader may be allowed that was not. */
@@ -101,15 +163,20 @@ final class TopicChange {
 
     private TopicSpec withDefaults(ClusterDraft draft, TopicSpec spec) {
         TopicDefaults defaults = draft.topicDefaults(settings.topicDefaults());
+
+        List<List<Integer>> given = spec.assignment();
+        int partitions = given.isEmpty() ? defaults.partitions() : given.size();
+        int factor =
+                given.isEmpty() ? defaults.replicationFactor() : given.get(0).size();
         return new TopicSpec(
                 spec.name(),
-                spec.partitions() == 0 ? defaults.partitions() : spec.partitions(),
-                spec.replicationFactor() == 0 ? defaults.replicationFactor() : spec.replicationFactor(),
-                spec.configs());
+                spec.partitions() == 0 ? partitions : spec.partitions(),
+                spec.replicationFactor() == 0 ? factor : spec.replicationFactor(),
+                spec.configs(),
+                given);
     }
 
-    private Optional<Answer.Refused> refusal(ClusterDraft draft, TopicSpec wanted, int liveBrokers) {
-        String name = wanted.name();
+    private static Optional<Answer.Refused> nameRefusal(ClusterDraft draft, String name) {
         if (!isLegalName(name)) {
             return refused(
                     ErrorCode.INVALID_TOPIC, "a topic name has 1 to 249 of a-z A-Z 0-9 . _ - and is neither . nor ..");
@@ -120,6 +187,12 @@ final class TopicChange {
         if (draft.deletions.now().containsKey(name)) {
             return refused(ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + name + " is still being deleted");
         }
+        return Optional.empty();
+    }
+
+    /** @param count of the wanted topic's partitions that are new */
+    private Optional<Answer.Refused> refusal(TopicSpec wanted, int count, Set<Integer> brokers) {
+        int liveBrokers = brokers.size();
         if (wanted.partitions() < 1 || wanted.partitions() > settings.maxPartitionsPerTopic()) {
             return refused(
                     ErrorCode.INVALID_PARTITIONS,
@@ -137,7 +210,15 @@ final class TopicChange {
                     "a topic with that name and replication factor can have "
                             + MAX_CREATION_BYTES / partitionBytes(wanted) + " partitions, not " + wanted.partitions());
         }
-        return TopicRules.refusal(wanted.configs()).flatMap(reason -> refused(ErrorCode.INVALID_CONFIG, reason));
+        if (!wanted.assignment().isEmpty() && wanted.assignment().size() != count) {
+            return refused(
+                    ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+                    "the assignment is for " + wanted.assignment().size() + " partitions, and " + count + " are new");
+        }
+        return Assignment.objection(wanted.assignment(), wanted.replicationFactor(), brokers)
+                .flatMap(reason -> refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, reason))
+                .or(() -> TopicRules.refusal(wanted.configs())
+                        .flatMap(reason -> refused(ErrorCode.INVALID_CONFIG, reason)));
     }
 
     private static long creationBytes(TopicSpec wanted) {
@@ -153,20 +234,29 @@ final class TopicChange {
         return Optional.of(new Answer.Refused(error, message));
     }
 
-    private PartitionState first(
-            ClusterDraft draft, TopicCreationRequested request, int number, List<Integer> replicas) {
+    private SortedMap<Integer, VersionedState> newPartitions(
+            ClusterDraft draft, Topic topic, List<List<Integer>> assignment) {
+        SortedMap<Integer, VersionedState> added = new TreeMap<>();
+        for (List<Integer> replicas : assignment) {
+            int number = topic.partitions().size() + added.size();
+            added.put(number, new VersionedState(first(draft, topic, number, replicas), 0));
+        }
+        return added;
+    }
+
+    private PartitionState first(ClusterDraft draft, Topic topic, int number, List<Integer> replicas) {
         BrokerView view = draft.view();
         List<Member> isr = replicas.stream().map(view::entry).toList();
         return new PartitionState(
-                request.topicId(),
-                new TopicPartition(request.spec().name(), number),
+                topic.id(),
+                new TopicPartition(topic.name(), number),
                 replicas.get(0),
                 0,
                 0,
                 replicas,
                 isr,
                 List.of(),
-                rules.effectiveMinIsr(draft, request.spec().configs(), replicas.size()),
+                rules.effectiveMinIsr(draft, topic.configs(), replicas.size()),
                 draft.controllerEpoch(),
                 Movement.NONE);
     }

@@ -12,6 +12,7 @@ import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,6 +48,9 @@ final class WriteEncoder {
         }
         if (write instanceof StateWrite.CreateTopic create) {
             return createTopic(create.topic());
+        }
+        if (write instanceof StateWrite.AddPartitions add) {
+            return addPartitions(add);
         }
         if (write instanceof StateWrite.MarkTopicDeleting mark) {
             String path = ZkPaths.topic(mark.topic().name());
@@ -103,10 +107,27 @@ final class WriteEncoder {
                 create(ZkPaths.topic(topic.name()), ZkCodec.encodeTopic(content(topic, Standing.LIVE), nothing)));
         operations.add(create(ZkPaths.topicConfig(topic.name()), ZkCodec.encodeTopicConfig(topic.configs(), nothing)));
         operations.add(create(ZkPaths.partitions(topic.name()), ""));
-        for (VersionedState partition : topic.partitions().values()) {
+        operations.addAll(createPartitions(topic.partitions().values()));
+        return operations;
+    }
+
+    private List<ZkOp> addPartitions(StateWrite.AddPartitions add) {
+        String path = ZkPaths.topic(add.topic().name());
+        String text = ZkCodec.encodeTopic(content(add.topic(), Standing.LIVE), carry.apply(path));
+        List<ZkOp> operations = new ArrayList<>(List.of(put(path, text, add.expectedVersion())));
+        operations.addAll(
+                createPartitions(add.topic().partitions().tailMap(add.first()).values()));
+        return operations;
+    }
+
+    private static List<ZkOp> createPartitions(Collection<VersionedState> partitions) {
+        List<ZkOp> operations = new ArrayList<>();
+        for (VersionedState partition : partitions) {
             PartitionState state = partition.state();
             operations.add(create(ZkPaths.partition(state.partition()), ""));
-            operations.add(create(ZkPaths.partitionState(state.partition()), ZkCodec.encodePartition(state, nothing)));
+            operations.add(create(
+                    ZkPaths.partitionState(state.partition()),
+                    ZkCodec.encodePartition(state, ZkCodec.NOTHING_CARRIED)));
         }
         return operations;
     }

@@ -17,6 +17,7 @@ import io.tidemark.coordination.cluster.ClusterEvent.TopicDeletionRequested;
 import io.tidemark.coordination.cluster.IsrProposal.ProposedMember;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
+import io.tidemark.model.ElectionType;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
@@ -125,6 +126,18 @@ final class RandomCluster {
             long failed = brokers.epochInUse(id);
             brokers.halt(id);
             return new ClusterEvent.BrokerStorageFailed(id, failed);
+        } else if (dice < 96) {
+            return new ClusterEvent.PartitionsRequested(
+                    ++lastToken,
+                    "t" + random.nextInt(4),
+                    1 + random.nextInt(3),
+                    List.of(),
+                    ClusterEvent.Effect.APPLIED);
+        } else if (dice < 97) {
+            SortedSet<TopicPartition> where = new TreeSet<>();
+            anyPartition().ifPresent(each -> where.add(each.partition()));
+            ElectionType type = random.nextBoolean() ? ElectionType.PREFERRED : ElectionType.UNCLEAN;
+            return new ClusterEvent.ElectionRequested(++lastToken, type, where, ClusterEvent.Effect.APPLIED);
         }
         return new LeaderTransferRequested(
                 ++lastToken, anyPartition().map(PartitionState::partition).orElse(new TopicPartition("none", 0)), id);

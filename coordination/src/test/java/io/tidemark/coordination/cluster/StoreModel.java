@@ -40,6 +40,11 @@ final class StoreModel {
         } else if (write instanceof StateWrite.CreateTopic create) {
             assertThat(deleting).doesNotContainKey(create.topic().name());
             assertThat(topics.put(create.topic().name(), create.topic())).isNull();
+        } else if (write instanceof StateWrite.AddPartitions add) {
+            Topic old = Objects.requireNonNull(topics.put(add.topic().name(), add.topic()));
+            assertThat(add.expectedVersion()).isEqualTo(old.topicVersion());
+            assertThat(add.topic().topicVersion()).isEqualTo(old.topicVersion() + 1);
+            assertThat(add.topic().partitions().headMap(add.first())).isEqualTo(old.partitions());
         } else if (write instanceof StateWrite.MarkTopicDeleting mark) {
             Topic old = Objects.requireNonNull(topics.remove(mark.topic().name()));
             assertThat(mark.expectedVersion()).isEqualTo(old.topicVersion());

@@ -174,6 +174,29 @@ final class ControllerLoopTest {
         assertThat(a.terms).containsExactly(1, 2);
     }
 
+    @Test
+    void shouldAddPartitionsOnceThoughTheTermEndsInTheMiddle() {
+        // given
+        LongFunction<ClusterEvent.Request> grow =
+                token -> new ClusterEvent.PartitionsRequested(token, "t", 100, List.of(), ClusterEvent.Effect.APPLIED);
+        a.start();
+        a.create("t");
+        runBoth();
+
+        // when
+        a.session.loseReplies(1);
+        List<Answer> first = a.ask(grow);
+        runBoth();
+        scheduler.advance(WHILE);
+        runBoth();
+        List<Answer> again = a.ask(grow);
+        runBoth();
+
+        // then the next term has loaded all of them
+        assertThat(first).containsExactly(ControllerLoop.NOT_CONTROLLER);
+        assertThat(again).containsExactly(new Answer.PartitionsAdded(List.of()));
+    }
+
     /** A lost reply leaves the outcome open: the term is over, and the next one starts from what ZooKeeper holds. */
     @Test
     void shouldReadAgainWhatALostReplyMayHaveDone() {

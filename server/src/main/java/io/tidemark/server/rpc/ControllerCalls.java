@@ -7,13 +7,16 @@ import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
+import io.tidemark.mapping.ElectionMapper;
 import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.ConfigChange;
+import io.tidemark.model.ElectionType;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.wire.v1.AddPartitionsResponse;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
@@ -23,6 +26,7 @@ import io.tidemark.wire.v1.AlterTopicResponse;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteTopicResponse;
+import io.tidemark.wire.v1.ElectLeadersRequest;
 import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.ResignControllerResponse;
 import io.tidemark.wire.v1.StartReassignmentRequest;
@@ -30,6 +34,7 @@ import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
@@ -48,6 +53,18 @@ public final class ControllerCalls {
                             .setTopicId(created.topicId().toString())
                             .build()),
             ControllerCall.of(
+                    AdminServiceGrpc.getAddPartitionsMethod(),
+                    (request, context) -> token -> new ClusterEvent.PartitionsRequested(
+                            token,
+                            request.getName(),
+                            request.getTotal(),
+                            AdminMapper.assignment(request.getAssignmentList()),
+                            effect(request.getValidateOnly())),
+                    Answer.PartitionsAdded.class,
+                    added -> AddPartitionsResponse.newBuilder()
+                            .addAllAssignment(AdminMapper.replicaLists(added.assignment()))
+                            .build()),
+            ControllerCall.of(
                     AdminServiceGrpc.getDeleteTopicMethod(),
                     (request, context) -> token -> new ClusterEvent.TopicDeletionRequested(token, request.getName()),
                     Answer.Done.class,
@@ -64,6 +81,11 @@ public final class ControllerCalls {
                     altered -> AlterTopicResponse.newBuilder()
                             .putAllConfigs(altered.configs())
                             .build()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getElectLeadersMethod(),
+                    (request, context) -> electLeaders(request),
+                    Answer.Elections.class,
+                    held -> ElectionMapper.toWire(held.results())),
             ControllerCall.of(
                     AdminServiceGrpc.getTransferLeaderMethod(),
                     (request, context) -> transferLeader(request),
@@ -123,15 +145,24 @@ public final class ControllerCalls {
                 request.getName(),
                 request.getPartitions(),
                 request.getReplicationFactor(),
-                new TreeMap<>(request.getConfigsMap()));
+                new TreeMap<>(request.getConfigsMap()),
+                AdminMapper.assignment(request.getAssignmentList()));
         TopicId id = TopicId.random(context.randomness());
         long start = context.randomness().nextLong();
-        return token -> new ClusterEvent.TopicCreationRequested(token, spec, id, start);
+        return token ->
+                new ClusterEvent.TopicCreationRequested(token, spec, id, start, effect(request.getValidateOnly()));
     }
 
     private static LongFunction<ClusterEvent.Request> transferLeader(TransferLeaderRequest request) {
         TopicPartition partition = AdminMapper.fromWire(request.getPartition());
-        return token -> new ClusterEvent.LeaderTransferRequested(token, partition, request.getToBroker());
+        return token -> new ClusterEvent.LeaderTransferRequested(
+                token, partition, request.getToBroker(), effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> electLeaders(ElectLeadersRequest request) {
+        ElectionType type = ElectionMapper.type(request);
+        SortedSet<TopicPartition> partitions = ElectionMapper.partitions(request);
+        return token -> new ClusterEvent.ElectionRequested(token, type, partitions, effect(request.getValidateOnly()));
     }
 
     private static <Q> ControllerCall<Q, ReassignmentsResponse> ofReassignments(

@@ -1,13 +1,24 @@
 package io.tidemark.server.bounds;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.wire.v1.AddPartitionsRequest;
 import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AlterReassignmentRequest;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteTopicRequest;
+import io.tidemark.wire.v1.ElectLeadersRequest;
+import io.tidemark.wire.v1.PlannedMove;
+import io.tidemark.wire.v1.ReplicaList;
+import io.tidemark.wire.v1.StartReassignmentRequest;
 import io.tidemark.wire.v1.TopicPartition;
 import io.tidemark.wire.v1.TransferLeaderRequest;
+import java.util.Collections;
 import java.util.Random;
+import java.util.function.Function;
 
 /** Changes of the cluster that must not be made. */
 final class BadAdminCalls {
@@ -132,5 +143,66 @@ final class BadAdminCalls {
                     request.build(),
                     response -> Victim.name(response.getError()));
         };
+    }
+
+    static Attack addAbsurdNumber() {
+        return call(
+                AdminServiceGrpc.getAddPartitionsMethod(),
+                random -> AddPartitionsRequest.newBuilder()
+                        .setName(Topics.TARGET)
+                        .setTotal(random.nextBoolean() ? Topics.negative(random) : Integer.MAX_VALUE)
+                        .build());
+    }
+
+    static Attack addMisassigned() {
+        return call(
+                AdminServiceGrpc.getAddPartitionsMethod(),
+                random -> AddPartitionsRequest.newBuilder()
+                        .setName(Topics.TARGET)
+                        .setTotal(2 + random.nextInt(2))
+                        .addAssignment(
+                                ReplicaList.newBuilder().addAllBrokers(Collections.nCopies(random.nextInt(3), 7)))
+                        .build());
+    }
+
+    static Attack electWithoutType() {
+        return call(
+                AdminServiceGrpc.getElectLeadersMethod(),
+                random -> ElectLeadersRequest.newBuilder()
+                        .setTypeValue(random.nextBoolean() ? 0 : 99)
+                        .build());
+    }
+
+    static Attack electUnknown() {
+        return call(
+                AdminServiceGrpc.getElectLeadersMethod(),
+                random -> ElectLeadersRequest.newBuilder()
+                        .setTypeValue(1 + random.nextInt(2))
+                        .addPartitions(TopicPartition.newBuilder().setTopic(Topics.unknown(random)))
+                        .build());
+    }
+
+    static Attack reassignMalformed() {
+        return call(
+                AdminServiceGrpc.getStartReassignmentMethod(),
+                random -> StartReassignmentRequest.newBuilder()
+                        .addMoves(PlannedMove.newBuilder().setTopicId("0".repeat(31 + random.nextInt(2))))
+                        .build());
+    }
+
+    static Attack alterWithoutAction() {
+        return call(
+                AdminServiceGrpc.getAlterReassignmentMethod(),
+                random -> AlterReassignmentRequest.newBuilder()
+                        .setId(Topics.unknown(random))
+                        .build());
+    }
+
+    private static <Q extends Message, A extends Message> Attack call(
+            MethodDescriptor<Q, A> method, Function<Random, Q> request) {
+        return (victim, random) -> victim.call(
+                method,
+                request.apply(random),
+                response -> AdminMapper.error(response).name());
     }
 }

@@ -209,6 +209,28 @@ enum BadRequest {
             "INVALID_CONFIG",
             BadAdminCalls.alter(BadAdminCalls::settings)),
     DELETE_UNKNOWN("DeleteTopic", "an unknown topic", "UNKNOWN_TOPIC_OR_PARTITION", BadAdminCalls.delete()),
+    ADD_ABSURD(
+            "AddPartitions",
+            "fewer partitions than there are, or too many",
+            "INVALID_PARTITIONS",
+            BadAdminCalls.addAbsurdNumber()),
+    ADD_MISASSIGNED(
+            "AddPartitions",
+            "an assignment with unknown brokers, or of the wrong size",
+            "INVALID_REPLICA_ASSIGNMENT",
+            BadAdminCalls.addMisassigned()),
+    ELECT_NO_TYPE("ElectLeaders", "no type, or an unknown one", "INVALID_REQUEST", BadAdminCalls.electWithoutType()),
+    ELECT_UNKNOWN(
+            "ElectLeaders",
+            "an unknown topic or partition",
+            "UNKNOWN_TOPIC_OR_PARTITION",
+            BadAdminCalls.electUnknown()),
+    REASSIGN_MALFORMED(
+            "StartReassignment",
+            "a move without a topic id or a partition",
+            "INVALID_REQUEST",
+            BadAdminCalls.reassignMalformed()),
+    REASSIGN_NO_ACTION("AlterReassignment", "no action", "INVALID_REQUEST", BadAdminCalls.alterWithoutAction()),
     TRANSFER_NOWHERE(
             "TransferLeader",
             "no topic, or a negative partition",

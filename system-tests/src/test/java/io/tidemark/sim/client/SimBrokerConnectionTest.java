@@ -194,8 +194,8 @@ final class SimBrokerConnectionTest {
     void shouldDeleteATopicAndMoveALeaderAsAnOperatorDoes() {
         int other = run.others(leader).get(0);
 
-        Reply<Integer> moved =
-                run.ask((broker, answer) -> broker.admin(AdminRequests.transferLeader(FIRST, other), answer));
+        Reply<Integer> moved = run.ask((broker, answer) ->
+                broker.admin(AdminRequests.transferLeader(FIRST, other, Wire.Effect.APPLIED), answer));
         run.cluster.await(
                 "another leads", () -> run.leader(0).filter(id -> id == other).isPresent(), ClientRun.PATIENCE);
         Reply<String> deleted =
