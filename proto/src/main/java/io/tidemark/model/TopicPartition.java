@@ -1,11 +1,7 @@
 package io.tidemark.model;
 
-import java.util.Comparator;
-
 /** One partition of one topic; {@code partition} is at least 0. Ordered by topic, then partition. */
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
-    private static final Comparator<TopicPartition> ORDER =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     public TopicPartition {
         if (topic.isEmpty() || partition < 0) {
@@ -15,7 +11,7 @@ public record TopicPartition(String topic, int partition) implements Comparable<
 
     @Override
     public int compareTo(TopicPartition other) {
-        return ORDER.compare(this, other);
+        return topic.equals(other.topic) ? Integer.compare(partition, other.partition) : topic.compareTo(other.topic);
     }
 
     /** {@code topic-partition}, which is also the name of the partition's directory. */

@@ -1,6 +1,8 @@
 package io.tidemark.record;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -292,31 +294,32 @@ public final class RecordBatch {
         return () -> new RecordIterator(this, limits);
     }
 
-    /** Sees the records of a batch without their values. */
+    /** Chooses records by key and offset. */
     @FunctionalInterface
-    public interface KeyVisitor {
-        /** Sees one record; the key is a view that stays as it is. Answers whether the next one is to be seen, too. */
-        boolean visit(@Nullable ByteBuffer key, long offset);
+    public interface KeyFilter {
+        /** Whether the record is wanted. The key is lent for this call, and its position and limit are to be left as they are. */
+        boolean wants(@Nullable ByteBuffer key, long offset);
     }
 
     /**
-     * Shows the keys of {@link #records()}, and makes no records of them. Answers whether all were seen.
+     * Those of {@link #records()} that the filter wants. It is asked about each in order; the others cost no allocation.
      *
      * @throws InvalidBatchException as {@link #records()} does on use
      */
-    public boolean visitKeys(KeyVisitor visitor) {
+    public List<LogRecord> select(KeyFilter filter) {
+        List<LogRecord> wanted = new ArrayList<>();
         try (RecordCursor cursor = new RecordCursor(this, DecodeLimits.DEFAULT, RecordInput.Window.KEEP)) {
             if (!cursor.hasNext()) {
                 cursor.finish();
             }
             while (cursor.hasNext()) {
-                ByteBuffer key = cursor.nextKey();
-                if (!visitor.visit(key, cursor.offset())) {
-                    return false;
+                LogRecord record = cursor.nextIf(filter);
+                if (record != null) {
+                    wanted.add(record);
                 }
             }
         }
-        return true;
+        return wanted;
     }
 
     private ByteBuffer slice(int from, int length) {

@@ -102,23 +102,26 @@ final class RecordCursor implements AutoCloseable {
     }
 
     /**
-     * The key of the next record, whose value and headers are passed without allocating; {@link #hasNext()} must hold.
-     * Only with {@link RecordInput.Window#KEEP}.
+     * The next record if it is wanted; else null, and it is passed without allocating. {@link #hasNext()} must hold. Only
+     * with {@link RecordInput.Window#KEEP}.
      */
     @Nullable
-    ByteBuffer nextKey() {
+    LogRecord nextIf(RecordBatch.KeyFilter filter) {
         try {
             begin();
-            ByteBuffer key = takeField("key");
+            int keyBytes = fieldBytes("key");
+            ByteBuffer key = keyBytes < 0 ? null : input.lend(keyBytes);
+            if (filter.wants(key, offset())) {
+                return readBehind(key == null ? null : key.slice());
+            }
             skipBehindKey();
-            return key;
+            return null;
         } catch (InvalidBatchException e) {
             throw located(e);
         }
     }
 
-    /** Offset of the record passed last. */
-    long offset() {
+    private long offset() {
         return batch.baseOffset() + offsetDelta;
     }
 
@@ -128,7 +131,10 @@ final class RecordCursor implements AutoCloseable {
 
     private LogRecord read() {
         begin();
-        ByteBuffer key = takeField("key");
+        return readBehind(takeField("key"));
+    }
+
+    private LogRecord readBehind(@Nullable ByteBuffer key) {
         ByteBuffer value = takeField("value");
         List<Header> headers = takeHeaders();
         end();

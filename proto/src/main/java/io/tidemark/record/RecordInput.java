@@ -36,6 +36,9 @@ final class RecordInput implements AutoCloseable {
 
     private boolean ended;
 
+    /** What {@link #lend} hands out: a second view of the window's bytes. */
+    private @Nullable ByteBuffer lent;
+
     private RecordInput(Codec codec, ByteBuffer bytes, Window mode, long maxBytes) {
         this.codec = codec;
         this.mode = mode;
@@ -108,6 +111,19 @@ final class RecordInput implements AutoCloseable {
         return view;
     }
 
+    /** As {@link #take}, without a new object: the view is the caller's until the next call of this method. */
+    ByteBuffer lend(int size) {
+        if (!prefetch(size)) {
+            throw cutOff(size);
+        }
+        if (lent == null) {
+            lent = window.duplicate();
+        }
+        int from = window.position();
+        window.position(from + size);
+        return lent.limit(from + size).position(from);
+    }
+
     /** Passes {@code size} bytes. */
     void skip(int size) {
         int left = size;
@@ -172,6 +188,7 @@ final class RecordInput implements AutoCloseable {
         System.arraycopy(chunk, window.position(), target, 0, unread);
         chunk = target;
         window = readable(0, unread);
+        lent = null;
     }
 
     private ByteBuffer readable(int from, int to) {

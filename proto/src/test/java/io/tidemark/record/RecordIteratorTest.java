@@ -72,7 +72,7 @@ final class RecordIteratorTest {
                 .withMessageContaining(bad.why());
         assertThat(good).hasSizeLessThanOrEqualTo(1);
         assertThatExceptionOfType(InvalidBatchException.class)
-                .isThrownBy(() -> batch.visitKeys((key, offset) -> true))
+                .isThrownBy(() -> batch.select((key, offset) -> false))
                 .withMessageContaining(bad.why());
         assertThat(BatchValidator.validateProduced(batch.bytes(), 10_000).isValid())
                 .isFalse();
@@ -108,29 +108,31 @@ final class RecordIteratorTest {
         }
     }
 
-    // Fails if: RecordBatch.visitKeys shows keys in a window that is overwritten, or another record's offset
+    // Fails if: RecordBatch.select keeps a key that was only lent, or shows or another record's offset
     @ParameterizedTest
     @EnumSource
-    void shouldShowTheKeysOfAllRecords(Codec codec) {
+    void shouldShowAllKeysAndMakeTheWantedRecords(Codec codec) {
         // given
         RecordBatch batch = RecordBatch.at(Samples.build(codec, Samples.many(5_000)), 0);
         List<ByteBuffer> keys = new ArrayList<>();
         List<Long> offsets = new ArrayList<>();
 
         // when
-        boolean all = batch.visitKeys((key, offset) -> {
-            keys.add(key);
+        List<LogRecord> chosen = batch.select((key, offset) -> {
+            keys.add(key == null ? null : key.slice());
             offsets.add(offset);
-            return true;
+            return offset % 3 == 0;
         });
 
         // then
         List<LogRecord> records = new ArrayList<>();
         batch.records().forEach(records::add);
-        assertThat(all).isTrue();
+        assertThat(chosen)
+                .isEqualTo(records.stream()
+                        .filter(record -> record.offset() % 3 == 0)
+                        .toList());
         assertThat(keys).isEqualTo(records.stream().map(LogRecord::key).toList());
         assertThat(offsets).isEqualTo(records.stream().map(LogRecord::offset).toList());
-        assertThat(batch.visitKeys((key, offset) -> offset < 7)).isFalse();
     }
 
     @Test

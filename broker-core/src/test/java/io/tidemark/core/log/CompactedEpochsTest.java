@@ -131,4 +131,30 @@ final class CompactedEpochsTest {
             disk.delete(rig.partitionDirectory().resolve(String.format("%020d%s", base, suffix)));
         }
     }
+
+    // Fails if: BatchFilter.filter drops the first batch of an epoch
+    @Test
+    void shouldLetAFollowerLearnWhereEpochsBeganWhoseRecordsAreGone() {
+        // given: ten records of one key in each of three epochs
+        CleanerRig cleaned = new CleanerRig(new LogRig(CleanerRig.compacted(1_024)));
+        Log leader = cleaned.logs.log();
+        for (int epoch = 0; epoch < 3; epoch++) {
+            leader.becomeLeader(epoch);
+            for (int i = 0; i < 10; i++) {
+                LogRig.append(leader, epoch, CleanerRig.batch("k=" + i));
+            }
+        }
+        leader.committedBound(30);
+        cleaned.tick();
+        assertThat(CleanerRig.records(leader)).doesNotContain("10:k=0", "20:k=0");
+
+        // when
+        Log follower = new LogRig().log();
+        follower.becomeFollower(2);
+        CleanerRig.batches(leader).forEach(batch -> LogRig.copy(follower, 2, batch.bytes()));
+
+        // then
+        assertThat(follower.epochs().endOf(0)).contains(new LeaderEpochs.EpochEnd(0, 10));
+        assertThat(follower.epochs().endOf(1)).contains(new LeaderEpochs.EpochEnd(1, 20));
+    }
 }

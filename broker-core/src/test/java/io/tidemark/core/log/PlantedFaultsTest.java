@@ -112,11 +112,7 @@ final class PlantedFaultsTest {
 
     private static List<Fault> faultsOfTheCleaner() {
         return List.of(
-                fault(
-                        "cleaner.BatchFilter",
-                        "record.offset() < map.get(key)",
-                        "record.offset() <= map.get(key)",
-                        CleanerFinder.class),
+                fault("cleaner.BatchFilter", "offset >= map.get(key)", "offset > map.get(key)", CleanerFinder.class),
                 fault(
                         "cleaner.CleanerPlanner",
                         "endOffset > log.committedBound()",

@@ -17,13 +17,18 @@ import org.jspecify.annotations.Nullable;
  * batch (KAFKA-4529, KAFKA-8522). Below the end of the map a record without a key goes.
  *
  * <p>A batch without any record left stays, empty, if it is its producer's last one: it holds the sequence number that the
- * producer goes on from. For one thread.
+ * producer goes on from. So does the first batch of a leader epoch: a follower learns where epochs begin from the batches that it
+ * copies, and one that took an epoch for later than it is would, as a leader, let others keep records that were never committed (I2).
+ * For one thread.
  */
 final class BatchFilter {
     private final CleanableLog.Source source;
     private final OffsetMap map;
     private final Bounds bounds;
     private final CleaningStats stats;
+
+    /** Of the batch that was seen last. No epoch ends where epoch 0 begins, so that needs no mark. */
+    private int epoch;
 
     /**
      * Where and when.
@@ -60,14 +65,16 @@ final class BatchFilter {
         this.stats = stats;
     }
 
-    /** What is left of the batch. */
+    /** What is left of the batch; to be asked about the batches of a log in order, from its first one on. */
     Filtered filter(RecordBatch batch) {
+        boolean beginsEpoch = batch.partitionLeaderEpoch() > epoch;
+        epoch = batch.partitionLeaderEpoch();
         if (batch.baseOffset() >= bounds.endOffset()) {
             return Filtered.asIs(batch);
         }
         List<LogRecord> kept = new ArrayList<>();
         boolean hasTombstone = false;
-        for (LogRecord record : batch.records()) {
+        for (LogRecord record : batch.select(this::isLatest)) {
             if (keeps(batch, record)) {
                 kept.add(record);
                 hasTombstone |= record.value() == null && record.offset() < bounds.endOffset();
@@ -75,7 +82,7 @@ final class BatchFilter {
         }
         stats.records(batch.recordCount(), kept.size());
         if (kept.isEmpty()) {
-            return withoutRecords(batch);
+            return beginsEpoch || isProducersLast(batch) ? emptied(batch) : Filtered.NOTHING;
         }
         OptionalLong horizonMs = hasTombstone ? OptionalLong.of(horizonMs(batch)) : OptionalLong.empty();
         horizonMs.ifPresent(stats::tombstonesUntil);
@@ -86,26 +93,30 @@ final class BatchFilter {
                 : new Filtered(Fate.CHANGED, BatchCompactor.retain(batch, kept, horizonMs));
     }
 
-    private boolean keeps(RecordBatch batch, LogRecord record) {
-        if (record.offset() >= bounds.endOffset()) {
+    private boolean isLatest(@Nullable ByteBuffer key, long offset) {
+        if (offset >= bounds.endOffset()) {
             return true;
         }
-        ByteBuffer key = record.key();
         if (key == null) {
             stats.keyless();
             return false;
         }
-        if (record.offset() < map.get(key)) {
-            return false;
+        return offset >= map.get(key);
+    }
+
+    private boolean keeps(RecordBatch batch, LogRecord record) {
+        if (record.offset() >= bounds.endOffset()) {
+            return true;
         }
         OptionalLong horizonMs = batch.deleteHorizonMs();
         return record.value() != null || horizonMs.isEmpty() || bounds.nowMs() < horizonMs.getAsLong();
     }
 
-    private Filtered withoutRecords(RecordBatch batch) {
-        if (!batch.hasProducerId() || !source.lastOffsets().contains(batch.lastOffset())) {
-            return Filtered.NOTHING;
-        }
+    private boolean isProducersLast(RecordBatch batch) {
+        return batch.hasProducerId() && source.lastOffsets().contains(batch.lastOffset());
+    }
+
+    private static Filtered emptied(RecordBatch batch) {
         return batch.recordCount() == 0
                 ? Filtered.asIs(batch)
                 : new Filtered(Fate.CHANGED, BatchCompactor.empty(batch));

@@ -15,6 +15,9 @@ import java.util.List;
  * grows for one batch that is larger and shrinks again behind it (KAFKA-6834). For one thread.
  */
 final class ChunkReader {
+    /** Some tenths of a millisecond of work. */
+    private static final int BYTES_PER_TURN = 32 << 10;
+
     private final List<Segment> segments;
     private final long endBase;
     private final int bufferBytes;
@@ -23,6 +26,7 @@ final class ChunkReader {
     private int index;
     private int position;
     private long lastOffset = -1;
+    private int bytesInTurn;
 
     /** What a step came to. */
     enum Outcome {
@@ -68,6 +72,19 @@ final class ChunkReader {
     /** The batches of the last step; until the next one. */
     RecordBatches batches() {
         return RecordBatches.of(chunk);
+    }
+
+    /**
+     * Counts a batch that is worked on, and now and then offers the core to other threads. A pass computes for many seconds,
+     * and a thread that wakes up on the same core to append would else wait for the end of the cleaner's time slice.
+     */
+    @SuppressWarnings("ThreadPriorityCheck") // Only latency depends on it, never a result.
+    void giveWay(RecordBatch batch) {
+        bytesInTurn += batch.sizeBytes();
+        if (bytesInTurn >= BYTES_PER_TURN) {
+            bytesInTurn = 0;
+            Thread.yield();
+        }
     }
 
     /** Bytes of these batches. */

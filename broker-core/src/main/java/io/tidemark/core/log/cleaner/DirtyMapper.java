@@ -50,6 +50,7 @@ final class DirtyMapper {
         }
         stats.read(reader.chunkBytes());
         for (RecordBatch batch : reader.batches()) {
+            reader.giveWay(batch);
             if (batch.lastOffset() >= firstDirty) {
                 long missed = put(batch);
                 if (missed >= 0) {
@@ -70,11 +71,11 @@ final class DirtyMapper {
     /** Puts the batch's keys; answers the offset of the first that did not fit, or -1. */
     private long put(RecordBatch batch) {
         missed = -1;
-        boolean unused = batch.visitKeys((key, offset) -> {
-            if (key != null && offset >= firstDirty && !map.put(key, offset)) {
+        batch.select((key, offset) -> {
+            if (missed < 0 && key != null && offset >= firstDirty && !map.put(key, offset)) {
                 missed = offset;
             }
-            return missed < 0;
+            return false;
         });
         return missed;
     }

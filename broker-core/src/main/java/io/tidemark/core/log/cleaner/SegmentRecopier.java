@@ -84,6 +84,7 @@ final class SegmentRecopier {
     private void copyChunk() throws IOException {
         RecordBatch dropped = null;
         for (RecordBatch batch : reader.batches()) {
+            reader.giveWay(batch);
             BatchFilter.Filtered left = filter.filter(batch);
             ByteBuffer bytes = left.bytes();
             changed |= left.fate() == BatchFilter.Fate.CHANGED;
