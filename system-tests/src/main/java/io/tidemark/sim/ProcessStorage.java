@@ -95,7 +95,7 @@ final class ProcessStorage {
                 Runnable::run,
                 LoadProgress.SILENT);
         logs = loaded;
-        if (!reachesCommitted(loaded)) {
+        if (!reachesCommitted(loaded) || epochFile().read().value().isEmpty()) {
             continuedEpoch = BrokerRegistration.PROVES_NOTHING;
         }
         if (continuedEpoch == BrokerRegistration.PROVES_NOTHING) {

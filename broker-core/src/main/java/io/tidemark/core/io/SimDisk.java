@@ -191,14 +191,16 @@ public final class SimDisk implements Files {
 
     private @Nullable SimNode find(Path path) {
         SimNode current = root;
-        for (Path name : path.normalize()) {
-            // A path of no name at all is iterated as one empty name.
-            if (!name.toString().isEmpty()) {
-                current = current instanceof SimDirectory directory ? directory.child(name.toString()) : null;
+        // By its text: to iterate a path makes a path and a string of each name, for each call of a simulated run.
+        String names = path.normalize().toString();
+        int from = 0;
+        while (current != null && from < names.length()) {
+            int slash = names.indexOf('/', from);
+            int to = slash < 0 ? names.length() : slash;
+            if (to > from) {
+                current = current instanceof SimDirectory directory ? directory.child(names.substring(from, to)) : null;
             }
-            if (current == null) {
-                return null;
-            }
+            from = to + 1;
         }
         return current;
     }

@@ -109,7 +109,7 @@ final class LogLoader {
                 ? LogRecovery.Gaps.ARE_NATURAL
                 : LogRecovery.Gaps.MAY_BE_HOLES;
         LogRecovery.Outcome outcome =
-                new LogRecovery(space, context.config(), snapshots, gaps, epochs.latest()).run(bases, checkedFrom);
+                new LogRecovery(context, snapshots, gaps, epochs.latest()).run(bases, checkedFrom);
         for (LogRecovery.Begun begun : outcome.epochs()) {
             epochs = begun.appendTo(epochs, written);
         }

@@ -1,5 +1,6 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.checkpoint.BrokerEpochFile;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * epoch that does not fall. The log is cut at the first byte that fails, and what follows is removed: later segments, and
  * those behind a hole, which is a segment that begins behind the end of the one before although the log went on without a
  * gap. The indexes of checked segments are made anew on the way: each byte is read once. What is left is forced.
+ *
+ * <p>A cut that takes more than a torn last batch may take what was acknowledged. The directory's {@link BrokerEpochFile} goes
+ * first then, so that this copy is not elected over a whole one (I11).
  */
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -37,9 +41,15 @@ final class LogRecovery {
     private final LogConfig config;
     private final ProducerSnapshots snapshots;
     private final Gaps gaps;
+    private final BrokerEpochFile stamp;
     private final List<Begun> epochs = new ArrayList<>();
     private int lastEpoch;
     private long behind;
+
+    /** Where the log is cut whatever is found there. */
+    private long distrustedFrom = Long.MAX_VALUE;
+
+    private long lastBase = -1;
 
     /** What a gap between two segments is taken for. */
     enum Gaps {
@@ -79,17 +89,13 @@ final class LogRecovery {
         }
     }
 
-    /**
-     * A recovery of the log in {@code space}.
-     *
-     * @param config how indexes are spaced
-     * @param firstEpoch epoch of the batches before those to be checked, as far as known
-     */
-    LogRecovery(SegmentSpace space, LogConfig config, ProducerSnapshots snapshots, Gaps gaps, int firstEpoch) {
+    /** @param firstEpoch epoch of the batches before those to be checked, as far as known */
+    LogRecovery(LogContext context, ProducerSnapshots snapshots, Gaps gaps, int firstEpoch) {
+        this.space = context.space();
         this.io = space.io();
         this.directory = space.directory();
-        this.space = space;
-        this.config = config;
+        this.config = context.config();
+        this.stamp = new BrokerEpochFile(io, context.logDirectory());
         this.snapshots = snapshots;
         this.gaps = gaps;
         this.lastEpoch = firstEpoch;
@@ -103,6 +109,17 @@ final class LogRecovery {
 
     /** Checks and cuts the segments from {@code checkedFrom} on, of those bases. */
     Outcome run(NavigableSet<Long> bases, long checkedFrom) throws IOException {
+        int firstEpoch = lastEpoch;
+        NavigableSet<Long> left = pass(bases, checkedFrom);
+        if (distrustedFrom != Long.MAX_VALUE) {
+            epochs.clear();
+            lastEpoch = firstEpoch;
+            left = pass(left, checkedFrom);
+        }
+        return new Outcome(left, epochs);
+    }
+
+    private NavigableSet<Long> pass(NavigableSet<Long> bases, long checkedFrom) throws IOException {
         NavigableSet<Long> left = new TreeSet<>(bases);
         behind = checkedFrom;
         Checked before = null;
@@ -112,9 +129,8 @@ final class LogRecovery {
                 remove(left.tailSet(base, true));
                 break;
             }
-            IndexRebuild.Durability indexes =
-                    base == bases.last() ? IndexRebuild.Durability.NONE : IndexRebuild.Durability.FORCED;
-            Checked checked = check(new SegmentFiles(directory, base), indexes);
+
+            Checked checked = check(new SegmentFiles(directory, base), base == bases.last());
             snapshots.force(base);
             before = checked;
             if (!checked.isWhole()) {
@@ -123,12 +139,12 @@ final class LogRecovery {
             }
         }
         io.forceDirectory(directory);
-        return new Outcome(left, epochs);
+        return left;
     }
 
     private record Checked(long endOffset, int sizeBytes, boolean isWhole) {}
 
-    private Checked check(SegmentFiles files, IndexRebuild.Durability durability) throws IOException {
+    private Checked check(SegmentFiles files, boolean isLast) throws IOException {
         IndexRebuild indexes = new IndexRebuild(space, files, config);
         try (FileHandle file = io.openForAppend(files.log())) {
             int sizeBytes = (int) Math.min(file.size(), Integer.MAX_VALUE);
@@ -153,11 +169,14 @@ final class LogRecovery {
                         end,
                         endOffset,
                         fault != null ? fault : scan.fault());
+                if (!isLast || (fault != null && (scan.isCrcValid() || scan.next()))) {
+                    stamp.remove();
+                }
             }
             boolean isWhole = end == file.size();
             file.truncate(end);
             file.force();
-            indexes.finish(durability);
+            indexes.finish(isLast ? IndexRebuild.Durability.NONE : IndexRebuild.Durability.FORCED);
             return new Checked(endOffset, end, isWhole);
         }
     }
@@ -167,10 +186,25 @@ final class LogRecovery {
         if (batch.baseOffset() < base || batch.lastOffset() - base > Integer.MAX_VALUE) {
             return batch + " does not belong into segment " + base;
         }
+        if (batch.baseOffset() >= distrustedFrom) {
+            return batch + " alone has an epoch above that of the next batch";
+        }
         if (batch.partitionLeaderEpoch() < Math.max(0, lastEpoch)) {
+            if (scan.isCrcValid() && isBehindLoneEpoch(batch)) {
+                distrustedFrom = lastBase;
+            }
             return batch + " falls below epoch " + lastEpoch;
         }
         return scan.isCrcValid() ? null : "wrong CRC of " + batch;
+    }
+
+    /** Whether the batch would fit but for the one before it, which began an epoch. No CRC covers epochs: either may be wrong. */
+    private boolean isBehindLoneEpoch(RecordBatch batch) {
+        int last = epochs.size() - 1;
+        return last >= 0
+                && epochs.get(last).start().startOffset() == lastBase
+                && batch.partitionLeaderEpoch()
+                        >= (last == 0 ? 0 : epochs.get(last - 1).start().epoch());
     }
 
     private void takeNote(RecordBatch batch) {
@@ -180,6 +214,7 @@ final class LogRecovery {
             lastEpoch = epoch;
         }
         behind = batch.nextOffset();
+        lastBase = batch.baseOffset();
     }
 
     /**

@@ -171,7 +171,10 @@ final class Storage {
         // Loading removes the markers of a clean stop.
         long proven = provenEpoch();
         LogDirectories loaded = loadAll();
-        continuedEpoch = reachesCommitted(loaded) ? proven : BrokerRegistration.PROVES_NOTHING;
+        // A recovery that had to cut out a damage has removed the stamp.
+        boolean isStamped =
+                epochFiles().stream().allMatch(file -> file.read().value().isPresent());
+        continuedEpoch = isStamped && reachesCommitted(loaded) ? proven : BrokerRegistration.PROVES_NOTHING;
         if (continuedEpoch == BrokerRegistration.PROVES_NOTHING) {
             epochFiles().forEach(BrokerEpochFile::remove);
         }

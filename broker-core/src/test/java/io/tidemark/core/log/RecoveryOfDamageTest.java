@@ -1,0 +1,68 @@
+package io.tidemark.core.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.core.checkpoint.BrokerEpochFile;
+import io.tidemark.core.checkpoint.BrokerEpochStamp;
+import io.tidemark.core.config.FlushMode;
+import io.tidemark.core.io.FileHandle;
+import io.tidemark.record.RecordBatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a recovery makes of bits that have turned in batches that were whole. */
+final class RecoveryOfDamageTest {
+    private static final int BATCH_BYTES = Batches.of("v").remaining();
+    private static final int EPOCH_AT = RecordBatch.ENTRY_OVERHEAD_BYTES;
+
+    private final LogRig rig = new LogRig();
+    private final Path segment = rig.partitionDirectory().resolve("00000000000000000000.log");
+    private final BrokerEpochFile stamp = new BrokerEpochFile(rig.io, LogRig.DIRECTORY);
+
+    @BeforeEach
+    void threeBatches() {
+        Log log = rig.leader();
+        for (int i = 0; i < 3; i++) {
+            LogRig.append(log, 0, Batches.of("v"));
+        }
+        stamp.write(new BrokerEpochStamp(7, "directory", Optional.of("boot"), FlushMode.ASYNC));
+    }
+
+    // Fails if: LogRecovery.run makes no second pass
+    @Test
+    void shouldNotBelieveAnEpochThatTheNextBatchFallsBelow() throws IOException {
+        rig.disk.corrupt(segment, BATCH_BYTES + EPOCH_AT, 1);
+
+        rig.crash();
+
+        assertThat(rig.log().end()).isEqualTo(new LogEnd(1, BATCH_BYTES, 0));
+        assertThat(stamp.read().value()).isEmpty();
+    }
+
+    // Fails if: LogRecovery.check leaves the stamp
+    @Test
+    void shouldVouchForNothingAfterItCutWholeBatches() throws IOException {
+        rig.disk.corrupt(segment, 2 * BATCH_BYTES - 1, 1);
+
+        rig.crash();
+
+        assertThat(rig.log().end().offset()).isEqualTo(1);
+        assertThat(stamp.read().value()).isEmpty();
+    }
+
+    // Fails if: LogRecovery.check removes the stamp with every cut
+    @Test
+    void shouldKeepTheStampWhenTheLastBatchIsTorn() throws IOException {
+        try (FileHandle file = rig.disk.openForAppend(segment)) {
+            file.truncate(3L * BATCH_BYTES - 1);
+        }
+
+        rig.crash();
+
+        assertThat(rig.log().end().offset()).isEqualTo(2);
+        assertThat(stamp.read().value()).isPresent();
+    }
+}
