@@ -7,25 +7,32 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.sim.check.Observed;
 import io.tidemark.sim.check.RunningBroker;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster's hosts, as the checks see them: a process is there from the moment that its logs are loaded on, until it is gone. */
 final class ObservedCluster implements Observed {
-    private final SortedMap<Integer, SimHost> hosts;
+    private final List<SimHost> hosts;
     private final List<Integer> ids;
-    private final SortedMap<Integer, Running> seen = new TreeMap<>();
+    private final List<@Nullable Running> seen;
 
-    /** @param hosts all that there will ever be */
+    /** @param hosts all that there will ever be, numbered from 1 */
     ObservedCluster(SortedMap<Integer, SimHost> hosts) {
-        this.hosts = hosts;
+        this.hosts = List.copyOf(hosts.values());
+        this.seen = new ArrayList<>(Collections.nCopies(hosts.size(), null));
         this.ids = List.copyOf(hosts.keySet());
     }
 
     private record Running(SimProcess process, LogDirectories logs, long processNonce) implements RunningBroker {
+        @Override
+        public long tasks() {
+            return process.threads().tasks();
+        }
+
         @Override
         public @Nullable Log log(TopicPartition partition) {
             return logs.find(partition).orElse(null);
@@ -56,16 +63,15 @@ final class ObservedCluster implements Observed {
     // One object is one life of a process.
     @SuppressWarnings("ReferenceEquality")
     public @Nullable RunningBroker running(int brokerId) {
-        SimHost host = hosts.get(brokerId);
-        SimProcess process = host == null ? null : host.occupant();
+        SimProcess process = hosts.get(brokerId - 1).occupant();
         LogDirectories logs = process == null ? null : process.logs();
         if (process == null || logs == null) {
             return null;
         }
-        Running known = seen.get(brokerId);
+        Running known = seen.get(brokerId - 1);
         if (known == null || known.process() != process) {
             known = new Running(process, logs, process.identity().processNonce());
-            seen.put(brokerId, known);
+            seen.set(brokerId - 1, known);
         }
         return known;
     }

@@ -27,6 +27,7 @@ public final class ProcessThreads implements Scheduler, EventLoops {
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private State state = State.RUNNING;
     private boolean inTask;
+    private long tasks;
     private Consumer<RuntimeException> failures = failure -> {
         throw failure;
     };
@@ -101,6 +102,11 @@ public final class ProcessThreads implements Scheduler, EventLoops {
         return inTask;
     }
 
+    /** How many of its tasks have begun. */
+    long tasks() {
+        return tasks;
+    }
+
     /** Who is told of what escapes a task; until this is called, and if it throws, the run ends with it. */
     void onTaskFailure(Consumer<RuntimeException> handler) {
         failures = handler;
@@ -128,6 +134,7 @@ public final class ProcessThreads implements Scheduler, EventLoops {
     private void run(Runnable task) {
         boolean outer = inTask;
         inTask = true;
+        tasks++;
         try {
             runReporting(task);
         } catch (ProcessEnd end) {

@@ -7,9 +7,11 @@ import io.tidemark.sim.check.ReplicaMirror;
 import java.util.Locale;
 import java.util.Objects;
 
-/** What a run's trace and digest say about a replica when it changes. */
+/** What a run's trace, digest and counts say about a replica when it changes. */
 final class ReplicaNotes {
     private final SimWorld world;
+    private int highestEpoch = -1;
+    private int leaders;
 
     ReplicaNotes(SimWorld world) {
         this.world = world;
@@ -17,6 +19,12 @@ final class ReplicaNotes {
 
     void changed(ReplicaMirror mirror) {
         PartitionView view = Objects.requireNonNull(mirror.view());
+        if (view.leaderEpoch() > highestEpoch
+                && view.role() == PartitionView.Role.LEADER
+                && mirror.partition().equals(SimCluster.PARTITION)) {
+            highestEpoch = view.leaderEpoch();
+            leaders++;
+        }
         world.mark(mirror.brokerId());
         world.mark(view.leaderEpoch());
         world.mark(view.highWatermark());
@@ -24,6 +32,11 @@ final class ReplicaNotes {
         world.note(() -> "broker " + mirror.brokerId() + " is "
                 + view.role().name().toLowerCase(Locale.ROOT) + " in epoch " + view.leaderEpoch() + ", log "
                 + content(mirror) + ", high watermark " + view.highWatermark());
+    }
+
+    /** Leader epochs of the first partition in which somebody led, after the first one. */
+    int leaderChanges() {
+        return Math.max(0, leaders - 1);
     }
 
     private static String content(ReplicaMirror mirror) {

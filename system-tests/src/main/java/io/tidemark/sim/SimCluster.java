@@ -53,6 +53,7 @@ public final class SimCluster {
     private final SortedMap<Integer, SimHost> hosts = new TreeMap<>();
     private final AckedRecords acked;
     private final RunChecks checks;
+    private final ReplicaNotes notes;
     private Cleanup cleanup = Cleanup.DELETE;
 
     public SimCluster(SimWorld world, int brokers, SimSettings settings) {
@@ -63,7 +64,7 @@ public final class SimCluster {
                 world.clock(),
                 world.scheduler(),
                 world.fork("zookeeper"),
-                new SimZooKeeper.Settings(Duration.ofNanos(100_000), Duration.ofMillis(1), Duration.ofMillis(500)));
+                new SimZooKeeper.Settings(Duration.ofNanos(100_000), Duration.ofMillis(1), settings.zooKeeperTick()));
         this.client = new ProcessThreads(world, CLIENT, "client/" + CLIENT);
         SimSurroundings around = new SimSurroundings(world, settings, network, zooKeeper, hosts(), this::noticed);
         Watchdog watchdog = new Watchdog(world.scheduler(), Watchdog.PAUSE);
@@ -72,6 +73,7 @@ public final class SimCluster {
             hosts.put(id, host);
             produces.put(id, network.open(MessageKind.PRODUCE, client, host));
         }
+        this.notes = new ReplicaNotes(world);
         this.checks = new RunChecks(
                 new ObservedCluster(hosts),
                 zooKeeper.tree(),
@@ -80,7 +82,7 @@ public final class SimCluster {
                         settings.replica().truncation(),
                         CheckSettings.Unclean.FORBIDDEN,
                         partition -> cleanup),
-                new ReplicaNotes(world)::changed);
+                notes::changed);
         this.acked = new AckedRecords((offset, value) -> checks.isExcused(PARTITION, offset, value));
         zooKeeper.observe(checks.zooKeeperChanges());
         zooKeeper.observe(new WrittenInOffice(zooKeeper.tree()));
@@ -113,6 +115,11 @@ public final class SimCluster {
     /** What holds after each event, and what disasters excuse. */
     public RunChecks checks() {
         return checks;
+    }
+
+    /** How often the first partition got a leader in a new epoch. */
+    public int leaderChanges() {
+        return notes.leaderChanges();
     }
 
     /** What was acknowledged so far. */
@@ -385,11 +392,18 @@ public final class SimCluster {
                         .orElse(false));
     }
 
-    /** Heals and restarts everything, waits until all replicas have caught up, and compares them and the oracle. */
-    public void healAndVerify(Duration limit) {
+    /** Heals everything and starts the brokers that do not run. */
+    public void healAndStart(Duration limit) {
         heal();
+        // A process that was asked to stop while it was paused begins to.
+        run(Duration.ZERO);
         await("processes that stop are gone", () -> brokerIds().stream().noneMatch(this::isStopping), limit);
         brokerIds().stream().filter(id -> !isRunning(id)).forEach(this::start);
+    }
+
+    /** Heals and restarts everything, waits until all replicas have caught up, and compares them and the oracle. */
+    public void healAndVerify(Duration limit) {
+        healAndStart(limit);
         await("all replicas have caught up", this::allCaughtUp, limit);
         run(Duration.ofSeconds(2));
         checks.compareReplicas();

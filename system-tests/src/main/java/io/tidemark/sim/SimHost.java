@@ -230,7 +230,8 @@ public final class SimHost implements NetworkPeer {
     }
 
     /**
-     * Turns one bit over in a sealed segment of the partition, anywhere in it.
+     * Turns one bit over in a sealed segment of the partition. Base offsets and leader epochs are spared: the format has no
+     * checksum over them, so nobody can tell a wrong one that fits its neighbours.
      *
      * @return where; empty if there is no such segment with anything in it
      */
@@ -244,9 +245,8 @@ public final class SimHost implements NetworkPeer {
                 return Optional.empty();
             }
             Path file = directory.resolve(chance.pick(sealed));
-            int position = chance.nextInt((int) disk.size(file));
-            FlippedBit flipped = new FlippedBit(file, position, batchAt(file, position));
-            disk.corrupt(file, position, 1 << chance.nextInt(BITS_OF_A_BYTE));
+            FlippedBit flipped = checkedByte(file, chance.nextInt((int) disk.size(file)));
+            disk.corrupt(file, flipped.position(), 1 << chance.nextInt(BITS_OF_A_BYTE));
             around.world().note(() -> "a bit is turned over on broker " + id + ": " + flipped);
             return Optional.of(flipped);
         } catch (IOException e) {
@@ -254,21 +254,25 @@ public final class SimHost implements NetworkPeer {
         }
     }
 
-    /** Base offset of the batch that the byte belongs to, as far as the batches before it can be read. */
-    private long batchAt(Path file, int position) throws IOException {
+    /** The byte, or one under the CRC in its place, with its batch as far as the batches before it can be read. */
+    private FlippedBit checkedByte(Path file, int position) throws IOException {
         ByteBuffer content = ByteBuffer.allocate((int) disk.size(file));
         try (FileHandle handle = disk.openForRead(file)) {
             handle.readFully(content, 0);
         }
         content.flip();
-        long base = 0;
-        int next = 0;
-        while (next <= position && content.limit() - next >= RecordBatch.HEADER_BYTES) {
-            RecordBatch batch = RecordBatch.headerAt(content, next);
-            base = batch.baseOffset();
-            next += batch.sizeBytes();
+        int start = 0;
+        while (true) {
+            long next = (long) start + RecordBatch.ENTRY_OVERHEAD_BYTES + content.getInt(start + RecordBatch.LENGTH_AT);
+            if (next <= start || next > Math.min(position, content.limit() - RecordBatch.HEADER_BYTES)) {
+                break;
+            }
+            start = (int) next;
         }
-        return base;
+        int inside = position - start;
+        boolean isSpared = inside < RecordBatch.LENGTH_AT
+                || (inside >= RecordBatch.ENTRY_OVERHEAD_BYTES && inside < RecordBatch.MAGIC_AT);
+        return new FlippedBit(file, isSpared ? position + RecordBatch.ATTRIBUTES_AT : position, content.getLong(start));
     }
 
     private List<String> sealedSegments(Path directory) throws IOException {

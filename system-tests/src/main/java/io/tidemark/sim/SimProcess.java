@@ -29,7 +29,6 @@ import io.tidemark.replication.HighWatermarkCheckpointer;
 import io.tidemark.replication.ReplicaManager;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.replication.fetch.FetchSettings;
-import io.tidemark.replication.follower.FetcherConfig;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
@@ -209,7 +208,10 @@ public final class SimProcess {
                         settings.checkpointInterval(),
                         topics::of,
                         topics::of),
-                new ReplicationAssembly.Settings(settings.replica(), FetcherConfig.DEFAULTS, FetchSettings.DEFAULTS));
+                new ReplicationAssembly.Settings(
+                        settings.replica(),
+                        settings.fetcher(),
+                        FetchSettings.DEFAULTS.withRoundsFor(settings.replica().replicaLagTimeMax())));
     }
 
     private BrokerRegistration self() {

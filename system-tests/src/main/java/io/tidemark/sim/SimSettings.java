@@ -5,6 +5,7 @@ import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.replication.follower.FetcherConfig;
 import io.tidemark.replication.partition.ReplicaSettings;
 import java.time.Duration;
 
@@ -23,6 +24,8 @@ public record SimSettings(
         Duration checkpointInterval,
         SimUpkeep upkeep,
         Detection detection) {
+    private static final long LONGEST_TICK_MS = 500;
+
     /** With detection by sessions. */
     public SimSettings(
             ReplicaSettings replica, Duration sessionTimeout, Duration checkpointInterval, SimUpkeep upkeep) {
@@ -80,5 +83,24 @@ public record SimSettings(
     /** What logs run with. */
     LogConfig log() {
         return LogConfig.DEFAULTS.with(LogConfig.DEFAULTS.flush().withMode(flushMode()));
+    }
+
+    /** How followers fetch: an idle one has to ask again well within the lag time, as a broker's configuration demands. */
+    FetcherConfig fetcher() {
+        FetcherConfig usual = FetcherConfig.DEFAULTS;
+        Duration half = replica.replicaLagTimeMax().dividedBy(2);
+        return new FetcherConfig(
+                half.compareTo(usual.maxWait()) < 0 ? half : usual.maxWait(),
+                usual.minBytes(),
+                usual.partitionMaxBytes(),
+                usual.responseMaxBytes(),
+                usual.minBackoff(),
+                usual.maxBackoff(),
+                usual.fetchersPerLeader());
+    }
+
+    /** How often ZooKeeper looks for sessions that have ended; a real one grants none that is shorter than a few ticks. */
+    Duration zooKeeperTick() {
+        return Duration.ofMillis(Math.max(1, Math.min(LONGEST_TICK_MS, sessionTimeout.toMillis() / 4)));
     }
 }

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param maintenance retention and scrubbing
  */
 public record SimUpkeep(CleanerConfig cleaner, MaintenanceConfig maintenance) {
-    private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int BUFFER_BYTES = 8 * 1024;
     private static final Duration RETENTION_CHECK = Duration.ofMinutes(5);
 
     /** As operators have it, but for the buffers; and nothing is scrubbed, since it would be all that happens in most runs. */

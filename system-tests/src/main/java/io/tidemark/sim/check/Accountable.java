@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -123,6 +124,23 @@ final class Accountable {
     /** Whether a disaster excuses whoever lacks it. */
     boolean isExcused(int index) {
         return inOrder.get(index).excused;
+    }
+
+    /**
+     * The batch without those records that compaction was free to remove for a later one of their key, which a disaster has
+     * taken since: a cleaner cannot be undone.
+     */
+    BatchMark stillOwed(int index) {
+        BatchMark batch = batch(index);
+        if (cleanup == Cleanup.DELETE) {
+            return batch;
+        }
+        List<RecordMark> owed = new ArrayList<>(batch.records());
+        inOrder.subList(index + 1, inOrder.size()).stream()
+                .filter(later -> later.excused)
+                .flatMap(later -> later.batch.records().stream())
+                .forEach(lost -> owed.removeIf(record -> Objects.equals(record.key(), lost.key())));
+        return new BatchMark(batch.baseOffset(), batch.lastOffset(), batch.epoch(), batch.crc(), owed);
     }
 
     /** The committed batch at that offset, whether excused or not; empty if nothing was committed there. */

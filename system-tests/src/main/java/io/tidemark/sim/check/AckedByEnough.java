@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * When acks=all is answered with success the record is committed, and as many members of the ISR that the leader has confirmed hold
- * it as the state's min ISR says, in sync mode durably (I6, I8, I13). A copy that a disaster took since the leader epoch began had
+ * it as the state's min ISR says, in sync mode durably (I6, I8, I13). A copy that a disaster took since the record's leader epoch began had
  * been proved, and counts.
  *
  * <p>The high watermark may pass a record and the leader adopt another state within one event: then the state before it counts.
@@ -45,7 +45,9 @@ final class AckedByEnough implements Invariant {
                     "I13: " + text(answer) + ", where "
                             + batch.map(BatchMark::text).orElse("nothing") + " is committed");
         }
-        if (!isEnough(look, answer, answer.confirmed()) && !isEnough(look, answer, before)) {
+        // A batch that its producer repeats may have been committed in an earlier epoch.
+        int epoch = batch.orElseThrow().epoch();
+        if (!isEnough(look, answer, epoch, answer.confirmed()) && !isEnough(look, answer, epoch, before)) {
             throw new Violation(
                     name(),
                     "I13: " + text(answer) + ", which too few members hold" + durably() + " of what it had confirmed: "
@@ -53,14 +55,14 @@ final class AckedByEnough implements Invariant {
         }
     }
 
-    private boolean isEnough(Look look, Acknowledged answer, @Nullable PartitionState confirmed) {
+    private boolean isEnough(Look look, Acknowledged answer, int epoch, @Nullable PartitionState confirmed) {
         if (confirmed == null) {
             return false;
         }
         int copies = 0;
         for (Member member : confirmed.isr()) {
             boolean holds = holds(look, answer, member.brokerId())
-                    || look.struckSince(answer.partition(), member.brokerId(), confirmed.leaderEpoch());
+                    || look.struckSince(answer.partition(), member.brokerId(), epoch);
             copies += holds ? 1 : 0;
         }
         return copies >= confirmed.effectiveMinIsr();

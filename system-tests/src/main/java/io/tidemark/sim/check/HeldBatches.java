@@ -15,7 +15,7 @@ final class HeldBatches {
         }
         while (seen < committed.size()) {
             BatchMark batch = committed.batch(seen);
-            if (!committed.isExcused(seen) && !mirror.holds(batch)) {
+            if (!committed.isExcused(seen) && !mirror.holds(batch) && !mirror.holds(committed.stillOwed(seen))) {
                 return Optional.of(batch);
             }
             seen++;

@@ -82,6 +82,13 @@ final class LiveReplica implements ReplicaSource {
         return broker.cleanedTo(partition);
     }
 
+    @Override
+    public boolean isSound() {
+        return log.damage().isEmpty()
+                && read(log.startOffset()) != null
+                && log.damage().isEmpty();
+    }
+
     private static final class Reading implements Runnable {
         private final Log log;
         private final long from;

@@ -18,14 +18,18 @@ public final class LogContents {
 
     private LogContents() {}
 
-    /** The batches from the one that holds {@code from} up to the end of the log, or to its first damage. */
+    /** The batches from the one that holds {@code from} up to the end of the log, without those that are damaged. */
     public static List<BatchMark> read(Log log, long from) {
         List<BatchMark> marks = new ArrayList<>();
         long next = Math.max(from, log.startOffset());
         while (next < log.end().offset()) {
             ReadRequest request = new ReadRequest(next, READ_BYTES, ReadRequest.TO_END, ReadRequest.Minimum.ONE_BATCH);
-            if (!(log.read(request) instanceof ReadResult.Data data)
-                    || !data.batches().hasRemaining()) {
+            ReadResult result = log.read(request);
+            if (result instanceof ReadResult.Corrupt corrupt) {
+                next = Math.max(next + 1, corrupt.damage().behindOffset());
+                continue;
+            }
+            if (!(result instanceof ReadResult.Data data) || !data.batches().hasRemaining()) {
                 return marks;
             }
             for (RecordBatch batch : RecordBatches.of(data.batches())) {

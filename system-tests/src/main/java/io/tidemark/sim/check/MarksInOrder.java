@@ -65,7 +65,7 @@ final class MarksInOrder implements Invariant {
     }
 
     private void checkCuts(ReplicaMirror mirror) {
-        if (mirror.cutsBelowHighWatermark() > 0) {
+        if (mirror.cutsBelowHighWatermark() > 0 && !mirror.wasDamaged()) {
             throw violation("I1", mirror, "cut its log below its high watermark after clean elections");
         }
     }

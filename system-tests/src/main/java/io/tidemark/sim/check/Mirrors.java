@@ -17,13 +17,25 @@ public final class Mirrors {
     private final Observed observed;
     private final Function<TopicPartition, Cleanup> cleanup;
     private final SortedMap<TopicPartition, SortedMap<Integer, ReplicaMirror>> byPartition = new TreeMap<>();
-    private final SortedMap<Integer, RunningBroker> processes = new TreeMap<>();
+    private final List<Machine> machines;
     private final SortedMap<TopicPartition, SortedMap<Integer, LiveReplica>> replicas = new TreeMap<>();
     private final SortedSet<Integer> restarted = new TreeSet<>();
+
+    /** What ran on a machine at the last look, and how far it was. */
+    private static final class Machine {
+        private final int brokerId;
+        private @Nullable RunningBroker process;
+        private long tasks;
+
+        private Machine(int brokerId) {
+            this.brokerId = brokerId;
+        }
+    }
 
     Mirrors(Observed observed, Function<TopicPartition, Cleanup> cleanup) {
         this.observed = observed;
         this.cleanup = cleanup;
+        this.machines = observed.brokerIds().stream().map(Machine::new).toList();
     }
 
     /** The replica on that machine; null if it never had one. */
@@ -50,22 +62,26 @@ public final class Mirrors {
         return restarted;
     }
 
-    /** Looks at everything again; answers the replicas of processes that are not what they were, by broker and partition. */
+    /** Looks at the machines on which something ran; answers the replicas that are not what they were, by broker and partition. */
+    // One object stands for one life of a process.
+    @SuppressWarnings("ReferenceEquality")
     List<ReplicaMirror> follow(Collection<TopicPartition> partitions) {
         List<ReplicaMirror> changed = new ArrayList<>();
         restarted.clear();
-        for (int brokerId : observed.brokerIds()) {
-            RunningBroker process = observed.running(brokerId);
-            boolean isNew = isNew(brokerId, process);
-            for (TopicPartition partition : partitions) {
-                if (process != null) {
-                    follow(process, partition, brokerId, changed);
-                } else if (isNew) {
-                    ended(partition, brokerId);
+        for (Machine machine : machines) {
+            RunningBroker process = observed.running(machine.brokerId);
+            boolean isNew = process != machine.process;
+            machine.process = process;
+            if (process != null && (isNew || process.tasks() != machine.tasks)) {
+                machine.tasks = process.tasks();
+                for (TopicPartition partition : partitions) {
+                    follow(process, partition, machine.brokerId, changed);
                 }
             }
             if (isNew && process != null) {
-                restarted.add(brokerId);
+                restarted.add(machine.brokerId);
+            } else if (isNew) {
+                partitions.forEach(partition -> ended(partition, machine.brokerId));
             }
         }
         return changed;
@@ -79,20 +95,6 @@ public final class Mirrors {
                 mirror.logGone();
             }
         }
-    }
-
-    // One object stands for one life of a process.
-    @SuppressWarnings("ReferenceEquality")
-    private boolean isNew(int brokerId, @Nullable RunningBroker process) {
-        if (process == processes.get(brokerId)) {
-            return false;
-        }
-        if (process == null) {
-            processes.remove(brokerId);
-        } else {
-            processes.put(brokerId, process);
-        }
-        return true;
     }
 
     private void ended(TopicPartition partition, int brokerId) {

@@ -42,6 +42,11 @@ public final class ReplicaMirror {
     private long forcedInEarlierLives;
     private int generation;
 
+    /** Base offset of the first batch in which a bit has turned, until the log is cut there. */
+    private long damagedFrom = Long.MAX_VALUE;
+
+    private boolean wasDamaged;
+
     ReplicaMirror(TopicPartition partition, int brokerId, Cleanup cleanup) {
         this.partition = partition;
         this.brokerId = brokerId;
@@ -68,6 +73,7 @@ public final class ReplicaMirror {
         viewBefore = sameLife ? view : null;
         view = newView;
         logEnd = newEnd;
+        damagedFrom = newEnd.offset() <= damagedFrom ? Long.MAX_VALUE : damagedFrom;
         state = now.state();
         processNonce = nonce;
         if (!sameLife || now.truncations() != truncations) {
@@ -98,7 +104,41 @@ public final class ReplicaMirror {
         batches.clear();
         latestByKey.clear();
         forcedInEarlierLives = 0;
+        damagedFrom = Long.MAX_VALUE;
         generation++;
+    }
+
+    /** A bit has turned in the batch that begins there. */
+    void damaged(long baseOffset) {
+        damagedFrom = Math.min(damagedFrom, baseOffset);
+        wasDamaged = true;
+    }
+
+    /** Whether that ever happened: such a replica may leave both sets, and cut what was committed. */
+    boolean wasDamaged() {
+        return wasDamaged;
+    }
+
+    long damagedFrom() {
+        return damagedFrom;
+    }
+
+    /** Whether the offset is in the part of the log that has to be cut and fetched again. */
+    boolean isBehindDamage(long offset) {
+        return offset >= damagedFrom && offset < logEnd();
+    }
+
+    /** Has the log read where a bit has turned, as its scrubber would some day; answers whether it is sound. */
+    boolean scrub() {
+        return damagedFrom == Long.MAX_VALUE || (running && source != null && source.isSound());
+    }
+
+    /** Whether a process has it in that leader epoch, with log end and high watermark at that offset. */
+    boolean restsAt(int leaderEpoch, long offset) {
+        return view != null
+                && view.leaderEpoch() == leaderEpoch
+                && view.highWatermark() == offset
+                && logEnd() == offset;
     }
 
     public TopicPartition partition() {
@@ -223,7 +263,7 @@ public final class ReplicaMirror {
 
     /** Whether a record with that value is at the offset, or was and has been deleted or superseded since. */
     public boolean holds(long offset, String value) {
-        if (offset < startOffset()) {
+        if (offset < startOffset() || isUnreadable(offset)) {
             return true;
         }
         BatchMark batch = at(offset);
@@ -236,7 +276,7 @@ public final class ReplicaMirror {
 
     /** Whether it has the batch; what is below the log's start, or superseded in a compacted log, counts as there. */
     public boolean holds(BatchMark batch) {
-        if (batch.lastOffset() < startOffset()) {
+        if (batch.lastOffset() < startOffset() || isUnreadable(batch.lastOffset())) {
             return true;
         }
         BatchMark mine = at(batch.baseOffset());
@@ -251,6 +291,10 @@ public final class ReplicaMirror {
         return true;
     }
 
+    private boolean isUnreadable(long offset) {
+        return isBehindDamage(offset) && at(offset) == null;
+    }
+
     private boolean holdsOrSupersedes(RecordMark record, int epoch) {
         BatchMark batch = at(record.offset());
         RecordMark mine = batch == null ? null : batch.recordAt(record.offset());
@@ -258,7 +302,11 @@ public final class ReplicaMirror {
             return mine.equals(record) && batch.epoch() == epoch;
         }
         String key = record.key();
-        return key != null && latestByKey.getOrDefault(key, NONE) > record.offset();
+        if (key == null || record.offset() >= logEnd()) {
+            return false;
+        }
+        // What supersedes it may be what cannot be read.
+        return damagedFrom < logEnd() || latestByKey.getOrDefault(key, NONE) > record.offset();
     }
 
     private void readAnew(ReplicaSource now) {

@@ -38,4 +38,9 @@ interface ReplicaSource {
 
     /** Up to where the cleaner says that the log is clean; empty if it was never cleaned. */
     OptionalLong cleanedTo();
+
+    /** Reads all of the log, unless it knows of a damage already; answers whether it knows of none then. */
+    default boolean isSound() {
+        return true;
+    }
 }

@@ -9,6 +9,7 @@ import io.tidemark.replication.partition.Partition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -106,6 +107,10 @@ public final class RunChecks {
     public void damaged(int brokerId, TopicPartition partition, long fromOffset) {
         disasters.struck(brokerId);
         disasters.settled(brokerId);
+        ReplicaMirror mirror = mirrors.of(partition, brokerId);
+        if (mirror != null) {
+            mirror.damaged(fromOffset);
+        }
         Accountable damaged = accountable.get(partition);
         if (damaged != null) {
             damaged.destroyed(brokerId, batch -> batch.lastOffset() >= fromOffset);
@@ -172,9 +177,53 @@ public final class RunChecks {
         return accountable.values().stream().mapToInt(Accountable::size).sum();
     }
 
+    /** Whether each replica of each partition runs in the recorded epoch, is in sync and sound, and knows all of its leader's log to be committed. */
+    public boolean isAtRest() {
+        for (TopicPartition partition : states.partitions()) {
+            PartitionState state = Objects.requireNonNull(states.recorded(partition));
+            ReplicaMirror leader = mirrors.of(partition, state.leader());
+            if (leader == null) {
+                return false;
+            }
+            for (int brokerId : state.replicas()) {
+                ReplicaMirror mirror = mirrors.of(partition, brokerId);
+                if (mirror == null || !mirror.scrub() || !mirror.restsAt(state.leaderEpoch(), leader.logEnd())) {
+                    return false;
+                }
+            }
+            if (state.isr().size() < state.replicas().size()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether a leader cannot read a committed batch of which disasters took all other copies that were answered for. */
+    public boolean isLastCopyDamaged() {
+        for (TopicPartition partition : states.partitions()) {
+            for (ReplicaMirror mirror : mirrors.of(partition)) {
+                if (mirror.wasDamaged()
+                        && mirror.leads()
+                        && !mirror.scrub()
+                        && Objects.requireNonNull(accountable.get(partition))
+                                .answerable(mirror.damagedFrom())
+                                .isEmpty()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** Compares all replicas that run, as they are on disk (DESIGN section 9); for the end of a run, when all have caught up. */
     public void compareReplicas() {
         for (TopicPartition partition : states.partitions()) {
+            if (settings.cleanup().apply(partition) == Cleanup.COMPACT
+                    && excusedRecords().containsKey(partition)) {
+                // They differ in what they had cleaned for the sake of lost records; all else the invariants have
+                // compared.
+                continue;
+            }
             List<ReplicaComparison.Replica> replicas = new ArrayList<>();
             for (int brokerId : observed.brokerIds()) {
                 ReplicaComparison.Replica replica = onDisk(partition, brokerId);
@@ -203,10 +252,13 @@ public final class RunChecks {
     }
 
     private boolean isTaken(TopicPartition partition, int brokerId, BatchMark batch, int leaderEpoch) {
+        ReplicaMirror mirror = mirrors.of(partition, brokerId);
+        if (mirror != null && mirror.isBehindDamage(batch.lastOffset())) {
+            return true;
+        }
         if (disasters.isPending(brokerId) || !disasters.since(brokerId, states.began(partition, leaderEpoch))) {
             return false;
         }
-        ReplicaMirror mirror = mirrors.of(partition, brokerId);
         return mirror == null || !mirror.holds(batch);
     }
 

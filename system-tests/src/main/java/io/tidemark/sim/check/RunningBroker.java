@@ -11,6 +11,9 @@ public interface RunningBroker {
     /** Tells this process from all others in its registrations. */
     long processNonce();
 
+    /** How many tasks it has run: while that stays the same, so does all that it has. */
+    long tasks();
+
     /** The log on its disk; null if it has none. There from the start of the process on. */
     @Nullable
     Log log(TopicPartition partition);

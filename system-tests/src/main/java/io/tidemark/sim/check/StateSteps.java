@@ -20,7 +20,7 @@ import java.util.TreeSet;
  *   controller epoch     that of the epoch's node (I10)
  *   ISR                  never empty, replicas only, the leader among them
  *   eligible             empty if |ISR| >= min ISR; else (eligible before + ISR before) - ISR, each as it stood there, but
- *                        nobody who was eligible before if min ISR was lowered (I12)
+ *                        nobody who was eligible before if min ISR was lowered (I12); a damaged copy may go with the leader epoch
  *   who stays            keeps the entry, valid or void (I11), but for the winner of a recovery or unclean election
  *   who is added         in the same leader epoch only, with the recorded incarnation (I11)
  *   who is elected       is valid, from ISR or eligible set; by a new entry only if nobody there is valid (I14)
@@ -45,7 +45,7 @@ final class StateSteps implements Invariant {
             PartitionState before = step.before();
             if (before != null) {
                 checkEpochs(step, before);
-                checkEligible(step, before);
+                checkEligible(look, step, before);
                 checkEntries(step, before);
                 checkElection(step);
             }
@@ -89,9 +89,14 @@ final class StateSteps implements Invariant {
                         + step.controllerEpoch());
     }
 
-    private void checkEligible(StateStep step, PartitionState before) {
+    private void checkEligible(Look look, StateStep step, PartitionState before) {
         SortedMap<Integer, Member> expected = expectedEligible(before, step.after());
         SortedMap<Integer, Member> found = byId(step.after().eligible());
+        for (ReplicaMirror mirror : look.mirrors().of(step.partition())) {
+            if (mirror.wasDamaged() && step.kind() != Kind.SAME_EPOCH && !found.containsKey(mirror.brokerId())) {
+                expected.remove(mirror.brokerId());
+            }
+        }
         require(
                 expected.equals(found)
                         && found.size() == step.after().eligible().size(),

@@ -15,14 +15,15 @@ import java.util.function.Function;
  * Draws a plan from a seed: the cluster, who writes, and what goes wrong when. How often each kind is drawn is a matter of what
  * it finds: late copies of pushes and proposals are rare in a real network, and most of what they uncover needs two of them.
  *
- * <p>In async mode no machine loses power: what was acknowledged may then be gone, as promised, and the checks of a run cannot tell
- * that from a loss that nothing excuses.
+ * <p>A step of a plan is a single fault or an {@link Episode}. Plans are short, and so are the cluster's timeouts: a run costs by its
+ * events, and most of those of a long one are idle.
  */
 public final class FaultMix {
-    private static final int LEAST_PAUSE_MS = 300;
-    private static final int PAUSE_SPREAD_MS = 1_200;
-    private static final int LATEST_COPY_MS = 5_000;
-    private static final int LONGEST_DELAY_MS = 1_200;
+    private static final int LEAST_PAUSE_MS = 50;
+    private static final int LONGEST_PAUSE_MS = 400;
+    private static final int EPISODE_ONE_IN = 5;
+    private static final int LATEST_COPY_MS = 2_000;
+    private static final int LONGEST_DELAY_MS = 600;
     private static final int MOST_DRIFT_PPM = 50_000;
     private static final int FARTHEST_JUMP_MS = 10_000;
     private static final int SMALL_SEGMENT_BYTES = 1_024;
@@ -51,12 +52,14 @@ public final class FaultMix {
                     3,
                     FaultFamily.NETWORK,
                     draw -> new NetworkFault.Reorder(draw.link(), draw.permille(), draw.lastsMs())),
-            new Kind(20, FaultFamily.PROCESS, draw -> new ProcessFault.Crash(draw.target(), draw.downMs())),
+            new Kind(24, FaultFamily.PROCESS, draw -> new ProcessFault.Crash(draw.target(), draw.downMs())),
             new Kind(6, FaultFamily.PROCESS, draw -> new ProcessFault.Pause(draw.target(), draw.lastsMs())),
             new Kind(3, FaultFamily.PROCESS, draw -> new ProcessFault.StopCleanly(draw.target(), draw.downMs())),
             new Kind(4, FaultFamily.PROCESS, FaultMix::crashInFileCall),
             new Kind(12, FaultFamily.DISK, draw -> new DiskFault.PowerLoss(draw.machines(), draw.downMs())),
             new Kind(3, FaultFamily.DISK, FaultMix::failIo),
+            new Kind(4, FaultFamily.DISK, draw -> new DiskFault.Wipe(draw.target(), draw.downMs())),
+            new Kind(5, FaultFamily.DISK, draw -> new DiskFault.FlipBits(draw.target())),
             new Kind(2, FaultFamily.DISK, FaultMix::diskFull),
             new Kind(2, FaultFamily.DISK, FaultMix::slowForce),
             new Kind(5, FaultFamily.ZOOKEEPER, draw -> new ZooKeeperFault.Cut(draw.target(), draw.lastsMs())),
@@ -68,8 +71,11 @@ public final class FaultMix {
             new Kind(2, FaultFamily.ZOOKEEPER, draw -> new ZooKeeperFault.Pause(draw.lastsMs())),
             new Kind(3, FaultFamily.CLOCK, FaultMix::drift),
             new Kind(2, FaultFamily.CLOCK, FaultMix::wallJump),
-            new Kind(30, FaultFamily.OPERATOR, draw -> new OperatorRequest.Transfer(draw.broker())),
-            new Kind(2, FaultFamily.OPERATOR, draw -> new OperatorRequest.MinIsr(1 + draw.chance.nextInt(2))));
+            new Kind(10, FaultFamily.OPERATOR, draw -> new OperatorRequest.Transfer(draw.broker())),
+            new Kind(
+                    2,
+                    FaultFamily.OPERATOR,
+                    draw -> new OperatorRequest.MinIsr(1 + draw.chance().nextInt(2))));
 
     /**
      * A kind of faults.
@@ -91,15 +97,19 @@ public final class FaultMix {
         List<TimedFault> faults = new ArrayList<>();
         long atMs = 0;
         for (int step = 0; step < mix.steps(); step++) {
-            atMs += LEAST_PAUSE_MS + draw.chance.nextInt(PAUSE_SPREAD_MS + 1);
-            if (!draw.chance.oneIn(4) && !kinds.isEmpty()) {
-                SimFault fault = pick(kinds, draw.chance).draw().apply(draw);
-                if (shape.flush() == FlushMode.SYNC || !(fault instanceof DiskFault.PowerLoss)) {
-                    faults.add(new TimedFault(atMs, fault));
-                }
+            atMs += draw.between(LEAST_PAUSE_MS, LONGEST_PAUSE_MS);
+            if (draw.chance().oneIn(EPISODE_ONE_IN)) {
+                Episode episode = Episode.draw(draw, atMs);
+                episode.faults().stream()
+                        .filter(timed -> mix.families().contains(timed.fault().family()))
+                        .forEach(faults::add);
+                atMs = episode.endMs();
+            } else if (!kinds.isEmpty()) {
+                faults.add(
+                        new TimedFault(atMs, pick(kinds, draw.chance()).draw().apply(draw)));
             }
         }
-        return new SimPlan(seed, shape, mix.rules(), faults, clients(chance.fork("clients")), atMs);
+        return new SimPlan(seed, shape, mix.rules(), faults, clients(chance.fork("clients")), atMs + LONGEST_PAUSE_MS);
     }
 
     private static ClusterShape shape(SeededRandomness chance, Mix mix) {
@@ -108,7 +118,7 @@ public final class FaultMix {
         FlushMode flush = chance.oneIn(3) ? FlushMode.SYNC : FlushMode.ASYNC;
         Detection detection = chance.fork("detection").oneIn(2) ? Detection.FAST : Detection.SESSION;
         ClusterShape.Times times =
-                new ClusterShape.Times(1_000 + chance.nextInt(1_501), 600 + chance.nextInt(901), 500, detection);
+                new ClusterShape.Times(600 + chance.nextInt(601), 300 + chance.nextInt(201), 500, detection);
         return new ClusterShape(brokers, minIsr, flush, mix.truncation(), logs(chance), times);
     }
 
@@ -138,7 +148,7 @@ public final class FaultMix {
 
     private static ClientPlan client(
             int id, Acks acks, Idempotence idempotence, int partition, SeededRandomness chance) {
-        return new ClientPlan(id, acks, idempotence, partition, 2 + chance.nextInt(5));
+        return new ClientPlan(id, acks, idempotence, partition, (partition == 0 ? 17 : 2) + chance.nextInt(8));
     }
 
     private static Kind pick(List<Kind> kinds, SeededRandomness chance) {
@@ -153,98 +163,41 @@ public final class FaultMix {
     }
 
     private static SimFault slow(Draw draw) {
-        return new NetworkFault.Slow(draw.link(), 1 + draw.chance.nextInt(LONGEST_DELAY_MS), draw.lastsMs());
+        return new NetworkFault.Slow(draw.link(), 1 + draw.chance().nextInt(LONGEST_DELAY_MS), draw.lastsMs());
     }
 
     private static SimFault duplicate(Draw draw) {
         return new NetworkFault.Duplicate(
-                draw.link(), 200 + draw.chance.nextInt(601), 1 + draw.chance.nextInt(LATEST_COPY_MS), draw.lastsMs());
+                draw.link(),
+                200 + draw.chance().nextInt(601),
+                1 + draw.chance().nextInt(LATEST_COPY_MS),
+                draw.lastsMs());
     }
 
     /** Within the file calls of a few appends, or of a start. */
     private static SimFault crashInFileCall(Draw draw) {
-        return new ProcessFault.CrashInFileCall(draw.target(), 1 + draw.chance.nextInt(MOST_FILE_CALLS));
+        return new ProcessFault.CrashInFileCall(draw.target(), 1 + draw.chance().nextInt(MOST_FILE_CALLS));
     }
 
     private static SimFault failIo(Draw draw) {
-        return new DiskFault.FailIo(draw.target(), draw.chance.pick(FAILING));
+        return new DiskFault.FailIo(draw.target(), draw.chance().pick(FAILING));
     }
 
     private static SimFault diskFull(Draw draw) {
-        return new DiskFault.DiskFull(draw.target(), draw.chance.nextInt(MOST_FREE_BYTES), draw.lastsMs());
+        return new DiskFault.DiskFull(draw.target(), draw.chance().nextInt(MOST_FREE_BYTES), draw.lastsMs());
     }
 
     private static SimFault slowForce(Draw draw) {
-        return new DiskFault.SlowForce(draw.target(), 1 + draw.chance.nextInt(LONGEST_FORCE_MS), draw.lastsMs());
+        return new DiskFault.SlowForce(draw.target(), 1 + draw.chance().nextInt(LONGEST_FORCE_MS), draw.lastsMs());
     }
 
     private static SimFault drift(Draw draw) {
-        int ppm = draw.chance.nextInt(2 * MOST_DRIFT_PPM + 1) - MOST_DRIFT_PPM;
+        int ppm = draw.chance().nextInt(2 * MOST_DRIFT_PPM + 1) - MOST_DRIFT_PPM;
         return new ClockFault.Drift(draw.target(), ppm, draw.lastsMs());
     }
 
     private static SimFault wallJump(Draw draw) {
-        int byMs = draw.chance.nextInt(2 * FARTHEST_JUMP_MS + 1) - FARTHEST_JUMP_MS;
+        int byMs = draw.chance().nextInt(2 * FARTHEST_JUMP_MS + 1) - FARTHEST_JUMP_MS;
         return new ClockFault.WallJump(draw.target(), byMs);
-    }
-
-    /** What faults are made of. */
-    private record Draw(SeededRandomness chance, ClusterShape shape) {
-        private static final int SHORTEST_MS = 20;
-        private static final int SHORT_SPREAD_MS = 400;
-        private static final int LONG_SPREAD_MS = 4_000;
-
-        Target broker() {
-            return new Target.Host(1 + chance.nextInt(shape.brokers()));
-        }
-
-        /** Roles as often as numbers: most of what goes wrong needs the leader. */
-        Target target() {
-            return switch (chance.nextInt(8)) {
-                case 0, 1, 2 -> Target.Role.LEADER;
-                case 3 -> Target.Role.CONTROLLER;
-                case 4 -> Target.Role.FOLLOWER;
-                default -> broker();
-            };
-        }
-
-        Link link() {
-            Target from = target();
-            Target to = target();
-            while (to.equals(from)) {
-                to = target();
-            }
-            return new Link(from, to);
-        }
-
-        /** One machine, or all, or all but one. */
-        List<Target> machines() {
-            int kind = chance.nextInt(4);
-            if (kind < 2) {
-                return List.of(target());
-            }
-            int spared = kind == 2 ? 0 : 1 + chance.nextInt(shape.brokers());
-            List<Target> machines = new ArrayList<>();
-            for (int id = 1; id <= shape.brokers(); id++) {
-                if (id != spared) {
-                    machines.add(new Target.Host(id));
-                }
-            }
-            return machines;
-        }
-
-        int permille() {
-            return 1 + chance.nextInt(500);
-        }
-
-        /** Mostly short beside a session, at times longer than one. */
-        int lastsMs() {
-            int spreadMs = chance.oneIn(2) ? SHORT_SPREAD_MS : LONG_SPREAD_MS;
-            return SHORTEST_MS + chance.nextInt(spreadMs);
-        }
-
-        int downMs() {
-            return lastsMs();
-        }
     }
 }

@@ -11,14 +11,14 @@ import java.util.TreeSet;
  * What plans are drawn from.
  *
  * @param families that faults may come of; none: nothing goes wrong
- * @param steps moments at which something may go wrong, 0.3 to 1.5 s apart
+ * @param steps moments at which something may go wrong, some tenths of a second apart
  * @param rules that brokers keep
  * @param truncation how followers find what to cut
  */
 public record Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {
-    /** The ordinary mix: everything, for some twelve seconds, under all rules. */
+    /** The ordinary mix: everything, for some three seconds, under all rules. */
     public static final Mix ORDINARY =
-            new Mix(new TreeSet<>(EnumSet.allOf(FaultFamily.class)), 14, SafetyRules.ALL, TruncationMode.LEADER_EPOCH);
+            new Mix(new TreeSet<>(EnumSet.allOf(FaultFamily.class)), 6, SafetyRules.ALL, TruncationMode.LEADER_EPOCH);
 
     public Mix {
         families = Collections.unmodifiableSortedSet(new TreeSet<>(families));

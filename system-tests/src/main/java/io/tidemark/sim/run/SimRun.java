@@ -12,6 +12,7 @@ import io.tidemark.sim.SimSettings;
 import io.tidemark.sim.SimUpkeep;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.Trace;
+import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.client.ClientObserver;
 import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.client.FinalDrain;
@@ -43,7 +44,6 @@ public final class SimRun {
     private final SimCluster cluster;
     private final FaultStriker striker;
     private final Workload workload;
-    private final LeaderWatch leaders;
 
     public SimRun(SimPlan plan, Trace trace) {
         this.plan = plan;
@@ -51,8 +51,6 @@ public final class SimRun {
         this.cluster = new SimCluster(world, plan.shape().brokers(), settings(plan.shape(), plan.rules()));
         this.striker = new FaultStriker(world, cluster);
         this.workload = workload(plan.clients());
-        this.leaders = new LeaderWatch(cluster);
-        world.afterEach(leaders::look);
     }
 
     /** What brokers of such a cluster are configured with. */
@@ -82,8 +80,8 @@ public final class SimRun {
             cluster.run(Duration.ofMillis(plan.lengthMs()));
             workload.stop();
             striker.end();
-            cluster.healAndVerify(LONGEST_DRAIN);
-            judge(workload.finish(LONGEST_DRAIN));
+            cluster.healAndStart(LONGEST_DRAIN);
+            drainAndJudge();
         } catch (RuntimeException | AssertionError e) {
             return new RunResult.Violated(counts(), ViolationName.of(e), firstLine(e), world.trace());
         }
@@ -100,7 +98,8 @@ public final class SimRun {
 
     private Workload workload(List<ClientPlan> clients) {
         ClientSite site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging);
-        WorkloadSettings settings = WorkloadSettings.of(SimCluster.PARTITION.topic(), partitions(clients));
+        WorkloadSettings settings = WorkloadSettings.of(SimCluster.PARTITION.topic(), partitions(clients))
+                .withConsumers(1);
         WorkloadSettings keyed = plan.shape().logs().cleanup().compacts() ? settings.withKeys(Keys.FEW) : settings;
         return new Workload(site, keyed, clients, event -> {}, ClientObserver.NONE);
     }
@@ -119,16 +118,30 @@ public final class SimRun {
         return 1 + clients.stream().mapToInt(ClientPlan::partition).max().orElse(0);
     }
 
+    private void drainAndJudge() {
+        RunChecks checks = cluster.checks();
+        cluster.await(
+                "all replicas are sound, in sync and caught up",
+                () -> checks.isLastCopyDamaged() || (workload.isIdle() && checks.isAtRest()),
+                LONGEST_DRAIN);
+        if (checks.isLastCopyDamaged()) {
+            // Nobody gets past the damage until an operator acts (DESIGN section 3).
+            return;
+        }
+        checks.compareReplicas();
+        // What was excused is missing in the history, too; the invariants have seen to it that nothing else is.
+        if (checks.excused() == 0) {
+            judge(workload.finish(LONGEST_DRAIN));
+        }
+    }
+
     /** What clients saw has to be what they were promised. */
     private void judge(FinalDrain.Drained drained) {
         if (!drained.isWhole()) {
             throw new IllegalStateException(
                     ViolationName.WAITED + " for the last reader, stuck at " + drained.behind());
         }
-        if (cluster.checks().excused() > 0) {
-            // What was excused is missing in the history, too.
-            return;
-        }
+
         Verdict verdict = Checker.check(workload.history(), CheckOptions.STRICT);
         verdict.found().stream().filter(KindFindings::isBad).findFirst().ifPresent(kind -> {
             throw new IllegalStateException("history_" + kind.kind().label().replace('-', '_') + ": " + kind.badCount()
@@ -150,7 +163,7 @@ public final class SimRun {
                 striker.crashes(),
                 striker.cuts(),
                 striker.others(),
-                leaders.changes(),
+                cluster.leaderChanges(),
                 cluster.checks().excused());
     }
 }

@@ -54,6 +54,13 @@ final class MirrorsTest {
 
     /** One process: its logs alone, no replica. */
     private final class Life implements RunningBroker {
+        private long looks;
+
+        @Override
+        public long tasks() {
+            return looks++;
+        }
+
         private final LogDirectories logs = LogDirectories.load(
                 disk,
                 new ManualScheduler(new ManualClock()),

@@ -71,6 +71,13 @@ final class RunChecksTest {
     }
 
     private final class Process implements RunningBroker {
+        private long looks;
+
+        @Override
+        public long tasks() {
+            return looks++;
+        }
+
         private final long nonce = ++nonces;
         private final LogDirectories logs = LogDirectories.load(
                 disk,

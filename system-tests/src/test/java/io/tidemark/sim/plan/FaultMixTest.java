@@ -8,6 +8,8 @@ import io.tidemark.model.SafetyRules;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What plans are drawn. */
@@ -49,18 +51,17 @@ final class FaultMixTest {
         assertThat(minimums).containsExactly(1, 2);
     }
 
-    // What a power loss may take in async mode the checks of a run cannot tell from a loss.
-    // Fails if: FaultMix.draw() does not look at the flush mode
+    // DESIGN section 9.3
+    // Fails if: FaultMix.draw() spares clusters in async mode what takes data
     @Test
-    void shouldLeaveMachinesTheirPowerInAsyncMode() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            SimPlan plan = FaultMix.draw(seed, Mix.ORDINARY);
-            if (plan.shape().flush() == FlushMode.ASYNC) {
-                assertThat(plan.faults())
-                        .as("seed %d", seed)
-                        .noneMatch(timed -> timed.fault() instanceof DiskFault.PowerLoss);
-            }
-        }
+    void shouldDrawEveryFaultOfDisksInAsyncModeToo() {
+        Stream<Class<?>> drawn = LongStream.rangeClosed(1, SEEDS)
+                .mapToObj(seed -> FaultMix.draw(seed, Mix.ORDINARY))
+                .filter(plan -> plan.shape().flush() == FlushMode.ASYNC)
+                .flatMap(plan -> plan.faults().stream())
+                .map(timed -> timed.fault().getClass());
+
+        assertThat(drawn.distinct()).contains(DiskFault.class.getPermittedSubclasses());
     }
 
     // Fails if: FaultMix.draw() ignores the families
@@ -76,6 +77,6 @@ final class FaultMixTest {
                 .isNotEmpty()
                 .allMatch(timed -> timed.fault().family() == FaultFamily.CLOCK);
         assertThat(FaultMix.draw(1, nothing).faults()).isEmpty();
-        assertThat(FaultMix.draw(1, nothing).lengthMs()).isBetween(40 * 300L, 40 * 1_500L);
+        assertThat(FaultMix.draw(1, nothing).lengthMs()).isBetween(40 * 50L, 40 * 1_500L);
     }
 }
