@@ -174,7 +174,9 @@ final class FollowerProgress {
             caughtUpNs = asOfNs;
         }
         clockRuns = true;
-        joining = mayAsk(nowNs);
+        // A broker that is shutting down is refused and fetches on. Were it waited for after its last fetch, with no
+        // proposal under way that the controller could refuse, commits would stand still for the whole lag time.
+        joining = mayAsk(nowNs) && !(refused && nowNs - refusedNs < lagTimeMaxNs);
     }
 
     /** Whether a fetch at this time counts as a wish to join; during the pause after a refusal it does not. */
