@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
 import io.tidemark.cli.completion.CompletionCommand;
+import io.tidemark.cli.config.ConfigCommand;
 import io.tidemark.cli.demo.DemoCommand;
 import io.tidemark.cli.dev.DevCommand;
 import io.tidemark.cli.errors.ErrorCommand;
@@ -49,9 +50,13 @@ final class Commands {
             new Entry("dev", "A local cluster of real processes, in the background.", () -> DevCommand.class),
             new Entry("topic", "Create, list, describe, change and delete topics.", () -> TopicCommand.class),
             new Entry("partition", "Find and change single partitions.", () -> PartitionCommand.class),
-            new Entry("broker", "Show brokers.", () -> BrokerCommand.class),
+            new Entry("broker", "Show, drain, restart and remove brokers.", () -> BrokerCommand.class),
             new Entry("cluster", "Show the cluster and whether it is well.", () -> ClusterCommand.class),
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
+            new Entry(
+                    "config",
+                    "Show and change settings of the cluster, a broker or a topic.",
+                    () -> ConfigCommand.class),
             new Entry("produce", "Write each line of a file as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Read committed records of a topic.", () -> ConsumeCommand.class),
             new Entry("perf", "Measure producers and consumers.", () -> PerfCommand.class),

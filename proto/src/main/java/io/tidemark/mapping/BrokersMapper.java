@@ -4,6 +4,7 @@ import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ConfigChange;
+import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.StopObstacle;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
@@ -12,8 +13,11 @@ import io.tidemark.wire.v1.BrokerDescription;
 import io.tidemark.wire.v1.BrokerNode;
 import io.tidemark.wire.v1.BrokersResponse;
 import io.tidemark.wire.v1.CheckStopResponse;
+import io.tidemark.wire.v1.DescribeConfigsResponse;
 import io.tidemark.wire.v1.Obstacle;
+import io.tidemark.wire.v1.Setting;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -103,6 +107,36 @@ public final class BrokersMapper {
                 request.hasBrokerId() ? request.getBrokerId() : BrokerPolicy.CLUSTER,
                 new TreeMap<>(request.getSetMap()),
                 new TreeSet<>(request.getUnsetList()));
+    }
+
+    /** The response that describes these settings. */
+    public static DescribeConfigsResponse entriesToWire(List<ConfigEntry> entries) {
+        DescribeConfigsResponse.Builder response = DescribeConfigsResponse.newBuilder();
+        for (ConfigEntry entry : entries) {
+            Setting.Builder wire = response.addSettingsBuilder()
+                    .setKey(entry.key())
+                    .setScope(Setting.Source.valueOf("SOURCE_" + entry.scope()))
+                    .setDoc(entry.doc());
+            entry.values()
+                    .forEach((source, text) -> wire.addValuesBuilder()
+                            .setSource(Setting.Source.valueOf("SOURCE_" + source))
+                            .setText(text));
+        }
+        return response.build();
+    }
+
+    /** The settings of a response. */
+    public static List<ConfigEntry> entries(DescribeConfigsResponse response) {
+        return response.getSettingsList().stream().map(BrokersMapper::entry).toList();
+    }
+
+    private static ConfigEntry entry(Setting wire) {
+        SortedMap<ConfigEntry.Source, String> values = new TreeMap<>();
+        wire.getValuesList()
+                .forEach(value ->
+                        values.put(AdminMapper.constant(ConfigEntry.Source.class, value.getSource()), value.getText()));
+        return new ConfigEntry(
+                wire.getKey(), AdminMapper.constant(ConfigEntry.Source.class, wire.getScope()), values, wire.getDoc());
     }
 
     private static BrokerStatus broker(BrokerDescription wire) {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * One setting, as a broker sees it.
  *
  * @param scope the narrowest source at which the key can be set; {@link Source#FILE} means that a change needs a restart
- * @param values what each source says that says anything; the first is in force. Never empty; secrets are masked
+ * @param values what each source says that says anything; the first is in force. Never empty
  * @param doc what it is for
  */
 public record ConfigEntry(String key, Source scope, SortedMap<Source, String> values, String doc) {

@@ -48,6 +48,7 @@ import io.tidemark.server.rpc.Suspicions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -167,7 +168,7 @@ public final class FakeBroker implements AutoCloseable {
                                 .toList()),
                         4 << 20,
                         clients),
-                new MetadataService(new MetadataCache(), CLUSTER_ID, id, clients),
+                new MetadataService(new MetadataCache(), CLUSTER_ID, id, Map.of(), clients),
                 new AdminService(
                         controllerChannel,
                         (request, timeout, answer) -> {

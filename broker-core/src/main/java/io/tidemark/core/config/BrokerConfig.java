@@ -5,12 +5,14 @@ import io.tidemark.model.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The configuration of a broker, by subject. Immutable; made by {@link #parse} from what stands in its file. */
@@ -18,8 +20,10 @@ public final class BrokerConfig {
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
     private final Config config;
+    private final SortedMap<String, String> texts;
 
-    private BrokerConfig(Config config) {
+    private BrokerConfig(Config config, Map<String, String> texts) {
+        this.texts = Collections.unmodifiableSortedMap(new TreeMap<>(texts));
         this.config = config;
     }
 
@@ -40,7 +44,7 @@ public final class BrokerConfig {
         List<String> errors = new ArrayList<>();
         Config values = BrokerKeys.ALL.parse(texts, errors);
         if (errors.isEmpty()) {
-            BrokerConfig config = new BrokerConfig(values);
+            BrokerConfig config = new BrokerConfig(values, texts);
             config.check(errors);
             if (errors.isEmpty()) {
                 return new ConfigOutcome.Valid<>(config);
@@ -120,6 +124,11 @@ public final class BrokerConfig {
         } catch (IllegalArgumentException e) {
             errors.add("\"" + BrokerKeys.FILE_FAULTS + "\": " + e.getMessage());
         }
+    }
+
+    /** What the file says, by key. Clients are shown this: a secret stands in a file of its own, which a key names. */
+    public SortedMap<String, String> texts() {
+        return texts;
     }
 
     public int brokerId() {

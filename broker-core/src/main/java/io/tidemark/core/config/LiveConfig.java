@@ -1,6 +1,7 @@
 package io.tidemark.core.config;
 
 import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a broker that can be overridden while it runs, and what their overrides mean. Pure.
@@ -107,5 +109,42 @@ public final class LiveConfig {
                 given.given(BrokerKeys.DEFAULT_REPLICATION_FACTOR).orElse(file.replicationFactor()),
                 given.given(BrokerKeys.MIN_INSYNC_REPLICAS).orElse(file.minInsyncReplicas()),
                 given.given(BrokerKeys.UNCLEAN_LEADER_ELECTION).orElse(file.uncleanLeaderElection()));
+    }
+
+    /** Every documented key of a broker, by name; {@code file} is what it was started with. */
+    public static List<ConfigEntry> ofBroker(int brokerId, Map<String, String> file, BrokerPolicy policy) {
+        List<ConfigEntry> entries = new ArrayList<>();
+        for (ConfigKey<?> key : BrokerKeys.ALL.keys()) {
+            SortedMap<Source, String> values = new TreeMap<>();
+            values.put(Source.DEFAULT, key.defaultText().orElse(""));
+            putIfSet(values, Source.FILE, file.get(key.name()));
+            putIfSet(
+                    values,
+                    Source.CLUSTER,
+                    policy.configsOf(BrokerPolicy.CLUSTER).get(key.name()));
+            putIfSet(values, Source.BROKER, policy.configsOf(brokerId).get(key.name()));
+            entries.add(new ConfigEntry(key.name(), scope(key.name()), values, key.doc()));
+        }
+        return entries;
+    }
+
+    /** Every key of a topic with these overrides, by name, on a broker with these entries. */
+    public static List<ConfigEntry> ofTopic(Map<String, String> overrides, List<ConfigEntry> broker) {
+        SortedMap<String, ConfigEntry> entries = new TreeMap<>();
+        for (ConfigEntry inherited : broker) {
+            String key = TOPIC_KEYS.get(inherited.key());
+            if (key != null) {
+                SortedMap<Source, String> values = new TreeMap<>(inherited.values());
+                putIfSet(values, Source.TOPIC, overrides.get(key));
+                entries.put(key, new ConfigEntry(key, Source.TOPIC, values, inherited.doc()));
+            }
+        }
+        return List.copyOf(entries.values());
+    }
+
+    private static void putIfSet(SortedMap<Source, String> values, Source source, @Nullable String value) {
+        if (value != null) {
+            values.put(source, value.trim());
+        }
     }
 }

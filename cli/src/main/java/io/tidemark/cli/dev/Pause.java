@@ -1,5 +1,7 @@
 package io.tidemark.cli.dev;
 
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.ExitCode;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
 import java.time.Duration;
@@ -24,5 +26,13 @@ public final class Pause {
             LockSupport.parkNanos(STEP.toNanos());
         }
         return true;
+    }
+
+    /** Lets the time pass; an interrupt fails the command. */
+    public static void rest(Duration time) {
+        boolean unused = until(() -> false, time);
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CommandFailure(ExitCode.INTERRUPTED, "interrupted");
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.cli.health;
 
+import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
@@ -11,6 +12,7 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,6 +50,11 @@ public final class HealthCommand implements Callable<Integer> {
     private boolean wait;
 
     @Option(
+            names = "--watch",
+            description = "check until interrupted, and print the report whenever it changes; default: once")
+    private boolean watch;
+
+    @Option(
             names = "--checks",
             paramLabel = "N",
             defaultValue = "1",
@@ -68,6 +75,12 @@ public final class HealthCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "--checks and --interval are at least 1, not " + checks + " and " + intervalSeconds);
         }
+        if (watch && (wait || checks > 1)) {
+            throw new CommandFailure(ExitCode.USAGE, "--watch goes with neither --wait-healthy nor --checks");
+        }
+        if (watch) {
+            return cluster.talk(this::watch);
+        }
         long deadlineNs = CLOCK.monotonicNs() + cluster.timeout().toNanos();
         ClusterHealth health = cluster.talk(admin -> wait ? untilHealthy(admin, deadlineNs) : now(admin));
         new HealthReport(health).print(output.output());
@@ -77,11 +90,31 @@ public final class HealthCommand implements Callable<Integer> {
         return wait ? ExitCode.TIMED_OUT : ExitCode.ANSWER_IS_NO;
     }
 
+    /** Outlasts a cluster that does not answer; ends by an interrupt, or when nobody reads any more. */
+    private int watch(Admin admin) {
+        JsonObject shown = new JsonObject();
+        while (!System.out.checkError()) {
+            try {
+                HealthReport report = new HealthReport(settled(admin));
+                if (!report.json().equals(shown)) {
+                    output.output().remark("--- " + Instant.ofEpochMilli(CLOCK.wallMs()));
+                    report.print(output.output());
+                    shown = report.json();
+                }
+            } catch (CommandFailure e) {
+                output.output().note(String.valueOf(e.getMessage()));
+                shown = new JsonObject();
+            }
+            Pause.rest(Duration.ofSeconds(intervalSeconds));
+        }
+        return ExitCode.FAILED;
+    }
+
     /** Not waiting: as many checks as asked for, the first that is not well is the answer. */
     private ClusterHealth now(Admin admin) {
         ClusterHealth health = settled(admin);
         for (int check = 1; check < checks && health.isHealthy(); check++) {
-            pause(Duration.ofSeconds(intervalSeconds));
+            Pause.rest(Duration.ofSeconds(intervalSeconds));
             health = settled(admin);
         }
         return health;
@@ -98,7 +131,7 @@ public final class HealthCommand implements Callable<Integer> {
                 return inARow >= checks ? health : unfinished(health, inARow);
             }
             output.output().progress(health.isHealthy() ? "well, check " + inARow + " of " + checks : summary(health));
-            pause(interval);
+            Pause.rest(interval);
         }
     }
 
@@ -120,7 +153,7 @@ public final class HealthCommand implements Callable<Integer> {
         if (!onlyNews) {
             return health;
         }
-        pause(NEWS_TRAVELS);
+        Pause.rest(NEWS_TRAVELS);
         return ask(admin);
     }
 
@@ -132,9 +165,5 @@ public final class HealthCommand implements Callable<Integer> {
     private static String summary(ClusterHealth health) {
         int others = health.problems().size() - 1;
         return health.problems().get(0).text() + (others == 0 ? "" : ", and " + others + " more");
-    }
-
-    private static void pause(Duration time) {
-        boolean unused = Pause.until(() -> false, time);
     }
 }

@@ -33,6 +33,11 @@ final class HealthReport {
 
     void print(Output output) {
         output.tree(json(), List.of(head()), MEMBERS, health.members().values());
+        health.members().values().stream()
+                .map(Member::broker)
+                .filter(Metadata.Broker::drained)
+                .forEach(broker ->
+                        output.remark("drained: broker " + broker.id() + " leads only where nobody else can"));
         List<Problem> problems = health.problems();
         problems.stream()
                 .limit(SHOWN_PROBLEMS)
@@ -50,7 +55,7 @@ final class HealthReport {
                         + (health.problems().size() == 1 ? " problem" : " problems");
     }
 
-    private JsonObject json() {
+    JsonObject json() {
         JsonArray brokers = new JsonArray();
         health.members().values().forEach(member -> brokers.add(json(member)));
         JsonArray problems = new JsonArray();
@@ -76,6 +81,7 @@ final class HealthReport {
         json.addProperty("answered", member.statement() instanceof Statement.Said);
         json.addProperty("controller", member.controllerId());
         json.addProperty("controllerEpoch", member.controllerEpoch());
+        json.addProperty("drained", broker.drained());
         return json;
     }
 

@@ -5,6 +5,14 @@ import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.broker.BrokerCanStop;
+import io.tidemark.cli.broker.BrokerDescribe;
+import io.tidemark.cli.broker.BrokerDrain;
+import io.tidemark.cli.broker.BrokerRemove;
+import io.tidemark.cli.broker.BrokerReport;
+import io.tidemark.cli.broker.BrokerUndrain;
+import io.tidemark.cli.broker.RollingRestartCommand;
+import io.tidemark.cli.config.ConfigCommand;
 import io.tidemark.cli.reassign.DecommissionCommand;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.Endpoint;
@@ -13,11 +21,12 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code tidemark broker}. */
 @Command(
         name = "broker",
-        description = "Show brokers.",
+        description = "Show, drain, restart and remove brokers.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker list", "  tidemark broker list -o json -b 10.0.0.1:9092,10.0.0.2:9092"},
         subcommands = {
@@ -25,7 +34,14 @@ import picocli.CommandLine.Mixin;
             BrokerLogDirs.class,
             DecommissionCommand.Start.class,
             DecommissionCommand.Status.class,
-            DecommissionCommand.Undo.class
+            DecommissionCommand.Undo.class,
+            BrokerDescribe.class,
+            ConfigCommand.OfBroker.class,
+            BrokerCanStop.class,
+            BrokerDrain.class,
+            BrokerUndrain.class,
+            BrokerRemove.class,
+            RollingRestartCommand.class
         })
 public final class BrokerCommand {
     /** A broker and what it does. */
@@ -48,6 +64,7 @@ public final class BrokerCommand {
                         row -> row.broker().rack().isEmpty()
                                 ? "-"
                                 : row.broker().rack())
+                .text("STATE", row -> row.broker().drained() ? "drained" : "live")
                 .number("LEADS", Row::leads)
                 .text("ROLE", row -> row.controller() ? "controller" : "-");
 
@@ -57,8 +74,21 @@ public final class BrokerCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
+        @Option(
+                names = "--all",
+                description =
+                        "ask the controller, which also knows brokers that are down or removed; default: live ones")
+        private boolean all;
+
         @Override
         public Integer call() {
+            if (all) {
+                output.output()
+                        .list(
+                                BrokerReport.LISTING,
+                                cluster.ask("cannot list brokers", admin -> admin.describeBrokers()));
+                return ExitCode.OK;
+            }
             Metadata metadata = cluster.ask("cannot list brokers", admin -> admin.describeCluster());
             List<Row> rows = metadata.brokers().values().stream()
                     .map(broker -> new Row(broker, led(metadata, broker.id()), broker.id() == metadata.controllerId()))
@@ -87,6 +117,7 @@ public final class BrokerCommand {
             json.addProperty("rack", row.broker().rack());
             json.addProperty("controller", row.controller());
             json.addProperty("leaders", row.leads());
+            json.addProperty("drained", row.broker().drained());
             return json;
         }
     }

@@ -5,6 +5,7 @@ import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Facts;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.broker.ControllerCommand;
 import io.tidemark.cli.health.HealthCommand;
 import io.tidemark.client.net.Metadata;
 import java.util.concurrent.Callable;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Mixin;
         description = "Show the cluster and whether it is well.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark cluster info", "  tidemark cluster health", "  tidemark cluster health --wait-healthy"},
-        subcommands = {ClusterCommand.Info.class, HealthCommand.class})
+        subcommands = {ClusterCommand.Info.class, HealthCommand.class, ControllerCommand.class})
 public final class ClusterCommand {
     /** Shows the cluster at a glance. */
     @Command(

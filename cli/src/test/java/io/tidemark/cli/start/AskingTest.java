@@ -69,7 +69,7 @@ final class AskingTest {
         assertThat(ask("broker", "list", "-o", "jsonl")).isZero();
         assertThat(out.toString())
                 .matches("\\{\"id\":1,\"address\":\"127.0.0.1:\\d+\",\"httpAddress\":null,\"rack\":\"\","
-                        + "\"controller\":true,\"leaders\":1}\n");
+                        + "\"controller\":true,\"leaders\":1,\"drained\":false}\n");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ConfigChange;
+import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ElectionResult;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.Endpoint;
@@ -177,11 +178,17 @@ public final class Admin implements AutoCloseable {
 
     /** What the broker at one address holds: asked once, and nobody else is in its place. */
     public CompletableFuture<BrokerReplicas> describeReplicas(Endpoint broker) {
-        CompletableFuture<BrokerReplicas> future = new CompletableFuture<>();
-        cluster.loop()
-                .execute(() ->
-                        cluster.at(broker).admin(AdminRequests.describeReplicas(), reply -> complete(future, reply)));
-        return future;
+        return askAt(broker, AdminRequests.describeReplicas());
+    }
+
+    /** The settings in force on the broker at one address, ordered by key; asked once. */
+    public CompletableFuture<List<ConfigEntry>> describeConfigs(Endpoint broker) {
+        return describeConfigs(broker, "");
+    }
+
+    /** Likewise those of a topic, with what it inherits on that broker. */
+    public CompletableFuture<List<ConfigEntry>> describeConfigs(Endpoint broker, String topic) {
+        return askAt(broker, AdminRequests.describeConfigs(topic));
     }
 
     /** Has all moves accepted or none; answers when that is durable, and the cluster carries them out on its own. */
@@ -284,6 +291,12 @@ public final class Admin implements AutoCloseable {
     /** One that is not repeated if it may have been carried out. */
     private <T> CompletableFuture<T> change(AdminRequest<?, ?, T> request) {
         return send(Kind.CHANGE, request);
+    }
+
+    private <T> CompletableFuture<T> askAt(Endpoint broker, AdminRequest<?, ?, T> request) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        cluster.loop().execute(() -> cluster.at(broker).admin(request, reply -> complete(future, reply)));
+        return future;
     }
 
     private <T> CompletableFuture<T> send(Kind kind, AdminRequest<?, ?, T> request) {

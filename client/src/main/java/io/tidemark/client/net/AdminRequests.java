@@ -9,6 +9,7 @@ import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ConfigChange;
+import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ElectionResult;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.ReassignmentAction;
@@ -26,8 +27,10 @@ import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import io.tidemark.wire.v1.DeleteTopicRequest;
 import io.tidemark.wire.v1.DescribeBrokersRequest;
+import io.tidemark.wire.v1.DescribeConfigsRequest;
 import io.tidemark.wire.v1.DescribeReplicasRequest;
 import io.tidemark.wire.v1.ListReassignmentsRequest;
+import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.ResignControllerRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
@@ -219,6 +222,14 @@ public final class AdminRequests {
                         .setValidateOnly(effect == Wire.Effect.SAID)
                         .build(),
                 response -> new TreeMap<>(response.getConfigsMap()));
+    }
+
+    /** Answers a topic's settings on the broker that is asked, or for an empty name that broker's own. */
+    public static AdminRequest<?, ?, List<ConfigEntry>> describeConfigs(String topic) {
+        return new AdminRequest<>(
+                MetadataServiceGrpc.getDescribeConfigsMethod(),
+                DescribeConfigsRequest.newBuilder().setTopic(topic).build(),
+                BrokersMapper::entries);
     }
 
     private static ReassignmentStatus only(ReassignmentsResponse response) {

@@ -7,6 +7,8 @@ import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.coordination.zookeeper.ZkContent.Incarnation;
 import io.tidemark.coordination.zookeeper.ZkContent.ProducerIdBlock;
 import io.tidemark.coordination.zookeeper.ZkContent.Topic;
+import io.tidemark.model.BrokerAction;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
@@ -15,6 +17,7 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -170,5 +173,18 @@ final class ZkCodecTest {
         assertThat(ZkCodec.decodeTopic("t", head + "{\"0\":{\"replicas\":[]}}}").problem())
                 .contains("without replicas");
         assertThat(ZkCodec.decodeTopic("t", head + "{}}").problem()).contains("no partitions");
+    }
+
+    @Test
+    void shouldKeepTheBrokersPolicy() {
+        BrokerPolicy policy = BrokerPolicy.NONE
+                .after(BrokerAction.DRAIN, 1)
+                .after(BrokerAction.REMOVE, 2)
+                .withConfigs(BrokerPolicy.CLUSTER, new TreeMap<>(Map.of("num.partitions", "4")))
+                .withConfigs(0, new TreeMap<>(Map.of("log.retention.ms", "5")));
+
+        assertThat(ZkCodec.decodeBrokerPolicy(ZkCodec.encodeBrokerPolicy(policy, ZkCodec.NOTHING_CARRIED))
+                        .orThrow())
+                .isEqualTo(policy);
     }
 }

@@ -85,20 +85,20 @@ final class LeaderRoleJoinTest {
         assertThat(leader.hw()).isEqualTo(1);
     }
 
-@Test
-void shouldNotWaitForARefusedReplicaWithoutAProposal() {
-// given 2 is shutting down: it was refused, and fetches on beyond the pause
-Leader leader = leader(States.led(1, 5).replicas(1, 2).at(1, 1));
-leader.fetch(TWO, 0);
-leader.adopt(States.led(1, 5).replicas(1, 2).at(2, 1));
-leader.pass(Duration.ofMillis(1_100));
-leader.appendTo(1);
+    @Test
+    void shouldNotWaitForARefusedReplicaWithoutAProposal() {
+        // given 2 is shutting down: it was refused, and fetches on beyond the pause
+        Leader leader = leader(States.led(1, 5).replicas(1, 2).at(1, 1));
+        leader.fetch(TWO, 0);
+        leader.adopt(States.led(1, 5).replicas(1, 2).at(2, 1));
+        leader.pass(Duration.ofMillis(1_100));
+        leader.appendTo(1);
 
-// when its last fetch is one append behind
-assertThat(ids(leader.fetch(TWO, 0))).isEmpty();
-leader.appendTo(2);
+        // when its last fetch is one append behind
+        assertThat(ids(leader.fetch(TWO, 0))).isEmpty();
+        leader.appendTo(2);
 
-// then
-assertThat(leader.hw()).isEqualTo(2);
-}
+        // then
+        assertThat(leader.hw()).isEqualTo(2);
+    }
 }

@@ -119,7 +119,8 @@ final class Doors {
                                 timeSearches,
                                 config.requests().fetchMaxBytes(),
                                 clients),
-                        new MetadataService(inside.metadata(), inside.clusterId(), config.brokerId(), clients),
+                        new MetadataService(
+                                inside.metadata(), inside.clusterId(), config.brokerId(), config.texts(), clients),
                         new AdminService(
                                 inside.route(),
                                 inside.leaders(),

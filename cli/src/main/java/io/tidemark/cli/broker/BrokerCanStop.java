@@ -1,0 +1,64 @@
+package io.tidemark.cli.broker;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Listing;
+import io.tidemark.cli.OutputOption;
+import io.tidemark.model.StopObstacle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark broker can-stop} (OPERATIONS 1.4). */
+@Command(
+        name = "can-stop",
+        description = {
+            "Say whether brokers can be stopped together without stopping writes.",
+            "Exit status 0: they can; 2: they cannot, for the reasons shown."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark broker can-stop 2", "  tidemark broker can-stop 2 5 -o json"})
+public final class BrokerCanStop implements Callable<Integer> {
+    private static final Listing<StopObstacle> LISTING = Listing.<StopObstacle>of(
+                    BrokerCanStop::json, StopObstacle::subject)
+            .text("OBSTACLE", obstacle -> BrokerReport.word(obstacle.kind()))
+            .text("DETAIL", StopObstacle::text);
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Parameters(paramLabel = "ID", arity = "1..*", description = "ids of the brokers")
+    private List<Integer> brokerIds = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        List<StopObstacle> obstacles = BrokerSession.talk(cluster, output, session -> session.obstacles(brokerIds));
+        JsonArray all = new JsonArray();
+        obstacles.forEach(obstacle -> all.add(json(obstacle)));
+        JsonObject json = new JsonObject();
+        json.addProperty("canStop", obstacles.isEmpty());
+        json.add("obstacles", all);
+        if (obstacles.isEmpty() && !output.output().isForPrograms()) {
+            output.output().remark("safe to stop");
+        } else {
+            output.output().tree(json, List.of("not safe to stop"), LISTING, obstacles);
+        }
+        return obstacles.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+    }
+
+    private static JsonObject json(StopObstacle obstacle) {
+        JsonObject json = new JsonObject();
+        json.addProperty("kind", BrokerReport.word(obstacle.kind()));
+        json.addProperty("subject", obstacle.subject());
+        json.addProperty("text", obstacle.text());
+        return json;
+    }
+}

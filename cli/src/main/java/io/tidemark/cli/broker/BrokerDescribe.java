@@ -1,0 +1,45 @@
+package io.tidemark.cli.broker;
+
+import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Facts;
+import io.tidemark.cli.OutputOption;
+import io.tidemark.model.BrokerStatus;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark broker describe} (OPERATIONS 1.4). */
+@Command(
+        name = "describe",
+        description = "Show a broker as the controller knows it, live or not.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark broker describe 2", "  tidemark broker describe 2 -o json"})
+public final class BrokerDescribe implements Callable<Integer> {
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Parameters(paramLabel = "ID", description = "id of the broker")
+    private int brokerId;
+
+    @Override
+    public Integer call() {
+        BrokerStatus broker = BrokerSession.talk(cluster, output, session -> session.broker(brokerId));
+        Facts facts = new Facts(Integer.toString(brokerId))
+                .with("id", brokerId)
+                .with("state", BrokerReport.state(broker))
+                .with("address", broker.client().toString())
+                .with("rack", broker.rack().isEmpty() ? "-" : broker.rack())
+                .with("broker epoch", broker.brokerEpoch())
+                .with("replicas", broker.replicas())
+                .with("out of sync", broker.outOfSync())
+                .with("leads", broker.leaders())
+                .with("nobody can take over", broker.pinned().isEmpty() ? "-" : BrokerReport.pinned(broker));
+        output.output().facts(BrokerReport.json(broker), facts);
+        return ExitCode.OK;
+    }
+}

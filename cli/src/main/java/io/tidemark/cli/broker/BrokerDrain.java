@@ -1,0 +1,60 @@
+package io.tidemark.cli.broker;
+
+import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.DryRun;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.OutputOption;
+import io.tidemark.model.BrokerAction;
+import io.tidemark.model.BrokerStatus;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark broker drain} (OPERATIONS 1.4). */
+@Command(
+        name = "drain",
+        description = {
+            "Move leaderships off a broker, and keep them and new replicas away.",
+            "The drain lasts until undrain, across restarts. The broker keeps its replicas, and leads where nobody else can."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark broker drain 2 --dry-run", "  tidemark broker drain 2 --wait --timeout 120"})
+public final class BrokerDrain implements Callable<Integer> {
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Parameters(paramLabel = "ID", description = "id of the broker")
+    private int brokerId;
+
+    @Option(
+            names = "--wait",
+            description = "wait until it leads nothing, at most for --timeout; default: answer at once")
+    private boolean wait;
+
+    @Override
+    public Integer call() {
+        BrokerStatus broker = BrokerSession.talk(cluster, output, this::drain);
+        BrokerReport.printChange(output.output(), broker, dryRun, "drained");
+        if (!broker.pinned().isEmpty()) {
+            output.output().note("nobody else can lead yet: " + BrokerReport.pinned(broker));
+        }
+        return ExitCode.OK;
+    }
+
+    private BrokerStatus drain(BrokerSession session) {
+        BrokerStatus broker = session.alter(brokerId, BrokerAction.DRAIN, dryRun.effect());
+        if (!wait || dryRun.isAsked()) {
+            return broker;
+        }
+        session.awaitDrained(brokerId, cluster.timeout());
+        return session.broker(brokerId);
+    }
+}

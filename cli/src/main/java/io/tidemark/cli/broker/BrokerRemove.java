@@ -1,0 +1,57 @@
+package io.tidemark.cli.broker;
+
+import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.Confirmation;
+import io.tidemark.cli.DryRun;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.OutputOption;
+import io.tidemark.client.net.Wire;
+import io.tidemark.model.BrokerAction;
+import io.tidemark.model.BrokerStatus;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark broker remove} (OPERATIONS 1.4). */
+@Command(
+        name = "remove",
+        description = {
+            "Retire the id of a stopped broker that holds no replicas.",
+            "The id can never register again. Asks on a terminal; elsewhere it needs --yes."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark broker remove 4 --dry-run", "  tidemark broker remove 4 --yes"})
+public final class BrokerRemove implements Callable<Integer> {
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
+
+    @Parameters(paramLabel = "ID", description = "id of the broker")
+    private int brokerId;
+
+    @Override
+    public Integer call() {
+        BrokerReport.printChange(output.output(), BrokerSession.talk(cluster, output, this::remove), dryRun, "removed");
+        return ExitCode.OK;
+    }
+
+    private BrokerStatus remove(BrokerSession session) {
+        BrokerStatus broker = session.alter(brokerId, BrokerAction.REMOVE, Wire.Effect.SAID);
+        if (dryRun.isAsked()) {
+            return broker;
+        }
+        confirmation.require(
+                "Broker " + brokerId + ", last at " + broker.client() + ", can never join the cluster again.",
+                "broker " + brokerId + " is not removed");
+        return session.alter(brokerId, BrokerAction.REMOVE, Wire.Effect.APPLIED);
+    }
+}

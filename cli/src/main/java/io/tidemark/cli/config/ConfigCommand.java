@@ -1,0 +1,168 @@
+package io.tidemark.cli.config;
+
+import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.OutputOption;
+import io.tidemark.model.ConfigEntry;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark config} (OPERATIONS 1.2). */
+@Command(
+        name = "config",
+        description = {
+            "Show and change settings of the cluster, a broker or a topic.",
+            "A topic's value overrides a broker's, that the cluster's, and that the broker's file."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark config describe broker 2", "  tidemark config set cluster min.insync.replicas=2"},
+        subcommands = {
+            ConfigCommand.Get.class,
+            ConfigCommand.SetKeys.class,
+            ConfigCommand.UnsetKeys.class,
+            ConfigCommand.Describe.class,
+            ConfigDiff.class
+        })
+public final class ConfigCommand {
+    /** Prints one value. */
+    @Command(
+            name = "get",
+            description = "Print the value in force of one key.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark config get cluster log.retention.ms",
+                "  tidemark config get topic orders retention.ms -o json"
+            })
+    static final class Get implements Callable<Integer> {
+        @Mixin
+        private ClusterOptions cluster = new ClusterOptions();
+
+        @Mixin
+        private OutputOption output = new OutputOption();
+
+        @Mixin
+        private ConfigTarget target = new ConfigTarget();
+
+        @Override
+        public Integer call() {
+            ConfigEntry entry = read(cluster, target.kind(), target.name(), target.arguments(1, 1, "one key"))
+                    .get(0);
+            output.output().sentence(ConfigReader.json(entry), entry.key(), entry.value());
+            return ExitCode.OK;
+        }
+    }
+
+    /** Sets overrides. */
+    @Command(
+            name = "set",
+            description = {
+                "Override settings; brokers apply them at once. Keys that need a restart are refused.",
+                "What can cost records asks on a terminal; elsewhere it needs --yes."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark config set cluster min.insync.replicas=2 --dry-run",
+                "  tidemark config set broker 2 log.retention.bytes=50000000000"
+            })
+    static final class SetKeys extends ConfigEdit {
+        @Override
+        public Integer call() {
+            SortedMap<String, String> set = new TreeMap<>();
+            for (String word : arguments("KEY=VALUE")) {
+                int split = word.indexOf('=');
+                if (split < 1) {
+                    throw new CommandFailure(ExitCode.USAGE, "expected KEY=VALUE, not \"" + word + "\"");
+                }
+                set.put(word.substring(0, split), word.substring(split + 1).trim());
+            }
+            return edit(set, new TreeSet<>());
+        }
+    }
+
+    /** Takes overrides away. */
+    @Command(
+            name = "unset",
+            description = "Take overrides away; the values beneath them hold again.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark config unset broker 2 log.retention.bytes",
+                "  tidemark config unset topic orders segment.ms --dry-run"
+            })
+    static final class UnsetKeys extends ConfigEdit {
+        @Override
+        public Integer call() {
+            return edit(new TreeMap<>(), new TreeSet<>(arguments("a key")));
+        }
+    }
+
+    /** Lists settings. */
+    @Command(
+            name = "describe",
+            description = "List settings, where each value comes from, and whether a change needs a restart.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark config describe cluster",
+                "  tidemark config describe topic orders retention.ms retention.bytes"
+            })
+    static final class Describe implements Callable<Integer> {
+        @Mixin
+        private ClusterOptions cluster = new ClusterOptions();
+
+        @Mixin
+        private OutputOption output = new OutputOption();
+
+        @Mixin
+        private ConfigTarget target = new ConfigTarget();
+
+        @Override
+        public Integer call() {
+            output.output()
+                    .list(
+                            ConfigReader.LISTING,
+                            read(
+                                    cluster,
+                                    target.kind(),
+                                    target.name(),
+                                    target.arguments(0, Integer.MAX_VALUE, "keys")));
+            return ExitCode.OK;
+        }
+    }
+
+    /** {@code tidemark broker config}. */
+    @Command(
+            name = "config",
+            description = "List a broker's settings, as config describe broker does.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tidemark broker config 2", "  tidemark broker config 2 -o json"})
+    public static final class OfBroker implements Callable<Integer> {
+        @Mixin
+        private ClusterOptions cluster = new ClusterOptions();
+
+        @Mixin
+        private OutputOption output = new OutputOption();
+
+        @Parameters(paramLabel = "ID", description = "id of the broker")
+        private int brokerId;
+
+        @Override
+        public Integer call() {
+            output.output()
+                    .list(
+                            ConfigReader.LISTING,
+                            read(cluster, ConfigTarget.Kind.broker, Integer.toString(brokerId), List.of()));
+            return ExitCode.OK;
+        }
+    }
+
+    private static List<ConfigEntry> read(
+            ClusterOptions cluster, ConfigTarget.Kind kind, String name, List<String> keys) {
+        return ConfigReader.select(cluster.talk(admin -> new ConfigReader(cluster, admin).read(kind, name)), keys);
+    }
+}

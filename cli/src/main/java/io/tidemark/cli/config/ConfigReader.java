@@ -1,0 +1,106 @@
+package io.tidemark.cli.config;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Listing;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.net.Metadata;
+import io.tidemark.model.ClosestName;
+import io.tidemark.model.ConfigEntry;
+import io.tidemark.model.ConfigEntry.Source;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Asks brokers for the settings in force. Blocks; what fails is a {@link CommandFailure}. */
+final class ConfigReader {
+    static final Listing<ConfigEntry> LISTING = Listing.<ConfigEntry>of(ConfigReader::json, ConfigEntry::key)
+            .text("KEY", ConfigEntry::key)
+            .text("SOURCE", entry -> word(entry.source()))
+            .text("CHANGE", entry -> entry.scope() == Source.FILE ? "restart" : "live")
+            .text("VALUE", ConfigEntry::value);
+
+    private static final String WHAT = "cannot read the settings";
+
+    private final ClusterOptions cluster;
+    private final Admin admin;
+    private final Metadata metadata;
+
+    ConfigReader(ClusterOptions cluster, Admin admin) {
+        this.cluster = cluster;
+        this.admin = admin;
+        this.metadata = cluster.answer(WHAT, admin.describeCluster());
+    }
+
+    List<String> liveBrokers() {
+        return metadata.brokers().keySet().stream().map(String::valueOf).toList();
+    }
+
+    /** For the cluster and for topics the controller's broker is asked, since its file has the defaults that decide. */
+    List<ConfigEntry> read(ConfigTarget.Kind kind, String name) {
+        int brokerId = kind == ConfigTarget.Kind.broker ? ConfigTarget.brokerId(name) : metadata.controllerId();
+        Metadata.Broker broker = metadata.brokers().get(brokerId);
+        if (broker == null) {
+            throw new CommandFailure(
+                    ExitCode.FAILED, WHAT + ": broker " + brokerId + " is not live", "tidemark broker list --all");
+        }
+        return switch (kind) {
+            case broker -> cluster.answer(WHAT, admin.describeConfigs(broker.client()));
+            case cluster -> shared(cluster.answer(WHAT, admin.describeConfigs(broker.client())));
+            case topic -> shared(cluster.answer(WHAT, admin.describeConfigs(broker.client(), name)));
+        };
+    }
+
+    /** Those of these keys, or all if none is named; a key that there is not fails. */
+    static List<ConfigEntry> select(List<ConfigEntry> entries, List<String> keys) {
+        List<String> known = entries.stream().map(ConfigEntry::key).toList();
+        for (String key : keys) {
+            if (!known.contains(key)) {
+                throw new CommandFailure(
+                        ExitCode.FAILED,
+                        "no key \"" + key + "\" there"
+                                + ClosestName.of(key, known)
+                                        .map(name -> "; did you mean \"" + name + "\"?")
+                                        .orElse(""),
+                        "tidemark config describe lists the keys; those that need a restart belong to a broker");
+            }
+        }
+        return entries.stream()
+                .filter(entry -> keys.isEmpty() || keys.contains(entry.key()))
+                .toList();
+    }
+
+    static JsonObject json(ConfigEntry entry) {
+        JsonObject values = new JsonObject();
+        entry.values().forEach((source, value) -> values.addProperty(word(source), value));
+        JsonObject json = new JsonObject();
+        json.addProperty("key", entry.key());
+        json.addProperty("value", entry.value());
+        json.addProperty("source", word(entry.source()));
+        json.addProperty("scope", word(entry.scope()));
+        json.add("values", values);
+        json.addProperty("doc", entry.doc());
+        return json;
+    }
+
+    /** Without what belongs to the one broker that answered. */
+    private static List<ConfigEntry> shared(List<ConfigEntry> entries) {
+        List<ConfigEntry> shared = new ArrayList<>();
+        for (ConfigEntry entry : entries) {
+            if (entry.scope() != Source.FILE) {
+                SortedMap<Source, String> values = new TreeMap<>(entry.values());
+                values.remove(Source.BROKER);
+                shared.add(new ConfigEntry(entry.key(), entry.scope(), values, entry.doc()));
+            }
+        }
+        return shared;
+    }
+
+    private static String word(Source source) {
+        return source.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,61 @@
+package io.tidemark.cli.config;
+
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Parameters;
+
+/** The words of a config command: whose settings, and what follows. Mixed into each of them. */
+final class ConfigTarget {
+    /** The names that are typed. */
+    enum Kind {
+        cluster,
+        broker,
+        topic
+    }
+
+    @Parameters(index = "0", paramLabel = "cluster|broker|topic", description = "whose settings")
+    private Kind kind = Kind.cluster;
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "ARG",
+            description = "the broker's id or the topic's name, then as in the examples")
+    private List<String> words = new ArrayList<>();
+
+    Kind kind() {
+        return kind;
+    }
+
+    /** The broker's id or the topic's name; empty for the cluster. */
+    String name() {
+        if (kind == Kind.cluster) {
+            return "";
+        }
+        if (words.isEmpty() || words.get(0).isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "the " + kind + " is not named");
+        }
+        return words.get(0);
+    }
+
+    /** The words after the name; fails unless there are that many of what is {@code expected}. */
+    List<String> arguments(int least, int most, String expected) {
+        List<String> rest = words.subList(name().isEmpty() ? 0 : 1, words.size());
+        if (rest.size() < least || rest.size() > most) {
+            throw new CommandFailure(ExitCode.USAGE, "expected " + expected + " after \"" + label() + "\"");
+        }
+        return rest;
+    }
+
+    String label() {
+        return (kind + " " + name()).strip();
+    }
+
+    static int brokerId(String word) {
+        if (!word.matches("\\d{1,10}") || Long.parseLong(word) > Integer.MAX_VALUE) {
+            throw new CommandFailure(ExitCode.USAGE, "expected a broker's id, not \"" + word + "\"");
+        }
+        return Integer.parseInt(word);
+    }
+}

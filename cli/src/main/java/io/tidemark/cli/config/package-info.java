@@ -1,0 +1,2 @@
+/** {@code tidemark config}: the settings of the cluster, of brokers and of topics. */
+package io.tidemark.cli.config;
