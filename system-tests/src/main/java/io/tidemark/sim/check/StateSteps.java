@@ -1,12 +1,12 @@
 package io.tidemark.sim.check;
 
-import io.tidemark.model.TopicPartition;
-import java.util.Objects;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.check.CheckSettings.Unclean;
 import io.tidemark.sim.check.StateStep.Kind;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -52,17 +52,20 @@ final class StateSteps implements Invariant {
                 checkElection(step);
             }
         }
-for (TopicPartition partition : look.partitions()) { checkNoVoidFollower(look, Objects.requireNonNull(look.recorded(partition))); }
-}
+        for (TopicPartition partition : look.partitions()) {
+            checkNoVoidFollower(look, Objects.requireNonNull(look.recorded(partition)));
+        }
+    }
 
-/** States are written before the incarnation that made them necessary, so this holds between any two writes. */
-private void checkNoVoidFollower(Look look, PartitionState state) {
-for (Member member : state.isr()) {
-RecordedLife life = look.life(member.brokerId());
-boolean follows = state.hasLeader() && member.brokerId() != state.leader();
-if (follows && life != null && member.incarnation() < life.incarnation()) {
-throw new Violation(name(), "I11: the void entry " + member + " stays beside a leader: " + state);
-}}
+    /** States are written before the incarnation that made them necessary, so this holds between any two writes. */
+    private void checkNoVoidFollower(Look look, PartitionState state) {
+        for (Member member : state.isr()) {
+            RecordedLife life = look.life(member.brokerId());
+            boolean follows = state.hasLeader() && member.brokerId() != state.leader();
+            if (follows && life != null && member.incarnation() < life.incarnation()) {
+                throw new Violation(name(), "I11: the void entry " + member + " stays beside a leader: " + state);
+            }
+        }
     }
 
     private void checkSets(StateStep step) {
