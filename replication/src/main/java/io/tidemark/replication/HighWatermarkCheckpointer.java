@@ -81,9 +81,11 @@ public final class HighWatermarkCheckpointer {
      */
     public synchronized void forget(Collection<TopicPartition> partitions) {
         for (Path directory : files.keySet()) {
-            SortedMap<TopicPartition, Long> next = new TreeMap<>(content(directory));
-            next.keySet().removeAll(partitions);
-            replace(directory, next);
+            if (partitions.stream().anyMatch(content(directory).keySet()::contains)) {
+                SortedMap<TopicPartition, Long> next = new TreeMap<>(content(directory));
+                partitions.forEach(next.keySet()::remove);
+                replace(directory, next);
+            }
         }
     }
 

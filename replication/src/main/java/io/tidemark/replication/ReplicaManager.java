@@ -169,6 +169,7 @@ public final class ReplicaManager {
         SortedSet<TopicPartition> named = new TreeSet<>();
         for (TopicState topic : update.topics()) {
             LogConfig config = storage.configs().apply(topic.configs());
+            createLogs(topic, config);
             for (PartitionState state : topic.partitions().values()) {
                 if (state.isReplica(local.id())) {
                     named.add(state.partition());
@@ -230,6 +231,21 @@ public final class ReplicaManager {
                 .map(Log::end);
         return end.map(at -> new LogEndAnswer(query.partition(), true, at.lastEpoch(), at.offset()))
                 .orElseGet(() -> new LogEndAnswer(query.partition(), false, -1, 0));
+    }
+
+    /** Several new logs are cheaper together than each by {@link #open}. */
+    private void createLogs(TopicState topic, LogConfig config) {
+        List<TopicPartition> missing = topic.partitions().values().stream()
+                .filter(state -> state.isReplica(local.id()))
+                .map(PartitionState::partition)
+                .filter(name -> storage.logs().find(name).isEmpty())
+                .toList();
+        if (missing.size() > 1) {
+            guarded(missing.get(0), () -> {
+                storage.checkpoints().forget(missing);
+                storage.logs().createAll(missing, topic.id(), config);
+            });
+        }
     }
 
     private void take(PartitionState state, LogConfig config) {
@@ -305,10 +321,13 @@ public final class ReplicaManager {
         partitions().stream()
                 .filter(partition -> doomed.test(partition.log()))
                 .forEach(partition -> retire(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
-        storage.logs().logs().stream()
-                .filter(doomed)
-                .toList()
-                .forEach(log -> deleteLog(log.partition(), log.topicId()));
+        List<Log> logs = storage.logs().logs().stream().filter(doomed).toList();
+        try {
+            storage.logs().deleteAll(logs);
+            storage.checkpoints().forget(logs.stream().map(Log::partition).toList());
+        } catch (KafkaStorageException e) {
+            storage.failures().onStorageFailure(e);
+        }
     }
 
     /** A reassignment took the replica away. One that knows a later state, in which it is added again, stays. */

@@ -44,12 +44,17 @@ public final class AtomicFile {
     /** Replaces the content, durably. */
     public void write(byte[] content) {
         try {
-            writeTemporary(content);
-            files.rename(temporary, path);
+            replace(content);
             files.forceDirectory(directory);
         } catch (IOException e) {
             throw new KafkaStorageException("write", path, e);
         }
+    }
+
+    /** Replaces the content as a whole; that is durable once the caller has forced the directory. */
+    public void replace(byte[] content) throws IOException {
+        writeTemporary(content);
+        files.rename(temporary, path);
     }
 
     private void writeTemporary(byte[] content) throws IOException {

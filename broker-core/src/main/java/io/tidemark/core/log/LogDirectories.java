@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
@@ -191,17 +193,53 @@ public final class LogDirectories implements LogRegistry {
         if (existing != null) {
             setAside(existing);
         }
-        LogDirectory directory = emptiest();
-        Path path = directory.create(partition, topicId);
-        LogContext context = context(directory, partition, topicId, path, config);
-        SegmentedLog created = new LogLoader(context, LogLoader.Start.NEW).load();
-        logs.put(partition, created);
-        return created;
+        createAll(List.of(partition), topicId, config);
+        return find(partition).orElseThrow();
+    }
+
+    @Override
+    public synchronized void createAll(List<TopicPartition> partitions, TopicId topicId, LogConfig config) {
+        requireOpen();
+        Map<LogDirectory, Integer> counts = new LinkedHashMap<>();
+        directories.forEach(directory -> counts.put(directory, logsIn(directory).size()));
+        List<SegmentedLog> created = new ArrayList<>();
+        try {
+            for (TopicPartition partition : partitions) {
+                LogDirectory emptiest = Collections.min(counts.entrySet(), Map.Entry.comparingByValue())
+                        .getKey();
+                counts.merge(emptiest, 1, Integer::sum);
+                LogContext context = context(emptiest, partition, topicId, emptiest.create(partition, topicId), config);
+                created.add(new LogLoader(context, LogLoader.Start.NEW).load());
+            }
+            created.stream().map(this::directoryOf).distinct().forEach(LogDirectory::force);
+        } catch (RuntimeException e) {
+            created.forEach(SegmentedLog::closeAtOnce);
+            throw e;
+        }
+        created.forEach(log -> logs.put(log.partition(), log));
     }
 
     @Override
     public synchronized boolean delete(TopicPartition partition, TopicId topicId) {
+        Optional<Log> log = find(partition).filter(found -> found.topicId().equals(topicId));
+        deleteAll(log.stream().toList());
+        return log.isPresent();
+    }
+
+    @Override
+    public synchronized void deleteAll(List<Log> doomed) {
         requireOpen();
+        List<TopicPartition> gone = new ArrayList<>();
+        for (Log log : doomed) {
+            if (remove(log.partition(), log.topicId())) {
+                gone.add(log.partition());
+            }
+        }
+        // Entries that a crash leaves behind do no harm: they are dropped before a log of that name is created.
+        directories.forEach(directory -> directory.forget(gone));
+    }
+
+    private boolean remove(TopicPartition partition, TopicId topicId) {
         SegmentedLog log = logs.get(partition);
         if (log == null || !log.topicId().equals(topicId)) {
             return false;
@@ -211,7 +249,6 @@ public final class LogDirectories implements LogRegistry {
         log.closeAtOnce();
         LogDirectory directory = directoryOf(log);
         Path renamed = directory.rename(partition.toString(), PartitionDirectoryName.deleted(partition, topicId));
-        directory.forget(partition);
         scheduler.schedule(delay, () -> directory.deleteTree(renamed));
         return true;
     }
@@ -314,7 +351,7 @@ public final class LogDirectories implements LogRegistry {
         Path stray = directory.rename(
                 log.partition().toString(),
                 PartitionDirectoryName.stray(log.partition(), log.topicId().toString()));
-        directory.forget(log.partition());
+        directory.forget(List.of(log.partition()));
         LOG.warn("a log of another topic of the same name was set aside: {}", stray);
     }
 
@@ -340,12 +377,6 @@ public final class LogDirectories implements LogRegistry {
         return directories.stream()
                 .filter(directory -> directory.path().equals(log.logDirectory()))
                 .findFirst()
-                .orElseThrow();
-    }
-
-    private LogDirectory emptiest() {
-        return directories.stream()
-                .min(Comparator.comparingInt(directory -> logsIn(directory).size()))
                 .orElseThrow();
     }
 

@@ -160,14 +160,16 @@ final class LogDirectory implements RecoveryPoints {
         return recoveryPoints.getOrDefault(partition, 0L);
     }
 
-    /** Drops what is recorded about a log that was deleted or set aside. */
-    synchronized void forget(TopicPartition partition) {
-        SortedMap<TopicPartition, Long> durable = new TreeMap<>(recoveryPoints);
-        SortedMap<TopicPartition, Long> starts = new TreeMap<>(startOffsets);
-        durable.remove(partition);
-        starts.remove(partition);
-        replace(durable, starts);
-        cleanerCheckpoint.forget(partition);
+    /** Drops what is recorded about logs that were deleted or set aside. */
+    synchronized void forget(Collection<TopicPartition> partitions) {
+        if (partitions.stream().anyMatch(each -> recoveryPoints.containsKey(each) || startOffsets.containsKey(each))) {
+            SortedMap<TopicPartition, Long> durable = new TreeMap<>(recoveryPoints);
+            SortedMap<TopicPartition, Long> starts = new TreeMap<>(startOffsets);
+            partitions.forEach(durable.keySet()::remove);
+            partitions.forEach(starts.keySet()::remove);
+            replace(durable, starts);
+        }
+        partitions.forEach(cleanerCheckpoint::forget);
     }
 
     private void replace(SortedMap<TopicPartition, Long> durable, SortedMap<TopicPartition, Long> starts) {
@@ -239,17 +241,25 @@ final class LogDirectory implements RecoveryPoints {
         }
     }
 
-    /** Creates the directory of a partition, with its metadata, durably; what is recorded of an earlier log of that name goes. */
+    /** Creates the directory of a partition, with its metadata, not yet durably; what is recorded of an earlier log of that name goes. */
     Path create(TopicPartition partition, TopicId topicId) {
-        forget(partition);
+        forget(List.of(partition));
         Path directory = path.resolve(partition.toString());
         try {
             io.createDirectory(directory);
             new PartitionMetadataFile(io, directory).write(topicId);
-            io.forceDirectory(path);
             return directory;
         } catch (IOException e) {
             throw new KafkaStorageException("create", directory, e);
+        }
+    }
+
+    /** Makes the names of the directories in it durable. */
+    void force() {
+        try {
+            io.forceDirectory(path);
+        } catch (IOException e) {
+            throw new KafkaStorageException("force", path, e);
         }
     }
 

@@ -18,6 +18,11 @@ public interface LogRegistry {
      */
     Log open(TopicPartition partition, TopicId topicId, LogConfig config);
 
+    /** As {@link #open} for partitions that have no log; a log directory need be forced only once for all of them. */
+    default void createAll(List<TopicPartition> partitions, TopicId topicId, LogConfig config) {
+        partitions.forEach(partition -> open(partition, topicId, config));
+    }
+
     /** All loaded logs, ordered by partition. */
     List<Log> logs();
 
@@ -30,6 +35,11 @@ public interface LogRegistry {
      * @return whether there was such a log
      */
     boolean delete(TopicPartition partition, TopicId topicId);
+
+    /** As {@link #delete} for each of these logs. Checkpoints list all logs of a directory, so they are best written once for all. */
+    default void deleteAll(List<Log> doomed) {
+        doomed.forEach(log -> delete(log.partition(), log.topicId()));
+    }
 
     /** Forces every log and writes recovery points; the clean-shutdown marker is written last. Idempotent. */
     void closeCleanly();

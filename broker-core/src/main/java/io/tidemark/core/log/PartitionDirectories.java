@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,12 +74,23 @@ final class PartitionDirectories {
         }
     }
 
-    /** Metadata are written first, so a directory that was not finished holds at most a temporary file. */
+    /** A directory that was not finished holds at most a temporary file and the empty files of its first segment. */
     private boolean holdsAnything(Path path) {
         try {
-            return io.list(path).stream().anyMatch(name -> !name.endsWith(SegmentFiles.TEMPORARY_SUFFIX));
+            for (String name : io.list(path)) {
+                if (!name.endsWith(SegmentFiles.TEMPORARY_SUFFIX)
+                        && !(isOfFirstSegment(name) && io.size(path.resolve(name)) == 0)) {
+                    return true;
+                }
+            }
+            return false;
         } catch (IOException e) {
             throw new KafkaStorageException("list", path, e);
         }
+    }
+
+    private static boolean isOfFirstSegment(String name) {
+        return Stream.of(SegmentFiles.LOG_SUFFIX, SegmentFiles.INDEX_SUFFIX, SegmentFiles.TIME_INDEX_SUFFIX)
+                .anyMatch(suffix -> SegmentFiles.offsetIn(name, suffix).orElse(-1) == 0);
     }
 }

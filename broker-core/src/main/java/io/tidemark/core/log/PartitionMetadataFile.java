@@ -3,6 +3,7 @@ package io.tidemark.core.log;
 import io.tidemark.core.checkpoint.AtomicFile;
 import io.tidemark.core.io.Files;
 import io.tidemark.model.TopicId;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * topic_id: 0123456789abcdef0123456789abcdef
  * </pre>
  *
- * <p>Written durably before the directory gets anything else.
+ * <p>Written first, and durable with the force of the directory that follows the first segment: before any record.
  */
 final class PartitionMetadataFile {
     static final String FILE_NAME = "partition.metadata";
@@ -33,9 +34,9 @@ final class PartitionMetadataFile {
         this.file = new AtomicFile(io, partitionDirectory, FILE_NAME);
     }
 
-    void write(TopicId topicId) {
+    void write(TopicId topicId) throws IOException {
         String text = VERSION_LINE + "\n" + TOPIC_ID_KEY + topicId + "\n";
-        file.write(text.getBytes(StandardCharsets.UTF_8));
+        file.replace(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** The topic id; empty if the file is missing or says something else. */

@@ -12,6 +12,7 @@ import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class LogDirectoriesTest {
@@ -70,6 +72,44 @@ final class LogDirectoriesTest {
         // then
         assertThat(directories.logs().stream().map(Log::logDirectory).toList())
                 .containsExactly(paths.get(0), paths.get(1), paths.get(0), paths.get(1));
+    }
+
+    // Fails if: LogDirectories.createAll does not force the log directory
+    @Test
+    void shouldCreateAndDeleteManyLogsDurably() {
+        // when
+        rig.directories.createAll(
+                IntStream.range(0, 20).mapToObj(LogDirectoriesTest::partition).toList(), OTHER_ID, rig.config);
+        rig.disk.powerLoss(new SeededRandomness(1));
+        rig.start();
+
+        // then
+        assertThat(rig.directories.logs())
+                .hasSize(20)
+                .allMatch(log -> log.topicId().equals(OTHER_ID));
+
+        // when
+        rig.directories.deleteAll(rig.directories.logs().subList(1, 20));
+        rig.disk.powerLoss(new SeededRandomness(1));
+        rig.start();
+
+        // then
+        assertThat(rig.directories.logs()).extracting(Log::partition).containsExactly(partition(0));
+    }
+
+    // Fails if: PartitionDirectories.holdsAnything counts the empty files of a first segment
+    @Test
+    void shouldRemoveALogWhoseEmptySegmentOutlivedItsMetadata() throws Exception {
+        // given
+        rig.log();
+        rig.io.delete(rig.partitionDirectory().resolve(PartitionMetadataFile.FILE_NAME));
+
+        // when
+        rig.crash();
+        rig.scheduler.advance(Duration.ofMillis(1));
+
+        // then
+        assertThat(rig.io.list(LogRig.DIRECTORY)).noneMatch(name -> name.startsWith("orders-0"));
     }
 
     @Test

@@ -40,6 +40,7 @@ final class Foundation implements AutoCloseable {
     private final StorageLatch storageFailures;
     private final FailureRouter failures;
     private final SystemScheduler scheduler;
+    private final SystemScheduler logScheduler;
     private final SystemEventLoops loops;
     private final Files files;
     private final LoopPasses passes = new LoopPasses();
@@ -53,6 +54,7 @@ final class Foundation implements AutoCloseable {
             halt.accept(ExitStatus.FAILED);
         });
         scheduler = new SystemScheduler("tidemark-scheduler", SCHEDULER_THREADS, failures);
+        logScheduler = new SystemScheduler("tidemark-log-scheduler", SCHEDULER_THREADS, failures);
         loops = new SystemEventLoops(clock, failures, new LoopMetrics(registry));
         files = new MeteredFiles(files(config.storage(), disk), new LogMetrics(registry), clock);
     }
@@ -102,6 +104,11 @@ final class Foundation implements AutoCloseable {
         return scheduler;
     }
 
+    /** For what logs put off. After a failover thousands force their epoch files, and no timeout may wait behind that. */
+    SystemScheduler logScheduler() {
+        return logScheduler;
+    }
+
     EventLoops loops() {
         return loops;
     }
@@ -118,6 +125,7 @@ final class Foundation implements AutoCloseable {
     @Override
     public void close() {
         scheduler.close();
+        logScheduler.close();
         loops.close();
         registry.close();
     }
