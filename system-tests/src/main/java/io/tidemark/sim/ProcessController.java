@@ -16,7 +16,9 @@ import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
+import io.tidemark.sim.check.StartsFromRecord;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -177,6 +179,7 @@ final class ProcessController implements RegistrationListener, ControllerLoop.Li
     @Override
     public void tookOffice(int controllerEpoch) {
         world.note(() -> "broker " + brokerId + " is the controller with epoch " + controllerEpoch);
+        StartsFromRecord.check(Objects.requireNonNull(controller).state().orElseThrow(), zooKeeper.tree());
     }
 
     @Override

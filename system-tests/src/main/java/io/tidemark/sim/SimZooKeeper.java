@@ -35,6 +35,7 @@ public final class SimZooKeeper {
     private final SortedMap<Long, Session> sessions = new TreeMap<>();
     private final List<Runnable> backlog = new ArrayList<>();
     private int connects;
+    private long requests;
     private boolean stopped;
     private boolean paused;
 
@@ -111,6 +112,11 @@ public final class SimZooKeeper {
     /** The data, for checks after each step. */
     public ZkTree tree() {
         return tree;
+    }
+
+    /** How many requests were served; a multi is one. */
+    long requests() {
+        return requests;
     }
 
     /** Tells of each change of the data as it is made. */
@@ -199,6 +205,7 @@ public final class SimZooKeeper {
             if (hear(client, request.connection(), request.sessionId()) == null) {
                 return;
             }
+            requests++;
             ZkResult<T> result = operation.apply(request.sessionId());
             if (client.takeLostReply()) {
                 client.toClient().send(() -> client.onBroken(request.connection()));

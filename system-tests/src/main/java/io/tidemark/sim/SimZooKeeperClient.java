@@ -6,6 +6,7 @@ import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkResult.Kind;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkStat;
+import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
@@ -241,6 +242,11 @@ public final class SimZooKeeperClient implements ZkSession {
         long id = session;
         toServer.send(() -> server.onClose(this, last, id));
         failOutstanding(Kind.CONNECTION_LOST);
+    }
+
+    /** What the ensemble holds, for checks. */
+    ZkTree tree() {
+        return server.tree();
     }
 
     SimZooKeeperLink toClient() {

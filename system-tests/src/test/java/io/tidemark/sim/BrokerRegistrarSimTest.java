@@ -28,6 +28,7 @@ final class BrokerRegistrarSimTest {
     private static final int BROKERS = 3;
     private static final int RUNS = 10;
 
+    // Scenario 64. Fails if: BrokerRegistrar does not register in a new session
     @Test
     void shouldBeRegisteredAgainThirtySecondsAfterTheLastFault() {
         long first = Long.getLong("tidemark.seed", 1);

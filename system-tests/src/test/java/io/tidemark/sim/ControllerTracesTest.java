@@ -106,6 +106,24 @@ final class ControllerTracesTest {
                 .hasMessageContaining("/topics/late is written");
     }
 
+    // I9. Fails if: ProcessController.tookOffice does not ask StartsFromRecord
+    @Test
+    void shouldFindMemoryFromAnEarlierTerm() {
+        // given
+        start(SafetyRules.without(SafetyRule.TERM_STARTS_FROM_ZOOKEEPER));
+
+        // when a write is done, its controller does not hear so, and is elected again
+        cluster.loseZooKeeperReply(1);
+        cluster.transferLeader(2);
+        cluster.pause(2);
+        cluster.pause(3);
+
+        // then
+        assertThatThrownBy(() -> cluster.run(WHILE))
+                .isInstanceOf(Violation.class)
+                .hasMessageContaining("epoch 2 begins with");
+    }
+
     /** The controller dies while the network holds its write, which arrives in the next term and before its session ends. */
     private void writeLate() {
         // A write also checks the node written before it: let that be one which the successor leaves alone.

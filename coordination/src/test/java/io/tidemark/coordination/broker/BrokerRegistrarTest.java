@@ -65,6 +65,7 @@ final class BrokerRegistrarTest {
         assertThat(owner()).isEqualTo(session.sessionId());
     }
 
+    // apache/pulsar#913. Fails if: RegistrationRule waits for a node of its own directories
     @Test
     void shouldReplaceTheNodeThatAKilledPredecessorLeftAtOnce() {
         // given a restart within a second of kill -9
@@ -87,6 +88,7 @@ final class BrokerRegistrarTest {
         assertThat(told.events).containsExactly("force " + epoch, "registered " + epoch);
     }
 
+    // KAFKA-7165, KAFKA-1387. Fails if: RegistrationRule does not compare the node's owner with the session
     @Test
     void shouldReplaceTheNodeOfItsOwnPreviousSession() {
         // given an outage after which the client has a new session while the ensemble still holds the old one

@@ -63,6 +63,7 @@ final class PushReceiverTest {
         assertApplied(full(5, EPOCH, 4));
     }
 
+    // Scenario 47. Fails if: PushReceiver.receive does not compare controller epochs
     @Test
     void shouldRefuseADeposedControllerOnceANewerOneHasSpoken() {
         receiver.registered(EPOCH);

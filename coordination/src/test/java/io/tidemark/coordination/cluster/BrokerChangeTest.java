@@ -160,6 +160,7 @@ final class BrokerChangeTest {
 
     @Nested
     final class WhenABrokerRegistersAgain {
+        // KAFKA-7235, scenario 44. Fails if: BrokerChange compares broker ids, not broker epochs
         @Test
         void shouldTreatABounceThatNobodySawAsFailureAndStartKafka7235() {
             // when: the same ids are registered before and after
@@ -308,6 +309,7 @@ final class BrokerChangeTest {
 
     @Nested
     final class WhenABrokerSaysItGoes {
+        // Scenario 45. Fails if: BrokerChange.onShutdown answers without settling the partitions
         @Test
         void shouldMoveLeadersAndLeaveInSyncSetsBeforeTheAnswer() {
             // when

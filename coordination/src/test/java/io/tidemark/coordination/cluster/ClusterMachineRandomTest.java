@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClusterMachineRandomTest {
     private static final int STEPS = 2_000;
 
+    // Scenario 46. Fails if: PartitionChange.stamped does not raise the partition epoch
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void shouldKeepEveryRuleWhateverHappens(long seed) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * registered, "?" in question, "s" shutting down, "-" lost, in the order of their ids.
  */
 final class LeaderElectionTest {
+    // Scenario 45. Fails if: LeaderElection prefers an eligible member to one in sync
     @ParameterizedTest
     @CsvSource({
         // brokers, ISR, eligible, unclean, how, leader, its ISR

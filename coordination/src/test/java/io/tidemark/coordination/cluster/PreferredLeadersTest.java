@@ -47,6 +47,7 @@ final class PreferredLeadersTest {
         assertThat(((Answer.Refused) answer(unknown)).error()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
+    // Scenario 49. Fails if: ClusterMachine ignores PreferredElectionDue
     @Test
     void shouldGiveLeadershipBackToThePreferredLeaderScenario49() {
         // given
@@ -66,6 +67,7 @@ final class PreferredLeadersTest {
         assertThat(again.writes()).isEmpty();
     }
 
+    // Scenario 49. Fails if: PreferredLeaders does not look at the in-sync set
     @Test
     void shouldLeaveAPartitionWhosePreferredLeaderIsNotInSync() {
         // given

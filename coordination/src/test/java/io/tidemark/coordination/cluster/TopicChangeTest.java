@@ -209,6 +209,7 @@ final class TopicChangeTest {
             assertThat(applied(1).writes()).hasSize(1);
         }
 
+        // Scenario 44, scenario 48. Fails if: ClusterState.loaded drops the topics that are being deleted
         @Test
         void shouldBeResumedByTheNextControllerScenario48() {
             // given
@@ -225,6 +226,7 @@ final class TopicChangeTest {
             assertThat(writes(applied(2), StateWrite.RemoveTopic.class)).hasSize(1);
         }
 
+        // Scenario 48. Fails if: ClusterDraft.finishDeletion keeps the deletion
         @Test
         void shouldGiveTheSameNameANewIdentityAfterwards() {
             // given

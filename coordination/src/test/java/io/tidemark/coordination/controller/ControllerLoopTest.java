@@ -157,6 +157,7 @@ final class ControllerLoopTest {
     /** CURATOR-696: an own node that survived the outage is no mandate: it takes a new election with a higher number. */
     @Test
     void shouldTakeANewTermAfterItsConnectionWasAway() {
+        // Fails if: ControllerElection.onState ignores a suspension
         // given
         a.start();
         runBoth();
@@ -200,6 +201,7 @@ final class ControllerLoopTest {
     /** A lost reply leaves the outcome open: the term is over, and the next one starts from what ZooKeeper holds. */
     @Test
     void shouldReadAgainWhatALostReplyMayHaveDone() {
+        // Scenario 44, scenario 46. Fails if: Term goes on after a write that was not confirmed
         // given
         a.start();
         runBoth();

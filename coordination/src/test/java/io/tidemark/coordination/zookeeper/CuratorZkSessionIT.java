@@ -97,6 +97,7 @@ final class CuratorZkSessionIT {
         assertThat(stat.value().ephemeralOwner()).isEqualTo(id);
     }
 
+    // S77, scenario 64. Fails if: ZkHandles.onEvent does not tell Curator of an expiry
     @Test
     void shouldComeBackWithANewSessionAfterAnOutageLongerThanTheSessionTimeout() throws Exception {
         // given

@@ -21,6 +21,7 @@ final class Episode {
             Episode::proposalIsLate,
             Episode::controllerIsBehind,
             Episode::pushOutlivesProcess,
+            Episode::writeOutlivesController,
             Episode::copiesFall);
 
     private final Draw draw;
@@ -134,6 +135,15 @@ final class Episode {
         perhaps(new ZooKeeperFault.Expire(first));
         pass(livesMs);
         strike(draw.death(first, moment()));
+    }
+
+    /** What a controller writes reaches ZooKeeper after its process has ended, about when another takes its office. */
+    private void writeOutlivesController() {
+        int livesMs = moment();
+        strike(new ZooKeeperFault.Cut(CONTROLLER, livesMs + someWrites()));
+        strike(new OperatorRequest.Transfer(second));
+        pass(livesMs);
+        strike(new ProcessFault.Crash(CONTROLLER, someWrites() + draw.downMs()));
     }
 
     /** One replica after the other ends, the leader last, and they come back in any order. */
