@@ -127,17 +127,20 @@ final class LeaderRole {
         return offsets;
     }
 
-    /** How far each follower is behind {@code end}; at most by the whole log, which is taken for one that has not fetched. */
-    List<FollowerLag> lags(long startOffset, LogEnd end, long sizeBytes, long nowNs) {
+    /**
+     * How far each follower is behind {@code end}; at most by the whole log, which is taken for one that has not fetched. The bytes are
+     * left at 0: below the high watermark only the log knows a position.
+     */
+    List<FollowerLag> lags(long startOffset, LogEnd end, long nowNs) {
         List<FollowerLag> lags = new ArrayList<>();
         for (FollowerProgress follower : followers.values()) {
             LogOffset at = follower.proved();
             long offsets = end.offset() - (at == null ? startOffset : Math.max(startOffset, at.offset()));
-            long bytes = at == null ? sizeBytes : Math.min(sizeBytes, end.position() - at.position());
+
             long millis = at != null && offsets == 0
                     ? 0
                     : Duration.ofNanos(follower.behindNs(nowNs)).toMillis();
-            lags.add(new FollowerLag(follower.brokerId(), offsets, bytes, millis));
+            lags.add(new FollowerLag(follower.brokerId(), offsets, 0, millis));
         }
         return lags;
     }

@@ -4,6 +4,7 @@ import io.tidemark.core.log.AppendResult;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogClosedException;
+import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.TimeSearch;
 import io.tidemark.core.runtime.Invariant;
@@ -209,12 +210,20 @@ public final class Partition {
         });
     }
 
-    /** How far the other replicas are behind, ordered by broker; empty unless this leads. */
+    /** How far the other replicas are behind, ordered by broker; empty unless this leads. May read the disk, without the lock. */
     public List<FollowerLag> followerLags(long nowNs) {
-        return locked(() -> {
+        record Behind(LogEnd end, List<FollowerLag> lags) {}
+        Behind behind = locked(() -> {
             LeaderRole role = replica.leader();
-            return role == null ? List.of() : role.lags(log.startOffset(), log.end(), log.sizeBytes(), nowNs);
+            LogEnd end = log.end();
+            return new Behind(end, role == null ? List.of() : role.lags(log.startOffset(), end, nowNs));
         });
+        return behind.lags().stream().map(lag -> withBytes(lag, behind.end())).toList();
+    }
+
+    private FollowerLag withBytes(FollowerLag lag, LogEnd end) {
+        long bytes = Math.max(0, end.position() - log.positionOf(end.offset() - lag.offsets()));
+        return new FollowerLag(lag.brokerId(), lag.offsets(), bytes, lag.millis());
     }
 
     /** Periodic: proposes to drop followers that lag (I22), or growth that had to wait. */

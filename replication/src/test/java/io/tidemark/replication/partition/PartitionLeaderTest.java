@@ -93,6 +93,18 @@ final class PartitionLeaderTest {
     }
 
     @Test
+    void shouldTellTheBytesThatAFollowerBelowTheHighWatermarkLacks() {
+        Partition partition = leader(States.led(1, 5).at(1, 1));
+        append(partition, Acks.ALL);
+        long batchBytes = log.end().position();
+        append(partition, Acks.ALL);
+        counted(partition, TWO, 1, 5);
+        assertThat(partition.followerLags(nowNs))
+                .extracting(lag -> lag.bytes())
+                .containsExactly(batchBytes, 2 * batchBytes);
+    }
+
+    @Test
     void shouldCommitWithTheAppendItselfWhenItLeadsAlone() {
         Partition partition = leader(States.led(1, 5).at(1, 1));
         LeaderAppend.Appended appended = (LeaderAppend.Appended) append(partition, Acks.ALL);
