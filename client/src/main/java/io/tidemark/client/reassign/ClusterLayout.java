@@ -42,13 +42,13 @@ public record ClusterLayout(
      * A live broker.
      *
      * @param rack empty if it has none
-     * @param diskBytes size of the file systems of its log directories; 0 if it is not known
+     * @param diskBytes size of the file systems of its log directories; not positive if it is not known
      * @param usedBytes how much of that is taken, by whatever, or is promised to running reassignments
      */
     public record Broker(int id, String rack, Availability availability, long diskBytes, long usedBytes) {
         /** How full the disk is with so many bytes more; 0 if its size is not known. */
         public double percentWith(long moreBytes) {
-            return diskBytes == 0 ? 0 : 100.0 * (usedBytes + moreBytes) / diskBytes;
+            return diskBytes <= 0 ? 0 : 100.0 * (usedBytes + moreBytes) / diskBytes;
         }
     }
 

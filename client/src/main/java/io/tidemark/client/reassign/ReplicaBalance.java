@@ -18,6 +18,9 @@ final class ReplicaBalance {
     /** Nor is a smaller difference than this worth a move. */
     private static final long MIN_TOLERANCE_BYTES = 100_000_000;
 
+    /** Replicas whose sizes differ by this share cost the same. */
+    private static final double SAME_SIZE = 0.01;
+
     private final Draft draft;
     private final long toleranceBytes;
 
@@ -51,9 +54,20 @@ final class ReplicaBalance {
         // Replicas of this size close the gap in bytes together with the gap in numbers; without one, the smallest cost
         // least.
         long wantedBytes = gapBytes > toleranceBytes ? gapBytes / (from.replicas.size() - to.replicas.size()) : 0;
-        Optional<Entry> given = from.nearest(wantedBytes, entry -> draft.mayShift(entry, from, to));
-        given.ifPresent(entry -> draft.shift(entry, from, to, "balance replicas"));
-        return given.isPresent();
+        Entry nearest = from.nearest(wantedBytes, entry -> draft.mayShift(entry, from, to))
+                .orElse(null);
+        if (nearest == null) {
+            return false;
+        }
+        // One of the same size whose position also suits the balance of leaders saves a reordering.
+        boolean leader = from.leaders - to.leaders > 1;
+        Entry given = from.nearest(
+                        wantedBytes,
+                        entry -> (entry.target.get(0) == from.broker) == leader && draft.mayShift(entry, from, to))
+                .filter(entry -> Math.abs(entry.sizeBytes - nearest.sizeBytes) <= nearest.sizeBytes * SAME_SIZE)
+                .orElse(nearest);
+        draft.shift(given, from, to, "balance replicas");
+        return true;
     }
 
     private boolean exchange(Load from, Load to) {

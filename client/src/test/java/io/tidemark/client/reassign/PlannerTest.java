@@ -30,6 +30,15 @@ final class PlannerTest {
     }
 
     @Test
+    void shouldBalanceLeadersByTheReplicasThatMoveAnyway() {
+        Layouts cluster =
+                new Layouts("----").add(GB, 3, 2).add(GB, 1, 3).add(GB, 2, 1).add(GB, 3, 1);
+
+        assertThat(lines(cluster.planner().addBrokers(Set.of(4), Planner.Objective.BYTES)))
+                .containsExactly("t-0 [4, 2]", "t-2 [2, 4]");
+    }
+
+    @Test
     void shouldExchangeReplicasWhenOnlyBytesAreUneven() {
         Layouts cluster =
                 new Layouts("--").add(9 * GB, 1).add(9 * GB, 1).add(GB, 2).add(GB, 2);
