@@ -35,6 +35,18 @@ final class CommandLine {
     }
 
     private String run(List<Integer> expected, String... arguments) {
+        Result result = execute(arguments);
+        assertThat(result.status())
+                .as("%s: %s", List.of(arguments), result.err())
+                .isIn(expected);
+        return result.out();
+    }
+
+    /** How a command ended, and what it printed. */
+    record Result(int status, String out, String err) {}
+
+    /** Runs a command, however it ends. */
+    Result execute(String... arguments) {
         List<String> line = new ArrayList<>(List.of(command.toString()));
         line.addAll(List.of(arguments));
         try {
@@ -45,10 +57,7 @@ final class CommandLine {
                     .redirectError(err.toFile())
                     .start()
                     .waitFor();
-            assertThat(status)
-                    .as("%s: %s", line, Files.readString(err, StandardCharsets.UTF_8))
-                    .isIn(expected);
-            return Files.readString(out, StandardCharsets.UTF_8);
+            return new Result(status, Files.readString(out), Files.readString(err));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

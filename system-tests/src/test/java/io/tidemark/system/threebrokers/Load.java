@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Idempotent producers with acks=all that write numbered records, each as fast as it is answered, to all partitions of a topic in
  * turn. A value is {@code producer/partition/number}. Remembers what was acknowledged. Thread-safe.
  */
-final class Load implements AutoCloseable {
+public final class Load implements AutoCloseable {
     private final String topic;
     private final int partitions;
     private final int ahead;
@@ -31,7 +31,7 @@ final class Load implements AutoCloseable {
     private volatile boolean over;
 
     /** @param ahead records of one producer that wait for an answer */
-    Load(ProducerConfig config, int producers, int ahead, String topic, int partitions) {
+    public Load(ProducerConfig config, int producers, int ahead, String topic, int partitions) {
         this.topic = topic;
         this.partitions = partitions;
         this.ahead = ahead;
@@ -44,7 +44,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    void begin() {
+    public void begin() {
         for (int number = 0; number < producers.size(); number++) {
             int producer = number;
             Thread thread = new Thread(() -> write(producer), "load-" + producer);
@@ -91,7 +91,7 @@ final class Load implements AutoCloseable {
     }
 
     /** Records of one partition that were acknowledged so far, by offset. */
-    synchronized SortedMap<Long, String> acknowledged(int partition) {
+    public synchronized SortedMap<Long, String> acknowledged(int partition) {
         return new TreeMap<>(acknowledged.get(partition));
     }
 
@@ -100,7 +100,7 @@ final class Load implements AutoCloseable {
     }
 
     /** The fewest acknowledgements that any producer has. */
-    synchronized long leastAcknowledged() {
+    public synchronized long leastAcknowledged() {
         long least = Long.MAX_VALUE;
         for (long count : answeredTo) {
             least = Math.min(least, count);
@@ -109,7 +109,7 @@ final class Load implements AutoCloseable {
     }
 
     /** Records that were refused, or whose fate is unknown. */
-    synchronized List<String> failures() {
+    public synchronized List<String> failures() {
         return List.copyOf(failures);
     }
 
@@ -122,7 +122,7 @@ final class Load implements AutoCloseable {
     }
 
     /** Sends no more, and returns when everything is answered. */
-    void end() throws InterruptedException {
+    public void end() throws InterruptedException {
         over = true;
         for (Thread thread : threads) {
             thread.join();

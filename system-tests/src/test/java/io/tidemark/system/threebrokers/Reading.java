@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What a consumer finds in a topic, from the beginning to the end, by partition and offset. */
-final class Reading {
+public final class Reading {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int POLLS = 100;
 
@@ -27,7 +27,7 @@ final class Reading {
     private Reading() {}
 
     /** @param atLeastTo offsets by partition that are in it at the least: a new leader's high watermark may lag at first */
-    static Reading of(List<Endpoint> bootstrap, String topic, SortedMap<Integer, Long> atLeastTo) {
+    public static Reading of(List<Endpoint> bootstrap, String topic, SortedMap<Integer, Long> atLeastTo) {
         Reading reading = new Reading();
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap))) {
             SortedMap<TopicPartition, Long> begin = new TreeMap<>();
@@ -62,7 +62,7 @@ final class Reading {
     }
 
     /** Nothing acknowledged is missing or elsewhere, nothing is there twice, and each producer's records are in order. */
-    void requireWhole(Load load) {
+    public void requireWhole(Load load) {
         found.forEach((partition, records) -> {
             assertThat(records).as("partition " + partition).containsAllEntriesOf(load.acknowledged(partition));
             requireOnceAndInOrder(partition, records);
