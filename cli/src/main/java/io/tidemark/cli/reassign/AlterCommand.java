@@ -5,6 +5,7 @@ import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.Confirmation;
 import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentStatus;
@@ -128,7 +129,7 @@ abstract class AlterCommand extends SessionCommand {
         @Override
         int run(Session session) {
             if (id.contains("/")) {
-                return cancelMove(session, Arguments.partition(id));
+                return cancelMove(session, PartitionName.parse(id));
             }
             ReassignmentStatus status = session.status(id);
             String effect =

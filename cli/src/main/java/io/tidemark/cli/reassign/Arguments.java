@@ -3,7 +3,6 @@ package io.tidemark.cli.reassign;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.model.ReassignmentSpec;
-import io.tidemark.model.TopicPartition;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,14 +56,6 @@ final class Arguments {
             throw expected("broker ids separated by commas, such as 4,5", text);
         }
         return Arrays.stream(text.split(",", -1)).map(Arguments::number).toList();
-    }
-
-    static TopicPartition partition(String text) {
-        int slash = text.lastIndexOf('/');
-        if (slash < 1) {
-            throw expected("TOPIC/PARTITION", text);
-        }
-        return new TopicPartition(text.substring(0, slash), number(text.substring(slash + 1)));
     }
 
     /** One or more {@code KEY=VALUE}, each key once. */

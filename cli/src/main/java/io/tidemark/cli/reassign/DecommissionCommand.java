@@ -106,11 +106,14 @@ public abstract class DecommissionCommand extends SessionCommand {
             if (!submission.approve(session, check, layout, "Broker " + broker + " will be drained and emptied")) {
                 return ExitCode.OK;
             }
-            session.cluster()
-                    .answer("cannot drain broker " + broker, session.admin().drainBroker(broker));
-            session.output()
-                    .progress("broker " + broker + " is drained; tidemark broker recommission " + broker
-                            + " takes it back");
+            // A broker that is down cannot be drained, and gets nothing new as it is.
+            if (layout.brokers().containsKey(broker)) {
+                session.cluster()
+                        .answer("cannot drain broker " + broker, session.admin().drainBroker(broker));
+                session.output()
+                        .progress("broker " + broker + " is drained; tidemark broker recommission " + broker
+                                + " takes it back");
+            }
             if (plan.moves().isEmpty()) {
                 session.output().sentence(json(0), String.valueOf(broker), standing(0));
                 return ExitCode.OK;

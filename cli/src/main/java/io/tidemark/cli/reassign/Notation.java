@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.tidemark.cli.Listing;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Units;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.model.PartitionMove;
@@ -21,15 +22,11 @@ import java.util.stream.Collectors;
 /** How partitions, moves and problems are written, the same in plan files and in every report. */
 final class Notation {
     static final Listing<Plan.Problem> PROBLEMS = Listing.<Plan.Problem>of(
-                    Notation::problem, each -> name(each.partition()))
-            .text("PARTITION", each -> name(each.partition()))
+                    Notation::problem, each -> PartitionName.of(each.partition()))
+            .text("PARTITION", each -> PartitionName.of(each.partition()))
             .text("PROBLEM", Plan.Problem::reason);
 
     private Notation() {}
-
-    static String name(TopicPartition partition) {
-        return partition.topic() + "/" + partition.partition();
-    }
 
     static String ids(List<Integer> brokers) {
         return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));

@@ -1,5 +1,6 @@
 package io.tidemark.cli.reassign;
 
+import io.tidemark.cli.PartitionName;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.client.reassign.Planner;
@@ -119,7 +120,7 @@ final class PlanCommand extends SessionCommand {
                         Planner::setReplicationFactors);
             case "move" ->
                 with(
-                        Arguments.pairs(words, "TOPIC/PARTITION=ID,..", Arguments::partition, Arguments::brokers),
+                        Arguments.pairs(words, "TOPIC/PARTITION=ID,..", PartitionName::parse, Arguments::brokers),
                         Planner::move);
             default ->
                 throw Arguments.expected(

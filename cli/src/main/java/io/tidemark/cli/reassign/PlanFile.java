@@ -9,6 +9,7 @@ import com.google.gson.JsonPrimitive;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Output;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Units;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
@@ -129,7 +130,7 @@ final class PlanFile {
         plan.moves()
                 .forEach(each -> require(
                         seen.add(each.move().partition()),
-                        Notation.name(each.move().partition()) + " is in it twice"));
+                        PartitionName.of(each.move().partition()) + " is in it twice"));
         return plan;
     }
 

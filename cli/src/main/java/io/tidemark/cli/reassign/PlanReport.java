@@ -3,6 +3,7 @@ package io.tidemark.cli.reassign;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.Output;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Units;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
@@ -20,8 +21,8 @@ import java.util.stream.Stream;
 /** A checked plan as it is shown: moves, brokers and racks before and after, problems, cost. Its JSON is a plan file with more keys. */
 final class PlanReport {
     private static final Listing<Plan.Move> MOVES = Listing.<Plan.Move>of(
-                    PlanFile::json, each -> Notation.name(each.move().partition()))
-            .text("PARTITION", each -> Notation.name(each.move().partition()))
+                    PlanFile::json, each -> PartitionName.of(each.move().partition()))
+            .text("PARTITION", each -> PartitionName.of(each.move().partition()))
             .text("FROM", each -> Notation.ids(each.move().from()))
             .text("TO", each -> Notation.ids(each.move().to()))
             .amount("COPIES", each -> Units.bytes(each.copyBytes()))

@@ -3,6 +3,7 @@ package io.tidemark.cli.reassign;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.Output;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Units;
 import io.tidemark.client.reassign.CopyProgress;
 import io.tidemark.client.reassign.CopyRate;
@@ -144,7 +145,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
     }
 
     private static String name(CopyProgress.Move move) {
-        return Notation.name(move.status().move().partition());
+        return PartitionName.of(move.status().move().partition());
     }
 
     private static JsonObject move(CopyProgress.Move move) {

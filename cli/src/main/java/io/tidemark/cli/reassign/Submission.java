@@ -5,6 +5,7 @@ import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.Confirmation;
 import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.PlacementRules;
@@ -121,7 +122,7 @@ final class Submission {
                     ExitCode.REFUSED,
                     "nothing is started: the plan has "
                             + Notation.count(check.conflicts().size(), "conflict") + "; "
-                            + Notation.name(first.partition()) + ": " + first.reason(),
+                            + PartitionName.of(first.partition()) + ": " + first.reason(),
                     "remove the cause, or make a new plan");
         }
         return check.remaining().moves().stream().map(Plan.Move::move).toList();

@@ -3,6 +3,7 @@ package io.tidemark.cli.reassign;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Output;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Progress;
 import io.tidemark.cli.ProgressOption;
 import io.tidemark.client.reassign.CopyProgress;
@@ -123,7 +124,7 @@ final class Watch {
         for (ReassignmentStatus.Move move : status.moves()) {
             if (told.put(move.move().partition(), move.step()) != move.step()
                     && move.step() != ReassignmentStatus.Step.QUEUED) {
-                progress.step(Notation.name(move.move().partition()) + " " + StatusReport.step(move));
+                progress.step(PartitionName.of(move.move().partition()) + " " + StatusReport.step(move));
             }
         }
     }

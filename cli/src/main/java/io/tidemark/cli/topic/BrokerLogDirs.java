@@ -6,6 +6,7 @@ import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.Output;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Units;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
@@ -88,7 +89,7 @@ final class BrokerLogDirs implements Callable<Integer> {
 
     private record Copy(int broker, Replica replica) {
         String name() {
-            return PartitionCommand.name(replica.partition());
+            return PartitionName.of(replica.partition());
         }
 
         String role() {

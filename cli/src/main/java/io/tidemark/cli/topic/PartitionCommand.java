@@ -2,10 +2,10 @@ package io.tidemark.cli.topic;
 
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.TopicLookup;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
@@ -55,7 +55,7 @@ public final class PartitionCommand {
 
         @Override
         public Integer call() {
-            TopicPartition parsed = parse(partition);
+            TopicPartition parsed = PartitionName.parse(partition);
             String what = "cannot make broker " + broker + " the leader of " + partition;
             int epoch = cluster.talk(admin -> transfer(admin, parsed, what));
             JsonObject json = new JsonObject();
@@ -79,22 +79,6 @@ public final class PartitionCommand {
                 throw TopicLookup.noPartition(what, topic, wanted.partition());
             }
             return cluster.answer(what, admin.transferLeader(wanted, broker, dryRun.effect()));
-        }
-    }
-
-    /** As people write a partition. */
-    static String name(TopicPartition partition) {
-        return partition.topic() + "/" + partition.partition();
-    }
-
-    static TopicPartition parse(String text) {
-        int slash = text.lastIndexOf('/');
-        try {
-            return new TopicPartition(
-                    text.substring(0, Math.max(0, slash)), Integer.parseInt(text.substring(slash + 1)));
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailure(
-                    ExitCode.USAGE, "expected TOPIC/PARTITION, not \"" + text + "\"", "orders/0, for example");
         }
     }
 }

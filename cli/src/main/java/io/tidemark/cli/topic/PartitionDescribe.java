@@ -7,6 +7,7 @@ import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.Output;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.TopicLookup;
 import io.tidemark.cli.Units;
 import io.tidemark.client.admin.Admin;
@@ -80,7 +81,7 @@ final class PartitionDescribe implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        TopicPartition partition = PartitionCommand.parse(name);
+        TopicPartition partition = PartitionName.parse(name);
         return cluster.talk(admin -> describe(admin, partition));
     }
 

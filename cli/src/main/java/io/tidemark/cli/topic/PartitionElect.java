@@ -9,6 +9,7 @@ import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.Output;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.TopicLookup;
 import io.tidemark.cli.dev.Pause;
 import io.tidemark.client.admin.Admin;
@@ -80,8 +81,8 @@ final class PartitionElect implements Callable<Integer> {
         List<ElectionResult> results = cluster.talk(this::elect);
         Output out = output.output();
         out.list(
-                Listing.<ElectionResult>of(this::json, each -> PartitionCommand.name(each.partition()))
-                        .text("PARTITION", each -> PartitionCommand.name(each.partition()))
+                Listing.<ElectionResult>of(this::json, each -> PartitionName.of(each.partition()))
+                        .text("PARTITION", each -> PartitionName.of(each.partition()))
                         .text(dryRun.isAsked() ? "WOULD BE" : "OUTCOME", PartitionElect::word)
                         .amount("LEADER", each -> each.leader() < 0 ? "none" : Integer.toString(each.leader()))
                         .text("DETAIL", ElectionResult::detail),
@@ -111,7 +112,7 @@ final class PartitionElect implements Callable<Integer> {
         confirmation.requireName(
                 offline.get(0).topic(),
                 "Acknowledged records of "
-                        + offline.stream().map(PartitionCommand::name).toList()
+                        + offline.stream().map(PartitionName::of).toList()
                         + " that only absent brokers have will be gone.",
                 "no leader is elected");
         SortedMap<TopicPartition, ElectionResult> results = new TreeMap<>();
@@ -133,7 +134,7 @@ final class PartitionElect implements Callable<Integer> {
 
     private List<TopicPartition> partitions(Admin admin) {
         if (where.contains("/")) {
-            return List.of(PartitionCommand.parse(where));
+            return List.of(PartitionName.parse(where));
         }
         Collection<Metadata.Topic> topics = where.isEmpty()
                 ? cluster.answer(WHAT, admin.describeCluster()).topics().values()

@@ -8,6 +8,7 @@ import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.TopicLookup;
 import io.tidemark.cli.records.StartOffset;
 import io.tidemark.client.admin.Admin;
@@ -104,7 +105,7 @@ final class TopicTrim implements Callable<Integer> {
         }
         if (!dryRun.isAsked()) {
             String question = plan.stream()
-                    .map(start -> "Records before " + start.offset() + " of " + PartitionCommand.name(start.partition())
+                    .map(start -> "Records before " + start.offset() + " of " + PartitionName.of(start.partition())
                             + " will be gone.")
                     .collect(Collectors.joining("\n"));
             confirmation.require(name, question, "records of " + where + " are not deleted");
@@ -122,7 +123,7 @@ final class TopicTrim implements Callable<Integer> {
 
     /** Answers where the partition starts afterwards; in a dry run, where it would. */
     private long carryOut(Admin admin, Metadata.Topic topic, Start wanted) {
-        String what = "cannot delete records of " + PartitionCommand.name(wanted.partition());
+        String what = "cannot delete records of " + PartitionName.of(wanted.partition());
         if (!dryRun.isAsked()) {
             return cluster.answer(what, admin.deleteRecords(wanted.partition(), wanted.offset()));
         }
@@ -143,7 +144,7 @@ final class TopicTrim implements Callable<Integer> {
             output.output()
                     .list(
                             Listing.<Start>of(this::json, start -> Long.toString(start.offset()))
-                                    .text("PARTITION", start -> PartitionCommand.name(start.partition()))
+                                    .text("PARTITION", start -> PartitionName.of(start.partition()))
                                     .number(dryRun.isAsked() ? "WOULD START AT" : "STARTS AT", Start::offset),
                             starts);
         } else {
@@ -152,7 +153,7 @@ final class TopicTrim implements Callable<Integer> {
                     .sentence(
                             json(only),
                             Long.toString(only.offset()),
-                            PartitionCommand.name(only.partition()) + (dryRun.isAsked() ? " would start" : " starts")
+                            PartitionName.of(only.partition()) + (dryRun.isAsked() ? " would start" : " starts")
                                     + " at offset " + only.offset());
         }
     }
