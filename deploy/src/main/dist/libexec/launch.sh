@@ -60,6 +60,7 @@ launch_server() {
   mkdir -p "$logs"
   launch "$heap" "$main" \
     -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent \
+    -XX:MetaspaceSize=96m \
     -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:+HeapDumpOnOutOfMemoryError \
     "-XX:HeapDumpPath=$logs/$name.hprof" "-XX:ErrorFile=$logs/$name-hs_err.log" \
     "-Xlog:gc*:file=$logs/$name-gc.log:time,tags:filecount=10,filesize=10M" \

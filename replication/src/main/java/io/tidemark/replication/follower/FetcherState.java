@@ -147,6 +147,11 @@ final class FetcherState {
         }
     }
 
+    /** Whether a request is out. */
+    boolean isOutstanding() {
+        return outstanding;
+    }
+
     /** The connection was replaced: what was out will not be answered, and the next request opens a new session. */
     void forgetConnection() {
         outstanding = false;
@@ -264,6 +269,10 @@ final class FetcherState {
         if (!held.isEmpty()) {
             long untilOpenMs = TimeUnit.NANOSECONDS.toMillis(throttle.opensAtNs(nowNs) - nowNs) + 1;
             longestMs = Math.min(longestMs, untilOpenMs);
+        }
+        if (!paused.isEmpty()) {
+            longestMs = Math.min(
+                    longestMs, TimeUnit.NANOSECONDS.toMillis(paused.first().atNs() - nowNs) + 1);
         }
         return Math.toIntExact(longestMs);
     }

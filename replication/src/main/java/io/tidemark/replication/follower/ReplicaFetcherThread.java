@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
 final class ReplicaFetcherThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcherThread.class);
 
+    /** How long a new partition waits for the request that is out. A busy session answers sooner, and is kept. */
+    private static final Duration NEW_PARTITION_PATIENCE = Duration.ofMillis(50);
+
     private final FetcherEnvironment environment;
     private final EventLoops.Loop loop;
     private final int leaderId;
@@ -53,6 +56,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     private int connection;
 
     private @Nullable Cancellable timer;
+    private @Nullable Cancellable abandonment;
     private boolean reachable = true;
     private boolean flushing;
     private boolean stopped;
@@ -162,10 +166,30 @@ final class ReplicaFetcherThread implements AutoCloseable {
         if (position.isPresent()) {
             partitions.put(name, partition);
             state.add(position.get());
+            if (state.isOutstanding() && abandonment == null && !stopped) {
+                abandonment = loop.schedule(NEW_PARTITION_PATIENCE, this::abandonRequest);
+            }
         } else {
             drop(name);
         }
         pump();
+    }
+
+    /**
+     * The leader holds a request for the whole fetch wait if the partitions in it are idle, and commits nothing of a partition that it
+     * has just begun to lead until that is fetched. So the request is given up, and a new session names all partitions.
+     */
+    private void abandonRequest() {
+        disconnect();
+        state.forgetConnection();
+        pump();
+    }
+
+    private void cancelAbandonment() {
+        if (abandonment != null) {
+            abandonment.cancel();
+            abandonment = null;
+        }
     }
 
     private void onLoop(Runnable task) {
@@ -192,6 +216,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
 
     private void disconnect() {
         connection++;
+        cancelAbandonment();
         if (channel != null) {
             channel.close();
             channel = null;
@@ -236,6 +261,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
         if (stopped || sentOn != connection) {
             return;
         }
+        cancelAbandonment();
         List<FetcherStep> steps = state.onAnswer(answer, environment.clock().monotonicNs());
         onReachability(answer.error());
         List<Partition> changed = new ArrayList<>();

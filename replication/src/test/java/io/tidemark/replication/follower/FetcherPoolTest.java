@@ -51,6 +51,27 @@ final class FetcherPoolTest {
     }
 
     @Test
+    void shouldNotKeepANewPartitionBehindAnIdleFetch() {
+        // given the leader has just begun to hold a fetch of P0 alone
+        follow(P0, P2);
+        cluster.pool(FOLLOWER).unfollow(P2);
+        cluster.settle();
+        write(P0);
+        cluster.settle();
+        write(P2);
+
+        // when
+        cluster.pool(FOLLOWER).follow(cluster.broker(FOLLOWER).partition(P2), LEADER, TestCluster.endpoint(LEADER));
+        cluster.advance(Duration.ofMillis(40));
+        assertThat(cluster.batches(FOLLOWER, P2)).isEmpty();
+        cluster.advance(Duration.ofMillis(20));
+
+        // then
+        assertThat(cluster.batches(FOLLOWER, P2)).hasSize(1);
+        assertThat(cluster.broker(LEADER).sessions().size()).isEqualTo(1);
+    }
+
+    @Test
     void shouldCloseAFetcherWithoutPartitions() {
         // given
         follow(P0, P1, P2);

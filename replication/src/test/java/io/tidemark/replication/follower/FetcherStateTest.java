@@ -352,4 +352,16 @@ final class FetcherStateTest {
         assertThat(fetcher.answer(FetcherDriver.data(P0, 10), FetcherDriver.data(P0, 10)))
                 .hasSize(1);
     }
+
+    @Test
+    void shouldNotLetTheLeaderWaitBeyondTheEndOfAPause() {
+        // given the leader has not heard yet that it leads P0
+        fetcher.openSession(P0, P1);
+        fetcher.next();
+        var pause = (FetcherStep.Pause)
+                FetcherDriver.only(fetcher.answer(FetcherDriver.error(P0, ErrorCode.UNKNOWN_LEADER_EPOCH, -1)));
+
+        // then
+        assertThat(fetcher.next().maxWaitMs()).isEqualTo((pause.untilNs() - fetcher.nowNs) / 1_000_000 + 1);
+    }
 }
