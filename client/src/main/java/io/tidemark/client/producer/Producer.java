@@ -103,7 +103,7 @@ public final class Producer implements AutoCloseable {
         Delivery delivery = new Delivery(callback, this::answered);
         Appended appended = append(record, partitions, delivery, deadlineNs);
         if (appended == Appended.WAKE_SENDER) {
-            cluster.loop().execute(sender::pump);
+            sender.wake();
         }
     }
 
@@ -141,7 +141,7 @@ public final class Producer implements AutoCloseable {
             lock.unlock();
         }
         if (appended == Appended.WAKE_SENDER) {
-            cluster.loop().execute(sender::pump);
+            sender.wake();
         }
         if (lookUp) {
             cluster.loop().execute(() -> topics.find(record.topic(), found -> onFound(record.topic(), found)));
@@ -325,7 +325,7 @@ public final class Producer implements AutoCloseable {
             long before = unanswered.beginFlush();
             flushesUnderWay++;
             accumulator.flushing(true);
-            cluster.loop().execute(sender::pump);
+            sender.wake();
             while (unanswered.anyFromBefore(before)) {
                 awaitChange(Long.MAX_VALUE);
             }
@@ -357,7 +357,7 @@ public final class Producer implements AutoCloseable {
             closed = true;
             changed.signalAll();
             accumulator.flushing(true);
-            cluster.loop().execute(sender::pump);
+            sender.wake();
             long deadlineNs = cluster.clock().monotonicNs() + timeout.toNanos();
             boolean inTime = mayWait;
             while (unanswered.any() && inTime) {

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ final class Sender {
     private final SortedMap<TopicPartition, PartitionWriter> writers = new TreeMap<>();
     private final Map<PendingBatch, Attempt> attempts = new LinkedHashMap<>();
 
+    private final AtomicBoolean passQueued = new AtomicBoolean();
     private @Nullable ProducerIdentity identity;
     private boolean askingIdentity;
     private int identityFailures;
@@ -81,6 +83,19 @@ final class Sender {
     void start() {
         cluster.onRefresh(this::onRefresh);
         checkTimer = cluster.loop().scheduleEvery(CHECK_PERIOD, this::check);
+    }
+
+    /**
+     * Asks for a pass, from any thread. A pass looks at every partition, so all who ask before it begins share it: one for each
+     * batch would cost the square of their number.
+     */
+    void wake() {
+        if (passQueued.compareAndSet(false, true)) {
+            cluster.loop().execute(() -> {
+                passQueued.set(false);
+                pump();
+            });
+        }
     }
 
     /** Sends what may go. */
@@ -270,7 +285,7 @@ final class Sender {
         }
         Duration pause = cluster.retries().pause(writer.failures(), cluster.randomness());
         writer.backOffUntil(nowNs() + pause.toNanos(), leaderEpoch);
-        cluster.loop().schedule(pause, this::pump);
+        cluster.loop().schedule(pause, this::wake);
     }
 
     private void settle(PartitionWriter writer) {
