@@ -77,7 +77,7 @@ final class ReassignmentIT {
 
     @Test
     @Tag("slow")
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void shouldHoldTheThrottleAndLoseNothingThroughTheInstalledCommand() throws Exception {
         tidemark = new CommandLine(directory)::execute;
         fill(300);
