@@ -60,7 +60,7 @@ public final class Tidemark implements Runnable {
     }
 
     /** The command line as far as these words need it: other commands have a name and a description only. */
-    static CommandLine commandLine(String firstWord) {
+    public static CommandLine commandLine(String firstWord) {
         CommandLine line = empty();
         for (Commands.Entry entry : Commands.ALL) {
             line.addSubcommand(entry.name(), entry.name().equals(firstWord) ? entry.whole() : entry.sketch());

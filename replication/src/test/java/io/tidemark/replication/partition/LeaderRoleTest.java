@@ -2,9 +2,11 @@ package io.tidemark.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
+import io.tidemark.model.BrokerReplicas.FollowerLag;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.IsrProposal.ProposedMember;
@@ -469,5 +471,22 @@ final class LeaderRoleTest {
         assertThat(leader.hw()).isEqualTo(4);
         leader.role.onLocalEnd(end);
         assertThat(leader.hw()).isEqualTo(7);
+    }
+
+    @Test
+    void shouldTellEachFollowersLagAndTakeTheWholeLogForOneThatNeverFetched() {
+        // given a log of the offsets 2 to 9
+        Leader leader = leader(States.led(1, 5).replicas(1, 2, 3, 4).at(1, 1, 2, 3));
+        leader.appendTo(7);
+        leader.pass(Duration.ofSeconds(1));
+        leader.fetch(TWO, 7);
+        leader.appendTo(10);
+        leader.fetch(THREE, 10);
+        leader.pass(Duration.ofSeconds(2));
+
+        // then
+        assertThat(leader.role.lags(2, new LogEnd(10, 100, 5), leader.timeNs))
+                .extracting(FollowerLag::brokerId, FollowerLag::offsets, FollowerLag::millis)
+                .containsExactly(tuple(2, 3L, 2_000L), tuple(3, 0L, 0L), tuple(4, 8L, 3_000L));
     }
 }

@@ -6,48 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tidemark.client.Tidemark;
-import io.tidemark.client.producer.Producer;
-import io.tidemark.client.producer.ProducerConfig;
-import io.tidemark.client.producer.ProducerRecord;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The command line against real brokers (OPERATIONS 1.1, 1.2). Broker 3 is down. It alone was in sync for the topics "lost" and
  * "offline", and it follows "behind". Tests that change something have a topic of their own.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class OperatorCommandsIT {
-    private static final String TERMINALS = "tidemark.terminals";
-    private static final long HOUR_MS = 3_600_000;
-
-    private final long beginMs = System.currentTimeMillis();
-    private ThreeBrokers brokers;
-
-    private record Result(int code, String out, String err) {}
-
+final class OperatorCommandsIT extends CommandsIT {
     @BeforeAll
-    void start(@TempDir Path directory) throws Exception {
-        brokers = new ThreeBrokers(directory, Map.of());
-        patiently().until(() -> run("broker list -o name").out().lines().count() == 3);
+    void arrange() throws Exception {
         ok("topic create lost --replica-assignment 3:2 -c min.insync.replicas=1");
         ok("topic create offline --replica-assignment 3:2 -c min.insync.replicas=1");
         ok("topic create behind --replica-assignment 1:3 -c min.insync.replicas=1");
@@ -56,60 +27,10 @@ final class OperatorCommandsIT {
         write("lost", 0, 3);
         brokers.stop(3);
         brokers.start(2);
-        awaitOutput("broker list -o name", "1\n2\n");
+        awaitLive(1, 2);
         awaitOutput("partition list --offline -o name", "lost/0\noffline/0\n");
         ok("topic create kept --replica-assignment 1:2");
         write("kept", 0, 3);
-        ok("partition transfer-leader kept/0 2");
-        awaitOutput("partition list --topic kept --not-preferred -o name", "kept/0\n");
-    }
-
-    @AfterAll
-    void stop() {
-        brokers.close();
-    }
-
-    Stream<String> destructive() {
-        return Stream.of(
-                "topic delete kept",
-                "topic trim kept --to latest",
-                "topic alter offline -c unclean.leader.election.enable=true",
-                "partition elect unclean offline/0");
-    }
-
-    Stream<String> writes() {
-        return Stream.concat(
-                destructive(),
-                Stream.of(
-                        "topic create other -r 2",
-                        "topic add-partitions kept --total 2",
-                        "partition transfer-leader kept/0 1",
-                        "partition elect preferred kept"));
-    }
-
-    @ParameterizedTest
-    @MethodSource("destructive")
-    void shouldChangeNothingUnlessConfirmed(String command) {
-        String before = state();
-
-        Result piped = run(command, "", "y\n");
-        assertThat(piped.code()).as("without a terminal: %s", piped).isEqualTo(4);
-        assertThat(piped.err()).contains("not confirmed");
-        for (String typed : List.of("n\n", "\n", "")) {
-            Result declined = run(command, "012", typed);
-            assertThat(declined.code()).as("%s", declined).isEqualTo(4);
-            assertThat(declined.err()).containsIgnoringCase("go on");
-        }
-
-        assertThat(state()).isEqualTo(before);
-    }
-
-    @ParameterizedTest
-    @MethodSource("writes")
-    void shouldChangeNothingInADryRun(String command) {
-        String before = state();
-        assertThat(ok(command + " --dry-run")).isNotBlank();
-        assertThat(state()).isEqualTo(before);
     }
 
     @ParameterizedTest
@@ -182,59 +103,5 @@ final class OperatorCommandsIT {
         assertThat(ok("partition elect unclean lost --confirm-name lost -o json"))
                 .contains("\"outcome\":\"elected\",\"leader\":2");
         assertThat(write("lost", 0, 1)).isEqualTo(2);
-    }
-
-    /** What the cluster has agreed on, and where the records of "kept" start. */
-    private String state() {
-        return ok("partition list -o json")
-                + ok("topic describe offline")
-                + ok("broker list -o json")
-                + ok("topic trim kept -p 0 --to 0 --dry-run");
-    }
-
-    /** One record for each of the last hours; answers the last offset. */
-    private long write(String topic, int partition, int hours) {
-        long offset = -1;
-        try (Producer producer = Tidemark.producer(ProducerConfig.of(List.of(brokers.listenerOf(1))))) {
-            for (int ago = hours; ago > 0; ago--) {
-                offset = producer.send(new ProducerRecord(
-                                topic, partition, beginMs - ago * HOUR_MS, null, ByteBuffer.allocate(1), List.of()))
-                        .join()
-                        .offset();
-            }
-        }
-        return offset;
-    }
-
-    private void awaitOutput(String command, String expected) {
-        patiently().untilAsserted(() -> assertThat(ok(command)).isEqualTo(expected));
-    }
-
-    private String ok(String command) {
-        Result result = run(command);
-        assertThat(result.code()).as("%s: %s", command, result).isZero();
-        return result.out();
-    }
-
-    private Result run(String command) {
-        return run(command, "", "");
-    }
-
-    private Result run(String command, String terminals, String typed) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        InputStream before = System.in;
-        System.setProperty(TERMINALS, terminals);
-        System.setIn(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)));
-        try {
-            int code = io.tidemark.cli.Tidemark.commandLine()
-                    .setOut(new PrintWriter(out))
-                    .setErr(new PrintWriter(err))
-                    .execute((command + " -b " + brokers.listenerOf(1)).split(" ", -1));
-            return new Result(code, out.toString(), err.toString());
-        } finally {
-            System.setIn(before);
-            System.clearProperty(TERMINALS);
-        }
     }
 }

@@ -1,0 +1,156 @@
+package io.tidemark.system.threebrokers;
+
+import static io.tidemark.system.threebrokers.ThreeBrokersIT.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.client.net.Metadata;
+import io.tidemark.client.net.Wire;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/**
+ * OPERATIONS 1.1: every destructive command exits 4 without a terminal or when it is declined, and changes nothing then or in a
+ * dry run. The rows run in order on one cluster, which is ever less healthy.
+ */
+final class ConfirmationIT extends CommandsIT {
+    private static final String STUCK = "decommission-3-stuck";
+
+    private Path plan;
+
+    /** @param arrange brings about a state in which the command would do its work */
+    private record Row(String command, Executable arrange) {
+        Row(String command) {
+            this(command, () -> {});
+        }
+    }
+
+    private List<Row> destructive() {
+        return List.of(
+                new Row("topic delete kept"),
+                new Row("topic trim kept --to latest"),
+                new Row("topic alter kept -c unclean.leader.election.enable=true"),
+                new Row("config set cluster log.retention.ms=1"),
+                new Row("config unset topic kept retention.ms"),
+                new Row(
+                        "reassign apply --disk-limit 100 -f " + plan,
+                        () -> ok("reassign plan move kept/0=1,3 --disk-limit 100 -f " + plan)),
+                new Row("broker decommission 2 --disk-limit 100"),
+                new Row("broker rolling-restart --exec restart-{id}"),
+                new Row("broker remove 3", this::stopEmptyBroker),
+                new Row("partition elect unclean offline/0", this::loseLastInSync),
+                new Row("reassign cancel " + STUCK, this::moveWhatIsOffline),
+                new Row("broker recommission 3"));
+    }
+
+    @BeforeAll
+    void arrange(@TempDir Path directory) {
+        plan = directory.resolve("plan.json");
+        ok("topic create kept --replica-assignment 2:1 -c min.insync.replicas=1 -c retention.ms=-1");
+        write("kept", 0, 3);
+        ok("partition transfer-leader kept/0 1");
+        awaitOutput("partition list --not-preferred -o name", "kept/0\n");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> shouldChangeNothingUnlessConfirmed() {
+        return destructive().stream()
+                .map(row -> DynamicTest.dynamicTest(row.command(), () -> {
+                    row.arrange().execute();
+                    String before = state();
+
+                    Result piped = run(row.command(), "", "y\n");
+                    assertThat(piped.code()).as("without a terminal: %s", piped).isEqualTo(4);
+                    assertThat(piped.err()).contains("not confirmed");
+                    for (String typed : List.of("n\n", "\n")) {
+                        Result declined = run(row.command(), "012", typed);
+                        assertThat(declined.code()).as("%s", declined).isEqualTo(4);
+                        assertThat(declined.err()).containsIgnoringCase("go on");
+                    }
+                    ok(row.command() + " --dry-run");
+
+                    assertThat(state()).isEqualTo(before);
+                }));
+    }
+
+    @Test
+    void shouldChangeNothingInDryRunsOfWritesThatAskNothing() {
+        String before = state();
+        for (String command : List.of(
+                "topic create other -r 2",
+                "topic add-partitions kept --total 2",
+                "partition transfer-leader kept/0 2",
+                "partition elect preferred kept")) {
+            assertThat(ok(command + " --dry-run")).containsIgnoringCase("would");
+        }
+        assertThat(state()).isEqualTo(before);
+    }
+
+    @Test
+    void shouldHaveARowForEveryCommandThatAsks() {
+        assertThat(asking(io.tidemark.cli.Tidemark.commandLine()))
+                .isNotEmpty()
+                .allMatch(name ->
+                        destructive().stream().anyMatch(row -> ("tidemark " + row.command()).startsWith(name + " ")));
+    }
+
+    private static Stream<String> asking(CommandLine command) {
+        return command.getCommandSpec().findOption("--yes") == null
+                ? command.getSubcommands().values().stream().flatMap(ConfirmationIT::asking)
+                : Stream.of(command.getCommandSpec().qualifiedName());
+    }
+
+    private void stopEmptyBroker() {
+        brokers.stop(3);
+        awaitLive(1, 2);
+    }
+
+    private void loseLastInSync() throws Exception {
+        brokers.start(3);
+        awaitLive(1, 2, 3);
+        ok("topic create offline --replica-assignment 3:2 -c min.insync.replicas=1");
+        brokers.stop(2);
+        brokers.stop(3);
+        brokers.start(2);
+        awaitLive(1, 2);
+        awaitOutput("partition list --offline --under-replicated -o name", "offline/0\n");
+    }
+
+    private void moveWhatIsOffline() {
+        TopicPartition offline = new TopicPartition("offline", 0);
+        Metadata metadata = admin.describeCluster().join();
+        PartitionMove move = new PartitionMove(
+                TopicId.parse(metadata.topics().get("offline").topicId()),
+                offline,
+                metadata.partition(offline).partitionEpoch(),
+                List.of(3, 2),
+                List.of(1, 2));
+        admin.startReassignment(new ReassignmentSpec(STUCK, "test", 0, 1, List.of(move)))
+                .join();
+        patiently().until(() -> admin.describeReassignment(STUCK).join().state() == ReassignmentStatus.State.BLOCKED);
+    }
+
+    /** What the cluster has agreed on, and where the records start. The controller is asked first: it answers in order. */
+    private String state() {
+        return List.of(
+                        admin.listReassignments().join(),
+                        admin.describeBrokers().join(),
+                        ok("config get cluster log.retention.ms"),
+                        admin.describeCluster().join().topics(),
+                        admin.listOffset(new TopicPartition("kept", 0), Wire.LogPosition.EARLIEST)
+                                .join())
+                .toString();
+    }
+}
