@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.tidemark.cli.DryRun;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.Output;
+import io.tidemark.cli.PartitionName;
 import io.tidemark.model.BrokerStatus;
 import java.util.List;
 import java.util.Locale;
@@ -68,8 +69,6 @@ public final class BrokerReport {
     }
 
     private static List<String> pinnedNames(BrokerStatus broker) {
-        return broker.pinned().stream()
-                .map(each -> each.topic() + "/" + each.partition())
-                .toList();
+        return broker.pinned().stream().map(PartitionName::of).toList();
     }
 }

@@ -31,7 +31,7 @@ abstract class AlterCommand extends SessionCommand {
     final int alter(Session session, ReassignmentStatus before, ReassignmentAction action, String effect) {
         ReassignmentStatus status = session.alter(before.id(), action, dryRun);
         JsonObject json = StatusReport.header(status);
-        json.addProperty("dryRun", dryRun.isAsked());
+        json.addProperty("changed", !dryRun.isAsked());
         session.output()
                 .sentence(
                         json,

@@ -209,7 +209,7 @@ public abstract class DecommissionCommand extends SessionCommand {
             JsonObject json = new JsonObject();
             json.addProperty("broker", broker);
             json.addProperty("cancelled", active.orElse(null));
-            json.addProperty("dryRun", dryRun.isAsked());
+            json.addProperty("changed", !dryRun.isAsked());
             String verb = dryRun.isAsked() ? " would be " : " is ";
             session.output()
                     .sentence(

@@ -3,6 +3,7 @@ package io.tidemark.cli.reassign;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.dev.Pause;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.client.reassign.PlanCheck;
@@ -247,7 +248,7 @@ public final class ReassignCommand {
                     status.state().hasEnded() ? Verification.problems(status, session.layout()) : List.of();
             if (completed && !problems.isEmpty()) {
                 // Brokers hear of the end a moment after the controller.
-                Session.pause(Session.SAMPLE);
+                Pause.rest(Session.SAMPLE);
                 problems = Verification.problems(status, session.layout());
             }
             boolean verified = completed && problems.isEmpty();

@@ -100,7 +100,7 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
         }
         ClusterLayout before = layout();
         long startNs = CLOCK.monotonicNs();
-        pause(SAMPLE);
+        Pause.rest(SAMPLE);
         long inflow = Math.round(CopyRate.bytesToKeepUp(moves, batchSize, before, layout()) / secondsSince(startNs));
         if (throttleBytesPerSecond <= inflow) {
             throw new CommandFailure(
@@ -113,12 +113,5 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
 
     static double secondsSince(long startNs) {
         return (CLOCK.monotonicNs() - startNs) / 1e9;
-    }
-
-    static void pause(Duration time) {
-        boolean unused = Pause.until(() -> false, time);
-        if (Thread.currentThread().isInterrupted()) {
-            throw new CommandFailure(ExitCode.INTERRUPTED, "interrupted");
-        }
     }
 }

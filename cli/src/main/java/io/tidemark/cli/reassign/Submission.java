@@ -6,6 +6,7 @@ import io.tidemark.cli.Confirmation;
 import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.PartitionName;
+import io.tidemark.cli.dev.Pause;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.PlacementRules;
@@ -93,7 +94,7 @@ final class Submission {
                     || !answer.handle((accepted, failure) -> isStale(failure)).join()) {
                 return session.cluster().answer(WHAT + " " + id, answer);
             }
-            Session.pause(NEWS_TRAVELS);
+            Pause.rest(NEWS_TRAVELS);
         }
     }
 

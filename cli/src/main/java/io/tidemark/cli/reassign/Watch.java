@@ -6,6 +6,7 @@ import io.tidemark.cli.Output;
 import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Progress;
 import io.tidemark.cli.ProgressOption;
+import io.tidemark.cli.dev.Pause;
 import io.tidemark.client.reassign.CopyProgress;
 import io.tidemark.client.reassign.CopyRate;
 import io.tidemark.model.ReassignmentStatus;
@@ -71,7 +72,7 @@ final class Watch {
         if (first.hasEnded()) {
             return first.report();
         }
-        Session.pause(Session.SAMPLE);
+        Pause.rest(Session.SAMPLE);
         return first.next(session).report();
     }
 
@@ -101,7 +102,7 @@ final class Watch {
             while (!reading.hasEnded() && Session.CLOCK.monotonicNs() - startNs < limitNs) {
                 tellNews(reading.report().status(), told, progress);
                 output.event(reading.report()::json);
-                Session.pause(Duration.ofSeconds(Math.max(1, intervalSeconds)));
+                Pause.rest(Duration.ofSeconds(Math.max(1, intervalSeconds)));
                 try {
                     reading = reading.next(session);
                 } catch (CommandFailure failure) {

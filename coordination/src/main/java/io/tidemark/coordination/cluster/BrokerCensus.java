@@ -69,9 +69,8 @@ final class BrokerCensus {
     private void count(PartitionState partition) {
         for (int replica : partition.replicas()) {
             tally(replica).replicas++;
-            if (!partition.inIsr(replica)
-                    && !partition.movement().adding().contains(replica)
-                    && !partition.isCatchingUp(replica)) {
+            if (!partition.inIsr(replica) && !partition.isCatchingUp(replica)) {
+
                 tally(replica).outOfSync++;
             }
         }
