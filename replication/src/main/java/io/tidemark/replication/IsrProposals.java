@@ -54,7 +54,7 @@ public final class IsrProposals {
     /** @param signals told what an adopted state moved; a proposal in that comes back through {@link #send} */
     public IsrProposals(
             IsrChannel channel, PartitionTable partitions, Signals signals, Scheduler scheduler, Clock clock) {
-        this.channel = channel;
+        this.channel = new ProposalWindow(channel, scheduler);
         this.partitions = partitions;
         this.signals = signals;
         this.scheduler = scheduler;
