@@ -5,6 +5,7 @@ import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -131,11 +132,23 @@ public final class ClusterLevers {
     private void noteState() {
         PartitionState state = cluster.checks().recorded(SimCluster.PARTITION);
         if (state != null && !state.equals(shown)) {
+            boolean moves = shown != null
+                    && !(shown.movement().equals(state.movement())
+                            && shown.replicas().equals(state.replicas()));
             shown = state;
             cluster.world()
                     .note("recorded: " + leader(state) + " in epoch " + state.leaderEpoch() + ", in sync " + state.isr()
-                            + ", eligible " + state.eligible() + ", minimum " + state.effectiveMinIsr());
+                            + ", eligible " + state.eligible() + ", minimum " + state.effectiveMinIsr()
+                            + (moves ? replicas(state) : ""));
         }
+    }
+
+    private static String replicas(PartitionState state) {
+        Movement movement = state.movement();
+        return "; replicas " + state.replicas()
+                + (movement.isUnderWay()
+                        ? ", adding " + movement.adding() + ", removing " + movement.removing()
+                        : ", to delete " + movement.deleting());
     }
 
     private static String leader(PartitionState state) {

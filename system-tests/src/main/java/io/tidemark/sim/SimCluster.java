@@ -332,7 +332,8 @@ public final class SimCluster {
 
     private void onControllerAnswer(Answer answer) {
         boolean notMine = answer instanceof Answer.Refused refused && refused.error() == ErrorCode.NOT_CONTROLLER;
-        if (!notMine) {
+        // What a reassignment has become is in the controller's notice, and shorter there.
+        if (!notMine && !(answer instanceof Answer.Reassignments)) {
             world.note(() -> "controller answers " + answer);
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.check.Violation;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -78,6 +80,40 @@ final class ControllerTracesTest {
         // then
         assertThat(recorded()).isEqualTo(before);
         assertTrace("mass-session-expiry");
+    }
+
+    // I21, KAFKA-4214, scenario 44, scenario 51. Fails if: StateLoader does not read the reassignments
+    @Test
+    void shouldFinishAReassignmentUnderTheNextController() throws IOException {
+        // given
+        start(SafetyRules.ALL);
+        Reassigner operator = new Reassigner(cluster);
+        explain(
+                "The partition is reassigned to [1, 2]. Both are in sync, so broker 3 is told at once to delete its copy.");
+        operator.reassign(List.of(1, 2), ReassignmentSpec.UNTHROTTLED);
+        cluster.run(WHILE);
+
+        // when
+        explain("It is reassigned to [3, 2]. As soon as the move has begun, the target and the controller die.");
+        operator.reassign(List.of(3, 2), 1_000);
+        cluster.await("the move begins", () -> recorded().movement().isUnderWay(), WHILE);
+        cluster.crash(3);
+        cluster.crash(1);
+        cluster.run(Duration.ofSeconds(10));
+        explain(
+                "The new controller has read the move and waits. The target returns and copies m0; only then broker 1 goes.");
+        cluster.start(3);
+        cluster.run(WHILE);
+        produce("m1");
+        explain("Broker 1 returns. The state still tells it to delete its copy, and it does.");
+        cluster.start(1);
+        cluster.run(WHILE);
+
+        // then
+        assertThat(recorded().replicas()).containsExactly(3, 2);
+        assertThat(recorded().leader()).isEqualTo(3);
+        assertThat(operator.isDone()).isTrue();
+        assertTrace("reassignment");
     }
 
     // I10, KAFKA-6082. Fails if: StateStore.guarded leaves out the mandate's check

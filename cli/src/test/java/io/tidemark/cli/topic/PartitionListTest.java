@@ -73,4 +73,14 @@ final class PartitionListTest {
                         + "\"partitionEpoch\":9,\"replicas\":[1,2,3],\"isr\":[2],\"eligible\":[],\"minIsr\":2,"
                         + "\"conditions\":[\"offline\",\"under-min-isr\",\"under-replicated\"]}");
     }
+
+    @Test
+    void shouldCallAnAddingReplicaReassigningAndNotUnderReplicated() {
+        Metadata.Partition moving = new Metadata.Partition(
+                0, 1, 5, 9, List.of(1, 2, 3), List.of(1, 2), List.of(), 1, List.of(3), List.of(2));
+
+        assertThat(PartitionList.Condition.values())
+                .filteredOn(condition -> condition.holds(moving))
+                .containsExactly(PartitionList.Condition.REASSIGNING);
+    }
 }

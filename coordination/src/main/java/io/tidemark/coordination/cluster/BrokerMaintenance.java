@@ -22,6 +22,7 @@ import java.util.TreeSet;
  *   drain        otherwise                        it hands over what another can lead; the rest as soon as another can
  *   undrain                                       it leads again where it is preferred and in sync
  *   remove       it holds replicas, or runs       refused
+ *   remove       a queued move targets it         refused
  * </pre>
  */
 final class BrokerMaintenance {
@@ -89,8 +90,17 @@ final class BrokerMaintenance {
         }
         return BrokerCensus.unknown(draft, brokerId)
                 .or(() -> objection(action, new BrokerCensus(draft).of(brokerId))
+                        .or(() -> action == BrokerAction.REMOVE ? targeted(draft, brokerId) : Optional.empty())
                         .map(text ->
                                 new Answer.Refused(ErrorCode.POLICY_VIOLATION, "broker " + brokerId + " " + text)));
+    }
+
+    private static Optional<String> targeted(ClusterDraft draft, int brokerId) {
+        return draft.reassignments.now().values().stream()
+                .filter(each ->
+                        each.openMoves().stream().anyMatch(move -> move.to().contains(brokerId)))
+                .findFirst()
+                .map(each -> "is a target of reassignment " + each.id());
     }
 
     private static Optional<String> objection(BrokerAction action, BrokerStatus broker) {

@@ -150,7 +150,6 @@ final class WriteEncoder {
         topic.partitions()
                 .forEach((number, partition) ->
                         replicas.put(number, partition.state().replicas()));
-        return new ZkContent.Topic(
-                topic.id(), replicas, new TreeMap<>(), new TreeMap<>(), standing == Standing.DELETING);
+        return new ZkContent.Topic(topic.id(), replicas, standing == Standing.DELETING);
     }
 }

@@ -28,26 +28,18 @@ public final class ZkContent {
     /**
      * {@code /topics/<topic>}: identity and assignment by partition number.
      *
-     * @param replicas assigned brokers in order of preference
-     * @param adding those of {@code replicas} that a reassignment adds
-     * @param removing those of {@code replicas} that a reassignment takes away
+     * @param replicas where each partition was placed; the list in its state node prevails
      * @param deleting whether the topic is on its way out
      */
-    public record Topic(
-            TopicId id,
-            SortedMap<Integer, List<Integer>> replicas,
-            SortedMap<Integer, List<Integer>> adding,
-            SortedMap<Integer, List<Integer>> removing,
-            boolean deleting) {
+    public record Topic(TopicId id, SortedMap<Integer, List<Integer>> replicas, boolean deleting) {
+
         public Topic {
             replicas = copy(replicas);
-            adding = copy(adding);
-            removing = copy(removing);
         }
 
         /** A topic at rest. */
         public static Topic of(TopicId id, SortedMap<Integer, List<Integer>> replicas) {
-            return new Topic(id, replicas, new TreeMap<>(), new TreeMap<>(), false);
+            return new Topic(id, replicas, false);
         }
 
         private static SortedMap<Integer, List<Integer>> copy(SortedMap<Integer, List<Integer>> lists) {

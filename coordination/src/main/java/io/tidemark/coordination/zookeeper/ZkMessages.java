@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /** The mapper between messages of {@code store.proto} and records. Throws {@link IllegalArgumentException} on senseless values. */
 final class ZkMessages {
@@ -91,9 +90,10 @@ final class ZkMessages {
                 .setVersion(VERSION)
                 .setTopicId(topic.id().toString())
                 .setDeleting(topic.deleting());
-        putLists(topic.replicas(), node::putReplicas);
-        putLists(topic.adding(), node::putAdding);
-        putLists(topic.removing(), node::putRemoving);
+        topic.replicas()
+                .forEach((partition, brokers) -> node.putReplicas(
+                        partition,
+                        ReplicaList.newBuilder().addAllReplicas(brokers).build()));
         return node.build();
     }
 
@@ -102,12 +102,7 @@ final class ZkMessages {
         require(!replicas.isEmpty(), "no partitions");
         require(replicas.firstKey() == 0 && replicas.lastKey() == replicas.size() - 1, "gaps in partition numbers");
         require(replicas.values().stream().noneMatch(List::isEmpty), "a partition without replicas");
-        return new Topic(
-                TopicId.parse(node.getTopicId()),
-                replicas,
-                lists(node.getAddingMap()),
-                lists(node.getRemovingMap()),
-                node.getDeleting());
+        return new Topic(TopicId.parse(node.getTopicId()), replicas, node.getDeleting());
     }
 
     static PartitionStateNode partition(PartitionState state) {
@@ -212,11 +207,6 @@ final class ZkMessages {
     static ProducerIdBlock producerIdBlock(ProducerIdBlockNode node) {
         require(0 <= node.getFirstId() && node.getFirstId() <= node.getNextId(), "not a range of ids");
         return new ProducerIdBlock(node.getBrokerId(), node.getFirstId(), node.getNextId());
-    }
-
-    private static void putLists(SortedMap<Integer, List<Integer>> lists, BiConsumer<Integer, ReplicaList> target) {
-        lists.forEach((partition, brokers) -> target.accept(
-                partition, ReplicaList.newBuilder().addAllReplicas(brokers).build()));
     }
 
     private static SortedMap<Integer, List<Integer>> lists(Map<Integer, ReplicaList> stored) {

@@ -7,6 +7,7 @@ import static io.tidemark.coordination.cluster.MoveFixture.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
+import io.tidemark.model.BrokerAction;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionMove;
@@ -119,6 +120,29 @@ class ReassignmentsTest {
         moves.alter(new ReassignmentAction.Resume());
         assertThat(moves.steps()).containsExactly(Step.DONE, Step.BLOCKED, Step.COPYING);
         assertThat(moves.status().state()).isEqualTo(State.RUNNING);
+    }
+
+    @Test
+    void aDrainedBrokerGetsNoNewCopy() {
+        moves.start("r", 1, moves.move(0, "13"), moves.move(1, "25"));
+        moves.ask(new ClusterEvent.BrokerAltered(TOKEN, 5, BrokerAction.DRAIN, Effect.APPLIED));
+        moves.finish(0);
+        assertThat(moves.status().moves().get(1).reason()).isEqualTo("target broker 5 is drained");
+        assertRefused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, () -> moves.start("new", 1, moves.move(2, "35")));
+
+        moves.ask(new ClusterEvent.BrokerAltered(TOKEN, 5, BrokerAction.UNDRAIN, Effect.APPLIED));
+        assertThat(moves.steps()).containsExactly(Step.DONE, Step.COPYING);
+    }
+
+    @Test
+    void theTargetOfAQueuedMoveCannotBeRemoved() {
+        moves.start("r", 1, moves.move(0, "13"), moves.move(1, "25"));
+        moves.cluster.lose(5);
+        ClusterEvent.Request remove = new ClusterEvent.BrokerAltered(TOKEN, 5, BrokerAction.REMOVE, Effect.APPLIED);
+        assertRefused(ErrorCode.POLICY_VIOLATION, () -> moves.ask(remove));
+
+        moves.alter(new ReassignmentAction.Cancel());
+        assertThat(moves.ask(remove)).isInstanceOf(Answer.Brokers.class);
     }
 
     @Test

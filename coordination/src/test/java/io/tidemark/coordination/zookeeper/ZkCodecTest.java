@@ -53,9 +53,7 @@ final class ZkCodecTest {
         TreeMap<Integer, List<Integer>> replicas = new TreeMap<>();
         replicas.put(0, REPLICAS);
         replicas.put(1, List.of(3));
-        TreeMap<Integer, List<Integer>> adding = new TreeMap<>();
-        adding.put(1, List.of(3));
-        Topic topic = new Topic(ID, replicas, adding, new TreeMap<>(), true);
+        Topic topic = new Topic(ID, replicas, true);
         TreeMap<String, String> configs = new TreeMap<>();
         configs.put("min.insync.replicas", "2");
         Incarnation incarnation = new Incarnation(Long.MAX_VALUE, broker);
@@ -116,8 +114,8 @@ final class ZkCodecTest {
     void shouldKeepNewFieldsInsideMapsButNotRemovedEntries() {
         // given
         String newer =
-                "{\"version\":1,\"topicId\":\"" + ID + "\",\"replicas\":{\"0\":{\"replicas\":[1],\"racks\":[\"r\"]}},"
-                        + "\"adding\":{\"0\":{\"replicas\":[1],\"why\":\"x\"}},\"deleting\":false}";
+                "{\"version\":1,\"topicId\":\"" + ID + "\",\"replicas\":{\"0\":{\"replicas\":[1],\"racks\":[\"r\"]},"
+                        + "\"1\":{\"replicas\":[1],\"why\":\"x\"}},\"deleting\":false}";
         TreeMap<Integer, List<Integer>> replicas = new TreeMap<>();
         replicas.put(0, List.of(2));
 
@@ -128,7 +126,7 @@ final class ZkCodecTest {
         // then
         assertThat(rewritten)
                 .contains("\"replicas\":{\"0\":{\"replicas\":[2],\"racks\":[\"r\"]}}")
-                .contains("\"adding\":{}");
+                .doesNotContain("\"1\":", "why");
     }
 
     @Test

@@ -111,6 +111,12 @@ final class Accountable {
         }
     }
 
+    /** Whether a state after that one took the broker's replica away. */
+    boolean isRemovedAfter(PartitionState earlier, int brokerId) {
+        return states.stream()
+                .anyMatch(state -> state.partitionEpoch() > earlier.partitionEpoch() && !state.isReplica(brokerId));
+    }
+
     /** How many batches were ever committed. */
     int size() {
         return inOrder.size();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * When acks=all is answered with success the record is committed, and as many members of the ISR that the leader has confirmed hold
  * it as the state's min ISR says, in sync mode durably (I6, I8, I13). A copy that a disaster took since the record's leader epoch began had
- * been proved, and counts.
+ * been proved, and counts. So does one that a reassignment has taken away since: {@link InSyncHolds} looks at those that remain.
  *
  * <p>The high watermark may pass a record and the leader adopt another state within one event: then the state before it counts.
  */
@@ -62,7 +62,8 @@ final class AckedByEnough implements Invariant {
         int copies = 0;
         for (Member member : confirmed.isr()) {
             boolean holds = holds(look, answer, member.brokerId())
-                    || look.struckSince(answer.partition(), member.brokerId(), epoch);
+                    || look.struckSince(answer.partition(), member.brokerId(), epoch)
+                    || look.accountable(answer.partition()).isRemovedAfter(confirmed, member.brokerId());
             copies += holds ? 1 : 0;
         }
         return copies >= confirmed.effectiveMinIsr();

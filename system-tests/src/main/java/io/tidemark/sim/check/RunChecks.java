@@ -61,6 +61,7 @@ public final class RunChecks {
         all.add(new MarksInOrder(settings.truncation()));
         all.add(new CleanedBelowHighWatermark());
         all.add(new OneLeader());
+        all.add(new CopiesKept());
         return all;
     }
 
@@ -114,6 +115,15 @@ public final class RunChecks {
         Accountable damaged = accountable.get(partition);
         if (damaged != null) {
             damaged.destroyed(brokerId, batch -> batch.lastOffset() >= fromOffset);
+            if (mirror != null && settings.cleanup().apply(partition) == Cleanup.COMPACT) {
+                // The cut ends the log behind the last batch that is there: what was cleaned away in between goes, too.
+                long kept = mirror.batches().stream()
+                        .mapToLong(BatchMark::lastOffset)
+                        .filter(last -> last < fromOffset)
+                        .max()
+                        .orElse(-1);
+                damaged.destroyed(brokerId, batch -> batch.lastOffset() > kept);
+            }
         }
     }
 

@@ -35,7 +35,7 @@ final class MixOptions {
             paramLabel = "FAMILY",
             split = ",",
             description =
-                    "what goes wrong: network, process, disk, zookeeper, clock, operator, all or none; default: all")
+                    "what goes wrong: network, process, disk, zookeeper, clock, operator, reassignment, all or none; default: all")
     private List<String> families = List.of(ALL);
 
     @Option(

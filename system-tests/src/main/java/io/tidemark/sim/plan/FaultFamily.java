@@ -10,7 +10,9 @@ public enum FaultFamily {
     ZOOKEEPER,
     CLOCK,
     /** What operators ask for while all that goes on: no fault, but it moves leaders and minimums. */
-    OPERATOR;
+    OPERATOR,
+    /** Replicas that move meanwhile. */
+    REASSIGNMENT;
 
     /** As the command line has it. */
     public String text() {

@@ -109,7 +109,9 @@ public final class FaultMix {
                         new TimedFault(atMs, pick(kinds, draw.chance()).draw().apply(draw)));
             }
         }
-        return new SimPlan(seed, shape, mix.rules(), faults, clients(chance.fork("clients")), atMs + LONGEST_PAUSE_MS);
+        SimPlan plan =
+                new SimPlan(seed, shape, mix.rules(), faults, clients(chance.fork("clients")), atMs + LONGEST_PAUSE_MS);
+        return mix.families().contains(FaultFamily.REASSIGNMENT) ? MoveMix.over(plan, chance.fork("moves")) : plan;
     }
 
     private static ClusterShape shape(SeededRandomness chance, Mix mix) {

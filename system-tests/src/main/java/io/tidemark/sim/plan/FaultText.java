@@ -51,7 +51,17 @@ public final class FaultText {
         readers.put("wall-jump", w -> new ClockFault.WallJump(w.target(), w.ms("by")));
         readers.put("transfer", w -> new OperatorRequest.Transfer(w.target()));
         readers.put("min-isr", w -> new OperatorRequest.MinIsr(w.number(1, MOST_BROKERS)));
+        readers.put("reassign", FaultText::reassign);
+        readers.put("reassignment", w -> w.oneOf(MoveRequest.Alter.values(), MoveRequest.Alter::word));
         return Collections.unmodifiableSortedMap(readers);
+    }
+
+    private static SimFault reassign(Words words) {
+        List<Integer> to = new ArrayList<>();
+        do {
+            to.add(words.number(1, MOST_BROKERS));
+        } while (words.hasTarget());
+        return new MoveRequest.Reassign(to, words.number("throttle", 0, MOST));
     }
 
     private static void network(SortedMap<String, Function<Words, SimFault>> readers) {

@@ -5,7 +5,7 @@ package io.tidemark.sim.plan;
  * itself; a process that a fault ends starts again.
  */
 public sealed interface SimFault
-        permits NetworkFault, ProcessFault, DiskFault, ZooKeeperFault, ClockFault, OperatorRequest {
+        permits NetworkFault, ProcessFault, DiskFault, ZooKeeperFault, ClockFault, OperatorRequest, MoveRequest {
     FaultFamily family();
 
     /** How long it lasts, or the process that it ends stays away, by the world's clock; 0 if it is over at once. */

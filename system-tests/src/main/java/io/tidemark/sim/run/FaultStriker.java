@@ -4,10 +4,12 @@ import io.tidemark.core.io.FaultRule;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.LinkFaults;
+import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.DiskFault;
+import io.tidemark.sim.plan.MoveRequest;
 import io.tidemark.sim.plan.NetworkFault;
 import io.tidemark.sim.plan.OperatorRequest;
 import io.tidemark.sim.plan.ProcessFault;
@@ -31,6 +33,7 @@ final class FaultStriker {
     private final SimCluster cluster;
     private final ClusterLevers levers;
     private final Roles roles;
+    private final Reassigner reassigner;
     private final TroubledLinks links;
     private final List<Cancellable> timers = new ArrayList<>();
     private final List<Runnable> ends = new ArrayList<>();
@@ -42,6 +45,7 @@ final class FaultStriker {
         this.world = world;
         this.cluster = cluster;
         this.levers = new ClusterLevers(cluster);
+        this.reassigner = new Reassigner(cluster);
         this.roles = new Roles(cluster, levers);
         this.links = new TroubledLinks(cluster::disturb);
     }
@@ -59,6 +63,12 @@ final class FaultStriker {
         List<Runnable> open = List.copyOf(ends);
         ends.clear();
         open.forEach(Runnable::run);
+        reassigner.keepResuming();
+    }
+
+    /** Whether reassignments have ended and left nothing behind. */
+    boolean areMovesDone() {
+        return reassigner.isDone();
     }
 
     int crashes() {
@@ -87,6 +97,11 @@ final class FaultStriker {
             onClock(clock);
         } else if (fault instanceof OperatorRequest request) {
             onRequest(request);
+        } else if (fault instanceof MoveRequest.Reassign reassign) {
+            others++;
+            reassigner.reassign(reassign.to(), reassign.bytesPerSecond());
+        } else if (fault instanceof MoveRequest.Alter alter) {
+            reassigner.alter(alter.action());
         }
     }
 

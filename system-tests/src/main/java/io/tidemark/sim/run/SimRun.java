@@ -121,8 +121,8 @@ public final class SimRun {
     private void drainAndJudge() {
         RunChecks checks = cluster.checks();
         cluster.await(
-                "all replicas are sound, in sync and caught up",
-                () -> checks.isLastCopyDamaged() || (workload.isIdle() && checks.isAtRest()),
+                "all replicas are sound, in sync and caught up, and moves have left nothing behind",
+                () -> checks.isLastCopyDamaged() || (workload.isIdle() && checks.isAtRest() && striker.areMovesDone()),
                 LONGEST_DRAIN);
         if (checks.isLastCopyDamaged()) {
             // Nobody gets past the damage until an operator acts (DESIGN section 3).

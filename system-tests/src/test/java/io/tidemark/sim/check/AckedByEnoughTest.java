@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.FlushMode;
+import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.partition.PartitionView.Role;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -115,6 +117,16 @@ final class AckedByEnoughTest {
         rig.disasters.struck(2);
         rig.replica(2).cutTo(0).shows(state, Role.NONE, 0);
         rig.acknowledge(1, 0, "m0", state);
+
+        accepts(async);
+    }
+
+    // I13: a leader that was paused answers after the follower, which had proved the record, has deleted its copy
+    @Test
+    void shouldCountACopyThatAReassignmentTookAwaySince() {
+        rig.replica(1).append(0, "m1").shows(state, Role.LEADER, 2);
+        rig.record(CheckRig.state(1, 1, 1, 1).withAssignment(List.of(1), Movement.NONE));
+        rig.acknowledge(1, 1, "m1", state);
 
         accepts(async);
     }

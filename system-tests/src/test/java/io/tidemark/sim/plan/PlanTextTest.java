@@ -51,7 +51,9 @@ final class PlanTextTest {
             new ClockFault.Drift(TWO, -50_000, 60),
             new ClockFault.WallJump(TWO, -10_000),
             new OperatorRequest.Transfer(TWO),
-            new OperatorRequest.MinIsr(1));
+            new OperatorRequest.MinIsr(1),
+            new MoveRequest.Reassign(List.of(3, 1), 2_000),
+            MoveRequest.Alter.HARD_PAUSE);
 
     // Issue 5 (failing seeds are kept): a plan outlives the draws only if its text is the whole of it.
     // Fails if: PlanText.write() leaves out the clients
