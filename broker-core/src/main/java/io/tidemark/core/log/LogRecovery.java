@@ -169,7 +169,8 @@ final class LogRecovery {
                         end,
                         endOffset,
                         fault != null ? fault : scan.fault());
-                if (!isLast || (fault != null && (scan.isCrcValid() || scan.next()))) {
+                boolean cutsWholeBatch = fault != null && (scan.isCrcValid() || scan.next());
+                if (!isLast || cutsWholeBatch || scan.hasSoundBatchBehind(end, endOffset - 1)) {
                     stamp.remove();
                 }
             }

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a recovery makes of bits that have turned in batches that were whole. */
 final class RecoveryOfDamageTest {
@@ -64,5 +66,17 @@ final class RecoveryOfDamageTest {
 
         assertThat(rig.log().end().offset()).isEqualTo(2);
         assertThat(stamp.read().value()).isPresent();
+    }
+
+    // Fails if: LogRecovery.check does not look behind a header that ends its scan
+    @ParameterizedTest
+    @ValueSource(ints = {RecordBatch.LENGTH_AT - 1, RecordBatch.LENGTH_AT, EPOCH_AT - 1, RecordBatch.MAGIC_AT})
+    void shouldNotTakeADamagedHeaderForATornTail(int inHeader) throws IOException {
+        rig.disk.corrupt(segment, BATCH_BYTES + inHeader, 1);
+
+        rig.crash();
+
+        assertThat(rig.log().end().offset()).isEqualTo(1);
+        assertThat(stamp.read().value()).isEmpty();
     }
 }

@@ -121,6 +121,14 @@ public final class BatchScan {
         return crc.getValue() == expected;
     }
 
+    /** Whether a batch with a right CRC and offsets above {@code before} lies behind the bad one at {@code badPosition}. Searches. */
+    public boolean hasSoundBatchBehind(int badPosition, long before) throws IOException {
+        return new Resync(file, limit, Long.MAX_VALUE)
+                        .behind(badPosition, before)
+                        .position()
+                < limit;
+    }
+
     /** Makes a header's worth of bytes at {@code start} visible in the window, fewer only at the end of the range. */
     private void fill(int start) throws IOException {
         int offset = start - windowStart;
