@@ -8,6 +8,7 @@ import io.tidemark.core.log.LogEnd;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.record.RecordBatchBuilder;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Became.Change;
@@ -324,12 +325,22 @@ final class Replica {
         endRole(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         known = state;
         LogEnd epochStart = log.becomeLeader(state.leaderEpoch());
+        if (isInGap(epochStart)) {
+            // Followers advance by batches only, and must get here to join the in-sync set.
+            log.appendAsLeader(RecordBatchBuilder.empty(), state.leaderEpoch());
+        }
         highWatermark.locate(log.positionOf(highWatermark.offset()));
         LeaderRole role = new LeaderRole(state, epochStart, highWatermark, settings, nowNs);
         provedBefore.forEach((id, offset) ->
                 role.inherit(id, located(Math.min(offset, epochStart.offset()), epochStart)));
         leader = role;
         return role.onLocalEnd(countedEnd());
+    }
+
+    private boolean isInGap(LogEnd end) {
+        return end.offset() > log.startOffset()
+                && log.positionOf(end.offset() - 1) == end.position()
+                && log.damage().isEmpty();
     }
 
     private void follow(PartitionState state) {

@@ -93,6 +93,32 @@ final class ReplicationLoopTest {
         assertThat(cluster.state(P0).isrIds()).containsExactly(X, Y);
     }
 
+    // Fails if: Replica.lead appends nothing to a log that ends in a gap
+    @Test
+    void shouldJoinALeaderWhoseLogEndsInAGap() {
+        // given: a record at 0, and the end at 5
+        startXAndY();
+        cluster.elect(P0, Y, X, Y);
+        write(Y, 1);
+        cluster.advance(WHILE);
+        cluster.kill(Y);
+        int epoch = cluster.state(P0).leaderEpoch();
+        ByteBuffer behindGap = TestLogs.batch("cut");
+        RecordBatch.at(behindGap, 0).assign(9, epoch);
+        cluster.log(X, P0).appendAsFollower(behindGap, epoch);
+        assertThat(cluster.log(X, P0).truncateTo(5).offset()).isEqualTo(5);
+
+        // when
+        cluster.elect(P0, X, X);
+        cluster.start(Y);
+        cluster.advance(WHILE);
+
+        // then
+        assertThat(cluster.state(P0).isrIds()).containsExactly(X, Y);
+        assertThat(cluster.batches(Y, P0)).isEqualTo(cluster.batches(X, P0));
+        assertThat(cluster.broker(X).partition(P0).view().highWatermark()).isEqualTo(6);
+    }
+
     /** An append by an earlier fetcher that ran into the new one's time must not stop the replica for good. */
     @Test
     void shouldCatchUpThoughItsLogGrewBehindTheFetchersBack() {
