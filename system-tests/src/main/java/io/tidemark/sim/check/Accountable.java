@@ -145,7 +145,8 @@ final class Accountable {
         inOrder.subList(index + 1, inOrder.size()).stream()
                 .filter(later -> later.excused)
                 .flatMap(later -> later.batch.records().stream())
-                .forEach(lost -> owed.removeIf(record -> Objects.equals(record.key(), lost.key())));
+                .forEach(lost -> owed.removeIf(
+                        record -> record.offset() < lost.offset() && Objects.equals(record.key(), lost.key())));
         return new BatchMark(batch.baseOffset(), batch.lastOffset(), batch.epoch(), batch.crc(), owed);
     }
 

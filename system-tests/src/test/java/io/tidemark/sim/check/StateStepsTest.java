@@ -193,4 +193,28 @@ final class StateStepsTest {
     void shouldFindALeaderOutsideTheInSyncSet() {
         refuses(next(1, 0, 1, 2, "2#1 3#1", ""), "I8: a leader out of sync");
     }
+
+    // Fails if: StateSteps.checkEligible wants a damaged copy to stay eligible
+    @Test
+    void shouldLetADamagedCopyLeaveBothSetsWithTheLeaderEpoch() {
+        rig.mirror(3).damaged(0);
+
+        accepts(next(1, 1, 1, 2, "1#1", "2#1"));
+    }
+
+    // Fails if: StateSteps.checkEligible does not ask for a new leader epoch
+    @Test
+    void shouldKeepADamagedCopyEligibleWithinALeaderEpoch() {
+        rig.mirror(3).damaged(0);
+
+        refuses(next(1, 0, 1, 2, "1#1", "2#1"), "eligible");
+    }
+
+    // Fails if: StateSteps.checkEligible does not ask whose copy is damaged
+    @Test
+    void shouldKeepASoundCopyEligibleBesideADamagedOne() {
+        rig.mirror(3).damaged(0);
+
+        refuses(next(1, 1, 1, 2, "1#1", ""), "eligible");
+    }
 }
