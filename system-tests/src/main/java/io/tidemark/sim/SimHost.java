@@ -28,6 +28,7 @@ public final class SimHost implements NetworkPeer {
     private static final int PORT = 9092;
     private static final String SEGMENT_SUFFIX = ".log";
     private static final int BITS_OF_A_BYTE = 8;
+    private static final int LAST_OFFSET_DELTA_AT = RecordBatch.ATTRIBUTES_AT + Short.BYTES;
 
     private final int id;
     private final SimSurroundings around;
@@ -262,17 +263,19 @@ public final class SimHost implements NetworkPeer {
         }
         content.flip();
         int start = 0;
+        long offset = Long.parseLong(String.valueOf(file.getFileName()).replace(SEGMENT_SUFFIX, ""));
         while (true) {
             long next = (long) start + RecordBatch.ENTRY_OVERHEAD_BYTES + content.getInt(start + RecordBatch.LENGTH_AT);
             if (next <= start || next > Math.min(position, content.limit() - RecordBatch.HEADER_BYTES)) {
                 break;
             }
+            offset = content.getLong(start) + content.getInt(start + LAST_OFFSET_DELTA_AT) + 1;
             start = (int) next;
         }
         int inside = position - start;
         boolean isSpared = inside < RecordBatch.LENGTH_AT
                 || (inside >= RecordBatch.ENTRY_OVERHEAD_BYTES && inside < RecordBatch.MAGIC_AT);
-        return new FlippedBit(file, isSpared ? position + RecordBatch.ATTRIBUTES_AT : position, content.getLong(start));
+        return new FlippedBit(file, isSpared ? position + RecordBatch.ATTRIBUTES_AT : position, offset);
     }
 
     private List<String> sealedSegments(Path directory) throws IOException {

@@ -115,15 +115,6 @@ public final class RunChecks {
         Accountable damaged = accountable.get(partition);
         if (damaged != null) {
             damaged.destroyed(brokerId, batch -> batch.lastOffset() >= fromOffset);
-            if (mirror != null && settings.cleanup().apply(partition) == Cleanup.COMPACT) {
-                // The cut ends the log behind the last batch that is there: what was cleaned away in between goes, too.
-                long kept = mirror.batches().stream()
-                        .mapToLong(BatchMark::lastOffset)
-                        .filter(last -> last < fromOffset)
-                        .max()
-                        .orElse(-1);
-                damaged.destroyed(brokerId, batch -> batch.lastOffset() > kept);
-            }
         }
     }
 

@@ -43,6 +43,8 @@ final class ReportText {
                 report.mean(sum.cuts()),
                 report.mean(sum.otherFaults()),
                 report.mean(sum.leaderChanges())));
+        lines.add((report.runs() - sum.unjudged())
+                + " histories judged; in other runs last copies were lost, and the invariants alone were checked");
         missed.forEach(floor -> lines.add("too little: " + floor));
         return lines;
     }
@@ -75,6 +77,7 @@ final class ReportText {
         sums.put("otherFaults", sum.otherFaults());
         sums.put("leaderChanges", sum.leaderChanges());
         sums.put("excused", sum.excused());
+        sums.put("unjudged", sum.unjudged());
         return sums;
     }
 

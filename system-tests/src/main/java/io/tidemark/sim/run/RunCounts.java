@@ -11,6 +11,7 @@ package io.tidemark.sim.run;
  * @param otherFaults that struck somebody
  * @param leaderChanges after the topic's first leader
  * @param excused committed batches that disasters took and nobody had promised to keep
+ * @param unjudged runs whose history was not judged, since a disaster took last copies
  */
 public record RunCounts(
         long events,
@@ -20,9 +21,10 @@ public record RunCounts(
         long cuts,
         long otherFaults,
         long leaderChanges,
-        long excused) {
+        long excused,
+        long unjudged) {
     /** Nothing happened yet. */
-    public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0);
+    public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** Both together. */
     public RunCounts plus(RunCounts other) {
@@ -34,6 +36,7 @@ public record RunCounts(
                 cuts + other.cuts,
                 otherFaults + other.otherFaults,
                 leaderChanges + other.leaderChanges,
-                excused + other.excused);
+                excused + other.excused,
+                unjudged + other.unjudged);
     }
 }

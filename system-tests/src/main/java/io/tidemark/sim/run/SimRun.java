@@ -44,6 +44,7 @@ public final class SimRun {
     private final SimCluster cluster;
     private final FaultStriker striker;
     private final Workload workload;
+    private boolean isJudged;
 
     public SimRun(SimPlan plan, Trace trace) {
         this.plan = plan;
@@ -142,6 +143,7 @@ public final class SimRun {
                     ViolationName.WAITED + " for the last reader, stuck at " + drained.behind());
         }
 
+        isJudged = true;
         Verdict verdict = Checker.check(workload.history(), CheckOptions.STRICT);
         verdict.found().stream().filter(KindFindings::isBad).findFirst().ifPresent(kind -> {
             throw new IllegalStateException("history_" + kind.kind().label().replace('-', '_') + ": " + kind.badCount()
@@ -164,6 +166,7 @@ public final class SimRun {
                 striker.cuts(),
                 striker.others(),
                 cluster.leaderChanges(),
-                cluster.checks().excused());
+                cluster.checks().excused(),
+                isJudged ? 0 : 1);
     }
 }
