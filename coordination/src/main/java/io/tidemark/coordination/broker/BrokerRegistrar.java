@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *            REPLACE    delete, EXAMINE again
  *            OURS       beforeAnnounce, then registered
  *            ASK        a live rival answers: failed. Else wait for the node to go, then EXAMINE; failed if a node of
- *                       somebody else stands after 3/2 session timeouts
+ *                       somebody else stands after 3/2 session timeouts, or after six if it names this process's address
  * the node changes or goes, or the connection is back     from the start; lost is told if the node is not ours any more
  * the session expired                                     lost, and from the start with the next session
  * a reply is lost                                         from the start: what was done shows in EXAMINE
@@ -47,6 +47,10 @@ import org.slf4j.LoggerFactory;
 public final class BrokerRegistrar {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRegistrar.class);
     private static final int MAX_OWN_EPOCHS = 64;
+
+    /** A dead process's session lasts longer than its timeout if its last packets are late, or the ensemble was paused. */
+    private static final int WAITS_FOR_PREDECESSOR = 4;
+
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration DEREGISTER_LIMIT = Duration.ofSeconds(3);
 
@@ -69,6 +73,11 @@ public final class BrokerRegistrar {
     private @Nullable Cancellable rivalDeadline;
     /** A dead owner's node would be gone by now. */
     private boolean rivalOverdue;
+
+    /** The node's address leads to this process, so its owner is most likely a predecessor whose disk was replaced. */
+    private boolean answersForRival;
+
+    private int rivalWaits;
 
     /**
      * @param clusterId what {@link ClusterIdentity} found
@@ -287,6 +296,7 @@ public final class BrokerRegistrar {
                     .identify(
                             other,
                             identity -> ports.loop().execute(() -> {
+                                answersForRival = identity != null && identity.processNonce() == self.processNonce();
                                 if (asked == attempt && RegistrationRule.isRival(identity, clusterId, self)) {
                                     failInUse(other);
                                 }
@@ -296,7 +306,8 @@ public final class BrokerRegistrar {
 
     private void onRivalDeadline() {
         rivalDeadline = null;
-        rivalOverdue = true;
+        rivalWaits++;
+        rivalOverdue = !answersForRival || rivalWaits >= WAITS_FOR_PREDECESSOR;
         begin();
     }
 
@@ -365,6 +376,8 @@ public final class BrokerRegistrar {
 
     private void cancelRivalDeadline() {
         rivalOverdue = false;
+        answersForRival = false;
+        rivalWaits = 0;
         if (rivalDeadline != null) {
             rivalDeadline.cancel();
             rivalDeadline = null;

@@ -62,11 +62,21 @@ final class AckedByEnough implements Invariant {
         int copies = 0;
         for (Member member : confirmed.isr()) {
             boolean holds = holds(look, answer, member.brokerId())
+                    || isCutForDamage(look.mirrors().of(answer.partition(), member.brokerId()), confirmed)
                     || look.struckSince(answer.partition(), member.brokerId(), epoch)
                     || look.accountable(answer.partition()).isRemovedAfter(confirmed, member.brokerId());
             copies += holds ? 1 : 0;
         }
         return copies >= confirmed.effectiveMinIsr();
+    }
+
+    /** A damaged replica cuts what it had proved once it has left the leader epoch, of which a paused leader knows nothing. */
+    private static boolean isCutForDamage(@Nullable ReplicaMirror mirror, PartitionState confirmed) {
+        if (mirror == null || !mirror.wasDamaged()) {
+            return false;
+        }
+        PartitionState adopted = mirror.state();
+        return adopted == null || adopted.leaderEpoch() > confirmed.leaderEpoch();
     }
 
     private boolean holds(Look look, Acknowledged answer, int brokerId) {
