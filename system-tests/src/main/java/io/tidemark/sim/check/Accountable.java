@@ -77,8 +77,7 @@ final class Accountable {
         Optional<Entry> standing =
                 there.stream().filter(entry -> !entry.excused).findFirst();
         if (standing.isPresent()) {
-            boolean known = replaced.stream().anyMatch(old -> agree(old, batch));
-            return known ? Optional.empty() : standing.map(entry -> entry.batch);
+            return wasReplaced(batch) ? Optional.empty() : standing.map(entry -> entry.batch);
         }
         for (Entry excused : there) {
             current.remove(excused.batch.baseOffset());
@@ -86,6 +85,11 @@ final class Accountable {
         }
         add(batch, confirmed);
         return Optional.empty();
+    }
+
+    /** Whether the batch was lost to a disaster, and another was committed in its place. */
+    boolean wasReplaced(BatchMark batch) {
+        return replaced.stream().anyMatch(old -> agree(old, batch));
     }
 
     /** Another state stands in ZooKeeper. */

@@ -45,7 +45,9 @@ final class CommittedOnce implements Invariant {
             if (batch.lastOffset() >= mirror.highWatermark()) {
                 return;
             }
-            Optional<BatchMark> other = committed.committed(batch, confirmed);
+            // A replica that has yet to cut what was lost does not commit it again; only a leader can.
+            boolean isLeftOver = !mirror.leads() && committed.wasReplaced(batch);
+            Optional<BatchMark> other = isLeftOver ? Optional.empty() : committed.committed(batch, confirmed);
             if (other.isPresent()) {
                 throw new Violation(
                         name(),
