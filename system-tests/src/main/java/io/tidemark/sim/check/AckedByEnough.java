@@ -70,13 +70,13 @@ final class AckedByEnough implements Invariant {
         return copies >= confirmed.effectiveMinIsr();
     }
 
-    /** A damaged replica cuts what it had proved once it has left the leader epoch, of which a paused leader knows nothing. */
+    /** A damaged replica cuts what it had proved in a recovery or in a later state, of which its leader may know nothing yet. */
     private static boolean isCutForDamage(@Nullable ReplicaMirror mirror, PartitionState confirmed) {
         if (mirror == null || !mirror.wasDamaged()) {
             return false;
         }
         PartitionState adopted = mirror.state();
-        return adopted == null || adopted.leaderEpoch() > confirmed.leaderEpoch();
+        return adopted == null || adopted.partitionEpoch() > confirmed.partitionEpoch();
     }
 
     private boolean holds(Look look, Acknowledged answer, int brokerId) {
