@@ -4,6 +4,7 @@ import io.tidemark.core.checkpoint.OffsetCheckpointFile;
 import io.tidemark.core.checkpoint.OffsetCheckpointFile.Kind;
 import io.tidemark.core.checkpoint.StoredValue;
 import io.tidemark.core.io.Files;
+import io.tidemark.core.log.Log;
 import io.tidemark.core.runtime.Invariant;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
@@ -41,6 +42,21 @@ public final class HighWatermarkCheckpointer {
             StoredValue<SortedMap<TopicPartition, Long>> stored = file.read();
             onDisk.put(directory, new TreeMap<>(stored.value().orElseGet(TreeMap::new)));
         });
+    }
+
+    /**
+     * Lowers the entries that lie beyond the ends of their logs, durably; to be called before anything is appended. Left as they
+     * are, they would have the next start take whatever is written there meanwhile for committed (I17).
+     */
+    public synchronized void lowerToEnds(List<Log> logs) {
+        SortedMap<Path, SortedMap<TopicPartition, Long>> lowered = new TreeMap<>();
+        for (Log log : logs) {
+            if (read(log.logDirectory(), log.partition()) > log.end().offset()) {
+                lowered.computeIfAbsent(log.logDirectory(), at -> new TreeMap<>(content(at)))
+                        .put(log.partition(), log.end().offset());
+            }
+        }
+        lowered.forEach(this::replace);
     }
 
     /** What was written last for a log of that directory, in this process or an earlier one; 0 if nothing was (S60). */

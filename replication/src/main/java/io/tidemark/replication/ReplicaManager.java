@@ -121,6 +121,7 @@ public final class ReplicaManager {
     /** Reads the checkpoints, then starts what is periodic. To be called once, before the first update. */
     public void startup() {
         storage.checkpoints().load();
+        storage.checkpoints().lowerToEnds(storage.logs().logs());
         timers.add(scheduler.scheduleEvery(storage.checkpointInterval(), this::checkpointHighWatermarks));
         timers.add(scheduler.scheduleEvery(settings.replicaLagTimeMax().dividedBy(2), this::checkReplicas));
     }
@@ -275,7 +276,13 @@ public final class ReplicaManager {
         }
         Log log = storage.logs().open(name, state.topicId(), config);
         long highWatermark = storage.checkpoints().read(log.logDirectory(), name);
-        Partition partition = new Partition(log, local.id(), local.epoch(), settings, highWatermark);
+        Partition partition = new Partition(
+                log,
+                local.id(),
+                local.epoch(),
+                settings,
+                highWatermark,
+                () -> storage.checkpoints().write(this::partitions));
         others.partitions().put(partition);
         return partition;
     }

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.MemoryLog;
 import io.tidemark.replication.partition.Partition;
@@ -21,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -271,5 +276,44 @@ final class HighWatermarkCheckpointerTest {
         HighWatermarkCheckpointer checkpoints = loaded();
         assertThat(checkpoints.read(OTHER, T1)).isEqualTo(9);
         assertThat(checkpoints.read(LOGS, T0)).isZero();
+    }
+
+    // Fails if: HighWatermarkCheckpointer.lowerToEnds writes nothing
+    @Test
+    void shouldLowerAnEntryBeyondItsLogAndNoOther() {
+        loaded().write(() -> List.of(replica(T0, 5), replica(T1, 3)));
+
+        loaded().lowerToEnds(List.of(replica(T0, 2).log(), replica(T1, 4).log()));
+
+        assertThat(loaded().read(LOGS, T0)).isEqualTo(2);
+        assertThat(loaded().read(LOGS, T1)).isEqualTo(3);
+    }
+
+    // Fails if: Partition.cutting asks for no checkpoint
+    @Test
+    void shouldBeAskedAfterACutBelowTheHighWatermarkOnly() {
+        AtomicInteger asked = new AtomicInteger();
+        Partition follower =
+                new Partition(replica(T0, 5).log(), 1, () -> 101, ReplicaSettings.DEFAULTS, 3, asked::incrementAndGet);
+        follower.become(
+                new PartitionState(
+                        States.TOPIC_ID,
+                        T0,
+                        2,
+                        1,
+                        1,
+                        List.of(1, 2),
+                        List.of(new Member(2, 1)),
+                        List.of(),
+                        1,
+                        1,
+                        Movement.NONE),
+                0);
+
+        follower.truncateAsFollower(1, new LeaderEpochs.EpochEnd(0, 3));
+        assertThat(asked).hasValue(0);
+
+        follower.truncateAsFollower(1, new LeaderEpochs.EpochEnd(0, 2));
+        assertThat(asked).hasValue(1);
     }
 }

@@ -59,6 +59,14 @@ final class ScratchLog implements AutoCloseable {
     public void close() throws IOException {
         logs.closeAtOnce();
         scheduler.close();
+        try {
+            // A task that has begun may still write a file.
+            if (!scheduler.awaitStopped(Duration.ofMinutes(1))) {
+                throw new IOException("the tasks of " + directory + " do not end");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         Workspace.remove(directory);
     }
 }

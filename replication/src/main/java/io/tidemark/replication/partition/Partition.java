@@ -48,23 +48,33 @@ public final class Partition {
     private final int localBrokerId;
     private final LongSupplier localBrokerEpoch;
     private final boolean countsForcedEnds;
+    private final Runnable checkpoint;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** Guarded by the lock, but for what it has published. */
     private final Replica replica;
+
+    /** A replica whose high watermark is recorded nowhere. */
+    public Partition(
+            Log log, int localBrokerId, LongSupplier localBrokerEpoch, ReplicaSettings settings, long highWatermark) {
+        this(log, localBrokerId, localBrokerEpoch, settings, highWatermark, () -> {});
+    }
 
     /**
      * A replica without a role.
      *
      * @param localBrokerEpoch under which this broker is registered now; a plain read
      * @param initialHighWatermark the checkpointed one; held within the log's bounds (S63)
+     * @param checkpoint records the high watermark durably; run without the lock, after a cut has lowered it
      */
     public Partition(
             Log log,
             int localBrokerId,
             LongSupplier localBrokerEpoch,
             ReplicaSettings settings,
-            long initialHighWatermark) {
+            long initialHighWatermark,
+            Runnable checkpoint) {
+        this.checkpoint = checkpoint;
         this.log = log;
         this.reads = new LogReads(log, settings.rules());
         this.localBrokerId = localBrokerId;
@@ -251,7 +261,7 @@ public final class Partition {
 
     /** The leader answered that this log diverges: cuts to where both may agree; the next fetch asks again (I3). */
     public FollowerStep truncateAsFollower(int leaderEpoch, EpochEnd leaderEnd) {
-        return lockedFollower(leaderEpoch, () -> replica.cutWhereDiverging(leaderEnd));
+        return cutting(() -> lockedFollower(leaderEpoch, () -> replica.cutWhereDiverging(leaderEnd)));
     }
 
     /**
@@ -259,7 +269,7 @@ public final class Partition {
      * that, or is empty. A log with records of its own that reaches the leader's start keeps them and asks again.
      */
     public FollowerStep restartAsFollower(int leaderEpoch, long leaderLogStart) {
-        return lockedFollower(leaderEpoch, () -> replica.restartIfOutOfRange(leaderLogStart));
+        return cutting(() -> lockedFollower(leaderEpoch, () -> replica.restartIfOutOfRange(leaderLogStart)));
     }
 
     /**
@@ -268,7 +278,7 @@ public final class Partition {
      * appended behind the cut.
      */
     public DamageStep cutAtDamage(int leaderId) {
-        return locked(() -> replica.cutAtDamage(leaderId));
+        return cutting(() -> locked(() -> replica.cutAtDamage(leaderId)));
     }
 
     /** What to tell the controller about this log; empty if it is sound, has no role, or is cut before the next fetch. */
@@ -418,6 +428,16 @@ public final class Partition {
 
     private FollowerStep lockedFollower(int leaderEpoch, Supplier<FollowerStep> step) {
         return locked(() -> replica.followsIn(leaderEpoch) ? step.get() : new FollowerStep.Fenced());
+    }
+
+    /** After a crash the old checkpoint would pass what is fetched in place of the cut records for committed (I17). */
+    private <T> T cutting(Supplier<T> step) {
+        long before = view().highWatermark();
+        T outcome = step.get();
+        if (view().highWatermark() < before) {
+            checkpoint.run();
+        }
+        return outcome;
     }
 
     private void inLock(Runnable step) {

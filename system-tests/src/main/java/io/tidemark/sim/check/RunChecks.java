@@ -135,6 +135,7 @@ public final class RunChecks {
         List<StateStep> steps = states.takeSteps();
         for (StateStep step : steps) {
             accountable.computeIfAbsent(step.partition(), this::newAccountable).recorded(step.after());
+            writeOffDamaged(step.after());
         }
         boolean livesChanged = states.takeLivesChanged();
         boolean restarted = !mirrors.restarted().isEmpty();
@@ -244,6 +245,18 @@ public final class RunChecks {
         RunningBroker process = observed.running(brokerId);
         Partition replica = process == null ? null : process.replica(partition);
         return replica == null ? null : ReplicaComparison.Replica.read(brokerId, replica);
+    }
+
+    /** A damaged copy that has left both sets is counted on for nothing, not even for what lies in front of the damage. */
+    private void writeOffDamaged(PartitionState state) {
+        for (ReplicaMirror mirror : mirrors.of(state.partition())) {
+            int id = mirror.brokerId();
+            if (mirror.isBehindDamage(mirror.damagedFrom())
+                    && !state.inIsr(id)
+                    && StateStep.member(state.eligible(), id) == null) {
+                Objects.requireNonNull(accountable.get(state.partition())).destroyed(id, batch -> true);
+            }
+        }
     }
 
     private Accountable newAccountable(TopicPartition partition) {
