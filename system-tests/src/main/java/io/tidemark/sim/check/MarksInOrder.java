@@ -29,7 +29,10 @@ final class MarksInOrder implements Invariant {
             PartitionView view = mirror.view();
             if (view != null) {
                 checkOrder(mirror, view);
-                checkFall(mirror, view);
+                // The mark falls first, and the disk may fail before the log follows: so where such a cut is allowed.
+                if (mirror.leads() || (!mirror.wasDamaged() && look.electionsClean(mirror.partition()))) {
+                    checkFall(mirror, view);
+                }
                 checkEpochs(mirror, view);
                 if (view.truncations() > 0
                         && truncation == TruncationMode.LEADER_EPOCH

@@ -27,7 +27,7 @@ final class MixOptions {
     @Option(
             names = "--steps",
             paramLabel = "N",
-            description = "moments at which something may go wrong, 0.3 to 1.5 s apart; default: 14")
+            description = "moments at which something may go wrong, some tenths of a second apart; default: 6")
     private int steps = Mix.ORDINARY.steps();
 
     @Option(
@@ -35,8 +35,9 @@ final class MixOptions {
             paramLabel = "FAMILY",
             split = ",",
             description =
-                    "what goes wrong: network, process, disk, zookeeper, clock, operator, reassignment, all or none; default: all")
-    private List<String> families = List.of(ALL);
+                    "what goes wrong: network, process, disk, zookeeper, clock, operator, reassignment, damage, all or none; default: all but damage")
+    private List<String> families =
+            Mix.ORDINARY.families().stream().map(FaultFamily::text).toList();
 
     @Option(
             names = "--without",
@@ -88,7 +89,7 @@ final class MixOptions {
         SortedSet<FaultFamily> asked = new TreeSet<>();
         for (String name : families) {
             if (name.equals(ALL)) {
-                asked.addAll(Mix.ORDINARY.families());
+                asked.addAll(List.of(FaultFamily.values()));
             } else if (!name.equals(NONE)) {
                 asked.add(family(name));
             }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread whose send ended unknown goes on as a new process of the history, on the same producer.
  */
 final class ProducerActor {
-    private static final int MOST_AT_ONCE = 3;
+    private static final int MOST_AT_ONCE = 5;
     private static final int KEYS = 5;
     private static final int LONGEST_DOWN_MS = 500;
     private static final Duration LINGER = Duration.ofMillis(1);
@@ -130,7 +130,7 @@ final class ProducerActor {
     }
 
     private ProducerConfig config() {
-        int batchBytes = choices.oneIn(2) ? SMALL_BATCH_BYTES : LARGE_BATCH_BYTES;
+        int batchBytes = choices.oneIn(4) ? SMALL_BATCH_BYTES : LARGE_BATCH_BYTES;
         return new ProducerConfig(
                 site.bootstrap(),
                 plan.acks(),

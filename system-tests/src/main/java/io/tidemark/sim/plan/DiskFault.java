@@ -79,6 +79,11 @@ public sealed interface DiskFault extends SimFault {
     /** Bits of a sealed segment turn over. */
     record FlipBits(Target who) implements DiskFault {
         @Override
+        public FaultFamily family() {
+            return FaultFamily.DAMAGE;
+        }
+
+        @Override
         public String text() {
             return "flip-bits " + who.text();
         }

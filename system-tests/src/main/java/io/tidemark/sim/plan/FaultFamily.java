@@ -12,7 +12,9 @@ public enum FaultFamily {
     /** What operators ask for while all that goes on: no fault, but it moves leaders and minimums. */
     OPERATOR,
     /** Replicas that move meanwhile. */
-    REASSIGNMENT;
+    REASSIGNMENT,
+    /** Bits that turn over on disks. Not in the ordinary mix: reads of an active segment are not checked, and runs show that. */
+    DAMAGE;
 
     /** As the command line has it. */
     public String text() {

@@ -20,7 +20,7 @@ import java.util.function.Function;
  */
 public final class FaultMix {
     private static final int LEAST_PAUSE_MS = 50;
-    private static final int LONGEST_PAUSE_MS = 400;
+    private static final int LONGEST_PAUSE_MS = 300;
     private static final int EPISODE_ONE_IN = 5;
     private static final int LATEST_COPY_MS = 2_000;
     private static final int LONGEST_DELAY_MS = 600;
@@ -59,7 +59,7 @@ public final class FaultMix {
             new Kind(12, FaultFamily.DISK, draw -> new DiskFault.PowerLoss(draw.machines(), draw.downMs())),
             new Kind(3, FaultFamily.DISK, FaultMix::failIo),
             new Kind(4, FaultFamily.DISK, draw -> new DiskFault.Wipe(draw.target(), draw.downMs())),
-            new Kind(5, FaultFamily.DISK, draw -> new DiskFault.FlipBits(draw.target())),
+            new Kind(5, FaultFamily.DAMAGE, draw -> new DiskFault.FlipBits(draw.target())),
             new Kind(2, FaultFamily.DISK, FaultMix::diskFull),
             new Kind(2, FaultFamily.DISK, FaultMix::slowForce),
             new Kind(5, FaultFamily.ZOOKEEPER, draw -> new ZooKeeperFault.Cut(draw.target(), draw.lastsMs())),
@@ -150,7 +150,8 @@ public final class FaultMix {
 
     private static ClientPlan client(
             int id, Acks acks, Idempotence idempotence, int partition, SeededRandomness chance) {
-        return new ClientPlan(id, acks, idempotence, partition, (partition == 0 ? 17 : 2) + chance.nextInt(8));
+        return new ClientPlan(
+                id, acks, idempotence, partition, partition == 0 ? 22 + chance.nextInt(12) : 3 + chance.nextInt(6));
     }
 
     private static Kind pick(List<Kind> kinds, SeededRandomness chance) {

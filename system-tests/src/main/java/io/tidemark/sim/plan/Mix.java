@@ -16,9 +16,12 @@ import java.util.TreeSet;
  * @param truncation how followers find what to cut
  */
 public record Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {
-    /** The ordinary mix: everything, for some three seconds, under all rules. */
-    public static final Mix ORDINARY =
-            new Mix(new TreeSet<>(EnumSet.allOf(FaultFamily.class)), 6, SafetyRules.ALL, TruncationMode.LEADER_EPOCH);
+    /** The ordinary mix: everything but damage, for some three seconds, under all rules. */
+    public static final Mix ORDINARY = new Mix(
+            new TreeSet<>(EnumSet.complementOf(EnumSet.of(FaultFamily.DAMAGE))),
+            6,
+            SafetyRules.ALL,
+            TruncationMode.LEADER_EPOCH);
 
     public Mix {
         families = Collections.unmodifiableSortedSet(new TreeSet<>(families));

@@ -15,6 +15,11 @@ import org.junit.jupiter.api.Test;
 /** What plans are drawn. */
 final class FaultMixTest {
     private static final int SEEDS = 1_000;
+    private static final Mix EVERYTHING = new Mix(
+            new TreeSet<>(List.of(FaultFamily.values())),
+            Mix.ORDINARY.steps(),
+            SafetyRules.ALL,
+            TruncationMode.LEADER_EPOCH);
 
     // Fails if: FaultMix.draw() takes its chance from anything but the seed
     @Test
@@ -37,7 +42,7 @@ final class FaultMixTest {
 
         // when
         for (long seed = 1; seed <= SEEDS; seed++) {
-            SimPlan plan = FaultMix.draw(seed, Mix.ORDINARY);
+            SimPlan plan = FaultMix.draw(seed, EVERYTHING);
             plan.faults().forEach(timed -> families.add(timed.fault().family()));
             modes.add(plan.shape().flush());
             sizes.add(plan.shape().brokers());
@@ -56,7 +61,7 @@ final class FaultMixTest {
     @Test
     void shouldDrawEveryFaultOfDisksInAsyncModeToo() {
         Stream<Class<?>> drawn = LongStream.rangeClosed(1, SEEDS)
-                .mapToObj(seed -> FaultMix.draw(seed, Mix.ORDINARY))
+                .mapToObj(seed -> FaultMix.draw(seed, EVERYTHING))
                 .filter(plan -> plan.shape().flush() == FlushMode.ASYNC)
                 .flatMap(plan -> plan.faults().stream())
                 .map(timed -> timed.fault().getClass());
