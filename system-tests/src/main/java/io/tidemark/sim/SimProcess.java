@@ -240,9 +240,9 @@ public final class SimProcess {
         }
     }
 
-    /** Whether it was asked to stop, and has not yet. */
+    /** Whether it was asked to stop, or its disk has failed, and it is still there. */
     boolean isStopping() {
-        return stopping;
+        return stopping || storageFailures.isTripped();
     }
 
     /** The process is gone at once. */
@@ -376,7 +376,15 @@ public final class SimProcess {
     }
 
     void onPush(Push.Request push, Consumer<Push.Answer> answer) {
-        commandLoop.execute(() -> answer.accept(rooms().pushes().onPush(push)));
+        commandLoop.execute(() -> {
+            try {
+                answer.accept(rooms().pushes().onPush(push));
+            } catch (ProcessEnd end) {
+                // The real thread never comes back from a storage failure, so it confirms no later push.
+                commandLoop.close();
+                throw end;
+            }
+        });
     }
 
     private final class Reports implements ProcessController.Reports {

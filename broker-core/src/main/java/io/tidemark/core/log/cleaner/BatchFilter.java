@@ -27,8 +27,8 @@ final class BatchFilter {
     private final Bounds bounds;
     private final CleaningStats stats;
 
-    /** Of the batch that was seen last. No epoch ends where epoch 0 begins, so that needs no mark. */
-    private int epoch;
+    /** Of the batch that was seen last. */
+    private int epoch = -1;
 
     /**
      * Where and when.
