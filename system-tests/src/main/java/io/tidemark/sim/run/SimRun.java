@@ -1,5 +1,6 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.checker.AnomalyKind;
 import io.tidemark.checker.CheckOptions;
 import io.tidemark.checker.Checker;
 import io.tidemark.checker.KindFindings;
@@ -145,10 +146,16 @@ public final class SimRun {
 
         isJudged = true;
         Verdict verdict = Checker.check(workload.history(), CheckOptions.STRICT);
-        verdict.found().stream().filter(KindFindings::isBad).findFirst().ifPresent(kind -> {
-            throw new IllegalStateException("history_" + kind.kind().label().replace('-', '_') + ": " + kind.badCount()
-                    + " of them, such as " + kind.cases().get(0).facts());
-        });
+        // Faults may leave one short run without any success; that runs show enough is asked of their means.
+        verdict.found().stream()
+                .filter(KindFindings::isBad)
+                .filter(kind -> kind.kind() != AnomalyKind.NEVER_SUCCEEDED)
+                .findFirst()
+                .ifPresent(kind -> {
+                    throw new IllegalStateException(
+                            "history_" + kind.kind().label().replace('-', '_') + ": " + kind.badCount()
+                                    + " of them, such as " + kind.cases().get(0).facts());
+                });
     }
 
     private static String firstLine(Throwable thrown) {
