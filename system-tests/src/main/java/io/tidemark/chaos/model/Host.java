@@ -1,0 +1,27 @@
+package io.tidemark.chaos.model;
+
+import java.util.Locale;
+
+/**
+ * One machine of a run.
+ *
+ * @param role what runs on it
+ * @param id the id of its broker or ZooKeeper server, from 1; 0 for the clients
+ */
+public record Host(Role role, int id) {
+    /** Where the workload's producers and consumers run: the process of the harness. */
+    public static final Host CLIENTS = new Host(Role.CLIENT, 0);
+
+    /** What runs on a host. */
+    public enum Role {
+        BROKER,
+        ZOOKEEPER,
+        CLIENT
+    }
+
+    /** The name in schedules, file names and reports, such as {@code broker-2}. */
+    @Override
+    public String toString() {
+        return role.name().toLowerCase(Locale.ROOT) + "-" + id;
+    }
+}
