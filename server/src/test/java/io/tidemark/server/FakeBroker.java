@@ -119,7 +119,8 @@ public final class FakeBroker implements AutoCloseable {
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(2));
-        this.peerSettings = new PeerSettings(1, limits.peerMaxBytes(), 1 << 20, usual.reconnectPause(), timeouts);
+        this.peerSettings = new PeerSettings(
+                1, limits.peerMaxBytes(), 1 << 20, usual.reconnectPause(), timeouts, usual.overrides());
         this.connections = new PeerConnections(peerSettings, loop, new SeededRandomness(id));
         LocalController local = new LocalController(
                 (request, to) -> controller.request(request, to), new ManualClock(), new SeededRandomness(id));

@@ -169,6 +169,11 @@ public final class BrokerConfig {
         return listener(BrokerKeys.PEER_LISTENERS, BrokerKeys.PEER_ADVERTISED_LISTENERS);
     }
 
+    /** What to dial instead of an address that a peer advertises ({@code peer.endpoints.override}). */
+    public Map<Endpoint, Endpoint> peerOverrides() {
+        return config.value(BrokerKeys.PEER_ENDPOINTS_OVERRIDE);
+    }
+
     public Listener httpListener() {
         return listener(BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_ADVERTISED_LISTENERS);
     }

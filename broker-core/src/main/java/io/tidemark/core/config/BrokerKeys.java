@@ -4,7 +4,9 @@ import io.tidemark.core.config.MessageConfig.TimestampType;
 import io.tidemark.model.Endpoint;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The keys of a broker's file, with the names and defaults that operators know. */
@@ -49,6 +51,10 @@ final class BrokerKeys {
             listener("peer.listeners", "peer", 9093).doc("Where other brokers and the controller connect.");
     static final ConfigKey<Optional<Endpoint>> PEER_ADVERTISED_LISTENERS =
             advertised("peer.advertised.listeners", "peer").doc("What other brokers are told to connect to.");
+    static final ConfigKey<Map<Endpoint, Endpoint>> PEER_ENDPOINTS_OVERRIDE = ConfigKey.of(
+                    "peer.endpoints.override", "host:port=host:port, separated by commas", BrokerKeys::overrides)
+            .withDefault("")
+            .doc("What this broker dials (right) instead of an address that a peer advertises (left).");
     static final ConfigKey<Endpoint> HTTP_LISTENERS =
             listener("http.listeners", "http", 9094).doc("Where /metrics, /healthz and /readyz are served.");
     static final ConfigKey<Optional<Endpoint>> HTTP_ADVERTISED_LISTENERS =
@@ -248,6 +254,7 @@ final class BrokerKeys {
             ADVERTISED_LISTENERS,
             PEER_LISTENERS,
             PEER_ADVERTISED_LISTENERS,
+            PEER_ENDPOINTS_OVERRIDE,
             HTTP_LISTENERS,
             HTTP_ADVERTISED_LISTENERS,
             NUM_PARTITIONS,
@@ -331,6 +338,18 @@ final class BrokerKeys {
             throw new IllegalArgumentException("expected " + prefix + "host:port");
         }
         return Endpoint.parse(text.substring(prefix.length()));
+    }
+
+    private static Map<Endpoint, Endpoint> overrides(String text) {
+        Map<Endpoint, Endpoint> overrides = new HashMap<>();
+        for (String pair : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+            String[] sides = pair.split("=", -1);
+            if (sides.length != 2
+                    || overrides.put(Endpoint.parse(sides[0].trim()), Endpoint.parse(sides[1].trim())) != null) {
+                throw new IllegalArgumentException("expected host:port=host:port, once for each advertised address");
+            }
+        }
+        return Map.copyOf(overrides);
     }
 
     private static String connectString(String text) {

@@ -237,6 +237,21 @@ final class BrokerConfigTest {
     }
 
     @Test
+    void shouldReadOverridesOfPeerAddresses() {
+        String key = "peer.endpoints.override";
+
+        assertThat(valid(Map.of()).peerOverrides()).isEmpty();
+        assertThat(valid(Map.of(key, "a:1=b:2, c:3=[::1]:4")).peerOverrides())
+                .isEqualTo(Map.of(
+                        new Endpoint("a", 1), new Endpoint("b", 2), new Endpoint("c", 3), new Endpoint("::1", 4)));
+        assertThat(List.of("a:1", "2=b:2", "a:1=b:2,", "a:1=b:2,a:1=c:3"))
+                .allSatisfy(bad -> assertThat(errors(Map.of(key, bad)))
+                        .singleElement()
+                        .asString()
+                        .contains(key));
+    }
+
+    @Test
     void shouldDocumentEveryKey() {
         assertThat(BrokerConfig.definition().keys())
                 .allMatch(key -> key.doc().endsWith(".") && !key.type().isBlank());

@@ -16,10 +16,10 @@ import io.tidemark.core.runtime.FailureRouter;
 import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.core.runtime.SystemEventLoops;
 import io.tidemark.core.runtime.SystemScheduler;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.Randomness;
-import io.tidemark.runtime.SystemClock;
 import io.tidemark.runtime.SystemRandomness;
 import io.tidemark.server.rpc.LoopPasses;
 import java.util.concurrent.locks.LockSupport;
@@ -33,7 +33,8 @@ final class Foundation implements AutoCloseable {
     private static final int SCHEDULER_THREADS = 2;
     private static final long MAX_HELD_BYTES_PER_FILE = 1L << 30;
 
-    private final Clock clock = new SystemClock();
+    private final Clock clock;
+    private final SafetyRules replicaRules;
     private final Randomness randomness = new SystemRandomness();
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final StorageHalt storageHalt;
@@ -45,7 +46,9 @@ final class Foundation implements AutoCloseable {
     private final Files files;
     private final LoopPasses passes = new LoopPasses();
 
-    Foundation(BrokerConfig config, Files disk, IntConsumer halt) {
+    Foundation(BrokerConfig config, Platform platform, IntConsumer halt) {
+        clock = platform.clock();
+        replicaRules = platform.replicaRules();
         storageHalt = new StorageHalt(halt);
         storageFailures = new StorageLatch(storageHalt);
         failures = new FailureRouter(storageFailures, broken -> {
@@ -56,7 +59,7 @@ final class Foundation implements AutoCloseable {
         scheduler = new SystemScheduler("tidemark-scheduler", SCHEDULER_THREADS, failures);
         logScheduler = new SystemScheduler("tidemark-log-scheduler", SCHEDULER_THREADS, failures);
         loops = new SystemEventLoops(clock, failures, new LoopMetrics(registry));
-        files = new MeteredFiles(files(config.storage(), disk), new LogMetrics(registry), clock);
+        files = new MeteredFiles(files(config.storage(), platform.disk()), new LogMetrics(registry), clock);
     }
 
     private static Files files(StorageConfig config, Files disk) {
@@ -72,6 +75,10 @@ final class Foundation implements AutoCloseable {
 
     Clock clock() {
         return clock;
+    }
+
+    SafetyRules replicaRules() {
+        return replicaRules;
     }
 
     Randomness randomness() {

@@ -27,13 +27,18 @@ public final class Main {
 
     /** Runs until the process is asked to stop. */
     public static void main(String[] arguments) {
-        int status = run(List.of(arguments));
+        runOn(Platform.system(), List.of(arguments));
+    }
+
+    /** The same on another platform: for the chaos harness. */
+    public static void runOn(Platform platform, List<String> arguments) {
+        int status = run(platform, arguments);
         if (status != ExitStatus.STOPPED) {
             Runtime.getRuntime().halt(status);
         }
     }
 
-    private static int run(List<String> arguments) {
+    private static int run(Platform platform, List<String> arguments) {
         if (arguments.contains("--help") || arguments.contains("-h")) {
             System.out.println(USAGE);
             return ExitStatus.STOPPED;
@@ -53,7 +58,7 @@ public final class Main {
                 System.out.println(file + " is valid for broker " + config.brokerId());
                 return ExitStatus.STOPPED;
             }
-            serve(config);
+            serve(config, platform);
             return ExitStatus.STOPPED;
         } catch (StartFailure e) {
             LOG.error("cannot start: {}", e.getMessage());
@@ -88,8 +93,8 @@ public final class Main {
     }
 
     /** Starts the broker; it stops when the process is asked to. Its threads are daemons, so this one stays. */
-    private static void serve(BrokerConfig config) throws StartFailure, InterruptedException {
-        Broker broker = Broker.start(config, Runtime.getRuntime()::halt);
+    private static void serve(BrokerConfig config, Platform platform) throws StartFailure, InterruptedException {
+        Broker broker = Broker.start(config, platform, Runtime.getRuntime()::halt);
         Runtime.getRuntime().addShutdownHook(new Thread(broker::stop, "tidemark-shutdown"));
         broker.awaitStopped();
     }

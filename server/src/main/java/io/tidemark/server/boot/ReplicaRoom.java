@@ -65,7 +65,8 @@ final class ReplicaRoom {
                         new ReplicaSettings(
                                 replication.lagTimeMax(),
                                 replication.truncation(),
-                                config.log().flush().mode()),
+                                config.log().flush().mode(),
+                                foundation.replicaRules()),
                         fetcherConfig(replication),
                         FetchSettings.DEFAULTS.withRoundsFor(replication.lagTimeMax())));
     }

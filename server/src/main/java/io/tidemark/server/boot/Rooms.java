@@ -10,7 +10,6 @@ import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.controller.ControllerLoop;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.core.config.BrokerConfig;
-import io.tidemark.core.io.Files;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogHousekeeping;
 import io.tidemark.core.log.LogRetention;
@@ -98,10 +97,10 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
             StreamContext peerContext,
             AtomicReference<@Nullable ControllerLoop> controller) {}
 
-    Rooms(BrokerConfig config, Files disk, IntConsumer halt) {
+    Rooms(BrokerConfig config, Platform platform, IntConsumer halt) {
         this.config = config;
         this.halt = halt;
-        this.foundation = new Foundation(config, disk, halt);
+        this.foundation = new Foundation(config, platform, halt);
         this.observation = new Observation(config, foundation, metadata);
         this.inSync = new InSyncCensus(config.brokerId());
         this.processNonce = foundation.randomness().nextLong();
@@ -154,7 +153,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     }
 
     void openReplicas() {
-        PeerSettings settings = PeerSettings.of(Doors.messageLimits(config));
+        PeerSettings settings = PeerSettings.of(Doors.messageLimits(config)).withOverrides(config.peerOverrides());
         PeerConnections peers = new PeerConnections(settings, foundation.scheduler(), foundation.randomness());
         AtomicReference<@Nullable ControllerLoop> controller = new AtomicReference<>();
         GrpcPeerProbe probe = new GrpcPeerProbe(peers, settings);

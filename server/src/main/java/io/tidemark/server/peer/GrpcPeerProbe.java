@@ -58,7 +58,7 @@ public final class GrpcPeerProbe implements PeerProbe, AutoCloseable {
     @Override
     public void connect(Endpoint at, Consumer<Outcome> outcome) {
         try {
-            connectors.execute(() -> outcome.accept(tryToConnect(at)));
+            connectors.execute(() -> outcome.accept(tryToConnect(connections.routeTo(at))));
         } catch (RejectedExecutionException e) {
             outcome.accept(Outcome.UNKNOWN);
         }

@@ -62,6 +62,11 @@ public final class PeerConnections implements AutoCloseable {
         return opened;
     }
 
+    /** What to dial for an address that a peer advertises. */
+    Endpoint routeTo(Endpoint advertised) {
+        return settings.overrides().getOrDefault(advertised, advertised);
+    }
+
     /** A connection of its own that knows nothing of earlier failures; the caller closes it. */
     ManagedChannel fresh(Endpoint endpoint) {
         return build(endpoint);
@@ -140,7 +145,10 @@ public final class PeerConnections implements AutoCloseable {
     }
 
     private ManagedChannel build(Endpoint endpoint) {
-        return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
+        Endpoint dialed = routeTo(endpoint);
+        return NettyChannelBuilder.forAddress(dialed.host(), dialed.port())
+                // A peer's certificate names the address that it advertises.
+                .overrideAuthority(endpoint.toString())
                 .eventLoopGroup(loops.group())
                 .channelType(NettyLoops.outgoing())
                 .directExecutor()

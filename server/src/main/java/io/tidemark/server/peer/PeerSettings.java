@@ -1,7 +1,9 @@
 package io.tidemark.server.peer;
 
+import io.tidemark.model.Endpoint;
 import io.tidemark.server.rpc.MessageLimits;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * How this broker talks to its peers.
@@ -11,9 +13,15 @@ import java.time.Duration;
  * @param flowControlWindowBytes of HTTP/2, per stream and connection
  * @param reconnectPause a broken connection is tried again after half of this to all of it, by chance
  * @param timeouts of calls
+ * @param overrides what to dial instead of an address that a peer advertises
  */
 public record PeerSettings(
-        int threads, int messageMaxBytes, int flowControlWindowBytes, Duration reconnectPause, Timeouts timeouts) {
+        int threads,
+        int messageMaxBytes,
+        int flowControlWindowBytes,
+        Duration reconnectPause,
+        Timeouts timeouts,
+        Map<Endpoint, Endpoint> overrides) {
     /** How long a connection may be silent before it is asked whether it lives; less is not possible with gRPC. */
     static final Duration KEEPALIVE = Duration.ofSeconds(10);
 
@@ -54,6 +62,11 @@ public record PeerSettings(
 
     /** The usual settings; a peer may send whatever the peers' listener takes (KNOWN_BUGS 41). */
     public static PeerSettings of(MessageLimits limits) {
-        return new PeerSettings(2, limits.peerMaxBytes(), 8 << 20, Duration.ofSeconds(1), Timeouts.DEFAULTS);
+        return new PeerSettings(2, limits.peerMaxBytes(), 8 << 20, Duration.ofSeconds(1), Timeouts.DEFAULTS, Map.of());
+    }
+
+    /** The same with {@code peer.endpoints.override}. */
+    public PeerSettings withOverrides(Map<Endpoint, Endpoint> others) {
+        return new PeerSettings(threads, messageMaxBytes, flowControlWindowBytes, reconnectPause, timeouts, others);
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Push;
+import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
@@ -14,6 +15,7 @@ import java.net.ServerSocket;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -99,6 +101,24 @@ final class FastDetectionIT extends TwoBrokers {
             // then
             probe.connect(address, outcomes::add);
             assertThat(next(outcomes)).isEqualTo(PeerProbe.Outcome.REFUSED);
+        }
+    }
+
+    @Test
+    void shouldProbeAndCallAPeerAtItsOverride() throws Exception {
+        // given
+        BlockingQueue<PeerProbe.Outcome> outcomes = new LinkedBlockingQueue<>();
+        BrokerRegistration gone = two.registration();
+        two.close();
+        one.suspicions.opinion = PeerProbe.Outcome.UNKNOWN;
+        PeerSettings settings = one.peerSettings.withOverrides(Map.of(gone.peer(), one.peerEndpoint()));
+        try (PeerConnections connections = new PeerConnections(settings, one.loop, new SeededRandomness(1));
+                GrpcPeerProbe probe = new GrpcPeerProbe(connections, settings)) {
+            // then
+            probe.connect(gone.peer(), outcomes::add);
+            assertThat(next(outcomes)).isEqualTo(PeerProbe.Outcome.CONNECTED);
+            probe.secondOpinion(gone, new PeerProbe.Suspect(3, gone.peer()), outcomes::add);
+            assertThat(next(outcomes)).isEqualTo(PeerProbe.Outcome.UNKNOWN);
         }
     }
 

@@ -22,7 +22,7 @@ public interface Network extends AutoCloseable {
     /** Silently drops all that {@code from} sends to {@code to}. */
     void cut(Host from, Host to);
 
-    /** Degrades one direction of a link; {@code loss} is a share of packets, 0 to 1. */
+    /** Degrades one direction of a link; {@code loss} is a share of packets, 0 to 1, and a rate of 0 is no limit. */
     void degrade(Host from, Host to, Duration delay, Duration jitter, double loss, long bytesPerSecond);
 
     /** Ends the cut and the degradation of one direction of a link. */

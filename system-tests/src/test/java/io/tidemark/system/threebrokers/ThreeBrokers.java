@@ -13,6 +13,7 @@ import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.boot.Broker;
+import io.tidemark.server.boot.Platform;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -94,7 +95,7 @@ final class ThreeBrokers implements AutoCloseable {
         site.peers().leadTo(peerPort);
         Broker broker = Broker.start(
                 ((ConfigOutcome.Valid<BrokerConfig>) parsed).config(),
-                site.disk().files(),
+                Platform.over(site.disk().files()),
                 status -> halted(id, status));
         site.clients().leadTo(broker.clientPort());
         brokers.put(id, broker);

@@ -1,0 +1,175 @@
+package io.tidemark.chaos.disk;
+
+import io.tidemark.chaos.broker.ForcedSizes;
+import io.tidemark.chaos.broker.Switches;
+import io.tidemark.chaos.machine.Shell;
+import io.tidemark.chaos.machine.UndoJournal;
+import io.tidemark.chaos.model.Host;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The disks of a run's brokers: {@code data/HOST} and {@code switches/HOST} in its folder. Thread-safe; what the machine refuses is
+ * an {@link UncheckedIOException}.
+ */
+public final class Disks implements AutoCloseable {
+    private final Path run;
+    private final @Nullable UndoJournal journal;
+    private final Map<Host, Volume> volumes = new HashMap<>();
+
+    private interface Work<T> {
+        T run() throws IOException;
+    }
+
+    private Disks(Path run, @Nullable UndoJournal journal) {
+        this.run = run.toAbsolutePath();
+        this.journal = journal;
+    }
+
+    /** Plain directories, whose faults are injected into the broker's files. Needs no root. */
+    public static Disks injected(Path run) {
+        return new Disks(run, null);
+    }
+
+    /** A file system for each broker, which really becomes full or read-only. Needs root. */
+    public static Disks mounted(Path run, UndoJournal journal) {
+        return new Disks(run, journal);
+    }
+
+    /** The host's {@code log.dirs}; the first call makes it. */
+    public synchronized Path logDirectory(Host host) {
+        Path directory = directory("data", host);
+        if (journal != null && !volumes.containsKey(host)) {
+            volumes.put(host, new Volume(directory, journal));
+        }
+        return directory;
+    }
+
+    /** The switches that the host's broker is to be started with. */
+    public Switches switches(Host host) {
+        return new Switches(directory("switches", host));
+    }
+
+    /** Breaks the disk until it is healed, whether the broker runs or not. */
+    public synchronized void fail(Host host, DiskFault fault) {
+        Volume volume = volumes.get(host);
+        if (volume != null && fault == DiskFault.FULL) {
+            volume.fill();
+        } else if (volume != null && fault == DiskFault.READ_ONLY) {
+            volume.abort();
+        } else {
+            switches(host).fileFaults(fault.rules());
+        }
+    }
+
+    /** Ends the disk's faults. After {@link DiskFault#READ_ONLY} the broker must be down: the disk may be mounted anew. */
+    public synchronized void heal(Host host) {
+        switches(host).fileFaults("");
+        Optional.ofNullable(volumes.get(host)).ifPresent(Volume::heal);
+    }
+
+    /**
+     * Turns the kill of a broker that is still down into a power loss. Of what was not forced, a file keeps nothing or, every
+     * fourth time, a part; the machine gets a new boot id.
+     *
+     * @return what was lost, for a person
+     */
+    public synchronized String losePower(Host host, RandomGenerator random) {
+        ForcedSizes forced = switches(host).forcedSizes();
+        switches(host).bootId(UUID.randomUUID());
+        return unchecked(() -> {
+            long lost = 0;
+            for (Path file : files(host)) {
+                long unforced = Files.size(file) - forced.of(file);
+                if (unforced > 0) {
+                    lost += cutOff(file, random.nextInt(4) == 0 ? 1 + random.nextLong(unforced) : unforced);
+                }
+                forced.forget(file);
+            }
+            return host + " lost " + lost + " unforced bytes";
+        });
+    }
+
+    /** Flips one bit in a segment of a broker that is down, and says which; empty if it has no records. */
+    public synchronized Optional<String> flipBit(Host host, RandomGenerator random) {
+        return anySegment(host, random)
+                .map(segment -> unchecked(() -> {
+                    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+                        long position = random.nextLong(file.length());
+                        int bit = random.nextInt(Byte.SIZE);
+                        file.seek(position);
+                        int flipped = file.read() ^ (1 << bit);
+                        file.seek(position);
+                        file.write(flipped);
+                        return "flipped bit " + bit + " of byte " + position + " of " + run.relativize(segment);
+                    }
+                }));
+    }
+
+    /** Cuts a segment of a broker that is down at any byte, and says where; empty if it has no records. */
+    public synchronized Optional<String> truncate(Host host, RandomGenerator random) {
+        return anySegment(host, random)
+                .map(segment -> unchecked(() -> {
+                    long size = Files.size(segment);
+                    long lost = cutOff(segment, 1 + random.nextLong(size));
+                    return "cut " + run.relativize(segment) + " from " + size + " to " + (size - lost) + " bytes";
+                }));
+    }
+
+    /** Empties the log directory of a broker that is down and marks it as new, as an operator does with a new disk. */
+    public synchronized void wipe(Host host) {
+        Shell.run(
+                "cd " + Shell.quote(logDirectory(host)) + " && find . -mindepth 1 -delete && touch new-log-directory");
+    }
+
+    /** Unmounts the disks and leaves their content as plain files. The brokers must be down. */
+    @Override
+    public synchronized void close() {
+        volumes.values().forEach(Volume::close);
+    }
+
+    /** Of a partition's own directory: one that waits for its deletion has a longer name. */
+    private Optional<Path> anySegment(Host host, RandomGenerator random) {
+        List<Path> segments = unchecked(() -> files(host)).stream()
+                .filter(file -> file.toString().matches(".*-\\d+/\\d+\\.log")
+                        && file.toFile().length() > 0)
+                .toList();
+        return segments.isEmpty() ? Optional.empty() : Optional.of(segments.get(random.nextInt(segments.size())));
+    }
+
+    private List<Path> files(Host host) throws IOException {
+        try (Stream<Path> all = Files.walk(logDirectory(host))) {
+            return all.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    private static long cutOff(Path path, long bytes) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.setLength(file.length() - bytes);
+            return bytes;
+        }
+    }
+
+    private Path directory(String kind, Host host) {
+        return unchecked(() -> Files.createDirectories(run.resolve(kind).resolve(host.toString())));
+    }
+
+    private static <T> T unchecked(Work<T> work) {
+        try {
+            return work.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
