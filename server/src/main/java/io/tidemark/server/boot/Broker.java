@@ -88,6 +88,11 @@ public final class Broker {
         }
     }
 
+    /** Waits until the broker is registered and told the cluster's state for the first time. */
+    void awaitReady() throws InterruptedException {
+        rooms.standing().firstReady().await();
+    }
+
     /** Waits for the end of {@link #stop}. */
     public void awaitStopped() throws InterruptedException {
         stopped.await();

@@ -58,6 +58,7 @@ public final class Main {
                 System.out.println(file + " is valid for broker " + config.brokerId());
                 return ExitStatus.STOPPED;
             }
+            ProcessLimits.warnings(Path.of("/proc")).forEach(LOG::warn);
             serve(config, platform);
             return ExitStatus.STOPPED;
         } catch (StartFailure e) {
@@ -83,7 +84,7 @@ public final class Main {
         } catch (IOException | IllegalArgumentException e) {
             throw new StartFailure(ExitStatus.CONFIGURATION, "cannot read " + file + ": " + e);
         }
-        ConfigOutcome<BrokerConfig> outcome = BrokerConfig.parse(properties);
+        ConfigOutcome<BrokerConfig> outcome = BrokerConfig.parse(Placeholders.resolve(properties, System.getenv()));
         if (outcome instanceof ConfigOutcome.Valid<BrokerConfig> valid) {
             return valid.config();
         }
@@ -96,6 +97,9 @@ public final class Main {
     private static void serve(BrokerConfig config, Platform platform) throws StartFailure, InterruptedException {
         Broker broker = Broker.start(config, platform, Runtime.getRuntime()::halt);
         Runtime.getRuntime().addShutdownHook(new Thread(broker::stop, "tidemark-shutdown"));
+        ServiceManager.registering();
+        broker.awaitReady();
+        ServiceManager.ready();
         broker.awaitStopped();
     }
 }

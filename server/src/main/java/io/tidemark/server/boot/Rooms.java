@@ -379,6 +379,10 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                 opened(storage).continuedEpoch());
     }
 
+    Standing standing() {
+        return standing;
+    }
+
     int clientPort() {
         return opened(doors).clientPort();
     }

@@ -5,12 +5,14 @@ import io.tidemark.server.rpc.Health;
 import io.tidemark.server.status.BrokerState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * How far this broker has come: registered, told the whole state since, and in sync with its leaders. Thread-safe.
  */
 final class Standing implements Readiness {
     private final Health health;
+    private final CountDownLatch firstReady = new CountDownLatch(1);
     private boolean registered;
     private boolean wasRegistered;
     private boolean told;
@@ -70,6 +72,11 @@ final class Standing implements Readiness {
         return told ? BrokerState.RUNNING : BrokerState.WAITING;
     }
 
+    /** Opens when the broker is ready for the first time. */
+    CountDownLatch firstReady() {
+        return firstReady;
+    }
+
     private void show() {
         if (stopping) {
             return;
@@ -77,6 +84,9 @@ final class Standing implements Readiness {
         show(Health.Condition.READY, registered && told);
         // What it was told under an earlier registration may not hold any more.
         show(Health.Condition.IN_SYNC, registered && told && inSync);
+        if (registered && told) {
+            firstReady.countDown();
+        }
     }
 
     private void show(Health.Condition condition, boolean holds) {

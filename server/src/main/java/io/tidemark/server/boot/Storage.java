@@ -194,6 +194,7 @@ final class Storage {
                     (partition, done, total) -> {
                         if (done % PROGRESS_EVERY == 0 || done == total) {
                             LOG.info("loaded {} of {} logs, last {}", done, total, partition);
+                            ServiceManager.recovering(done, total);
                         }
                     });
         } finally {

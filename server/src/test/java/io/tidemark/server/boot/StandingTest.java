@@ -26,6 +26,14 @@ final class StandingTest {
     }
 
     @Test
+    void shouldEndTheStartOnlyWhenRegisteredAndTold() {
+        standing.registered();
+        assertThat(standing.firstReady().getCount()).isOne();
+        push(true, List.of());
+        assertThat(standing.firstReady().getCount()).isZero();
+    }
+
+    @Test
     void shouldBeInSyncOnlyWithEveryPartition() {
         // given a restarted broker that was taken out of one of two in-sync sets
         standing.registered();

@@ -1,0 +1,73 @@
+package io.tidemark.server.boot;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** <code>${env:NAME}</code> and <code>${file:PATH}</code> in the values of a broker's file (OPERATIONS 2). */
+final class Placeholders {
+    private static final int MAX_FILE_BYTES = 65_536;
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(?:(env|file):([^{}]+)})?");
+
+    private Placeholders() {}
+
+    /**
+     * Replaces each by what it names, which is not searched again.
+     *
+     * @throws StartFailure that names every key with a placeholder that is malformed or names nothing
+     */
+    static Properties resolve(Properties written, Map<String, String> environment) throws StartFailure {
+        Properties resolved = new Properties();
+        List<String> errors = new ArrayList<>();
+        for (String key : new TreeSet<>(written.stringPropertyNames())) {
+            try {
+                resolved.setProperty(key, resolve(written.getProperty(key), environment));
+            } catch (IllegalArgumentException e) {
+                errors.add("\"" + key + "\": " + e.getMessage());
+            }
+        }
+        if (!errors.isEmpty()) {
+            throw new StartFailure(ExitStatus.CONFIGURATION, String.join(System.lineSeparator(), errors));
+        }
+        return resolved;
+    }
+
+    private static String resolve(String value, Map<String, String> environment) {
+        return PLACEHOLDER.matcher(value).replaceAll(match -> {
+            if (match.group(1) == null) {
+                throw new IllegalArgumentException("a placeholder is ${env:NAME} or ${file:PATH}");
+            }
+            String name = match.group(2);
+            return Matcher.quoteReplacement(match.group(1).equals("env") ? variable(name, environment) : content(name));
+        });
+    }
+
+    private static String variable(String name, Map<String, String> environment) {
+        String value = environment.get(name);
+        if (value == null) {
+            throw new IllegalArgumentException("the environment has no variable " + name);
+        }
+        return value;
+    }
+
+    private static String content(String file) {
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                throw new IllegalArgumentException(file + " is larger than " + MAX_FILE_BYTES + " bytes");
+            }
+            return new String(bytes, StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read " + file + ": " + e, e);
+        }
+    }
+}
