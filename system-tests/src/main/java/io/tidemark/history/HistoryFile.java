@@ -53,7 +53,7 @@ public final class HistoryFile {
     }
 
     /** Passes events to {@code take}, which may object; the first objection or flaw ends the reading. */
-    private static Optional<Unreadable> read(Path file, Function<HistoryEvent, Optional<String>> take)
+    public static Optional<Unreadable> read(Path file, Function<HistoryEvent, Optional<String>> take)
             throws IOException {
         long lineNumber = 0;
         try (Reader reader = Files.newBufferedReader(file)) {

@@ -10,10 +10,20 @@ import java.util.List;
  * @param detail what was done, for a person
  * @param beganNanos when it took effect
  * @param healedNanos when it was undone
+ * @param harm which errors of those hosts it explains
  */
-public record FaultSpan(String nemesis, List<Host> hosts, String detail, long beganNanos, long healedNanos) {
+public record FaultSpan(String nemesis, List<Host> hosts, String detail, long beganNanos, long healedNanos, Harm harm) {
     /** Copies the list. */
     public FaultSpan {
         hosts = List.copyOf(hosts);
+    }
+
+    /** What a fault does to storage. No other fault gives a broker a reason to log an error or to exit. */
+    public enum Harm {
+        NONE,
+        /** File operations fail: the broker may log that and halt with status 3. */
+        FAILING_DISK,
+        /** Files were altered: the broker may log that and cut its log, whenever it finds out. */
+        DAMAGED_FILES
     }
 }

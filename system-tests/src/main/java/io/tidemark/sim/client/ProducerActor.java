@@ -7,7 +7,6 @@ import io.tidemark.client.producer.ProducerConfig.Limits;
 import io.tidemark.client.producer.ProducerConfig.Times;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.core.testkit.SeededRandomness;
-import io.tidemark.history.Phase;
 import io.tidemark.history.RecordedClient;
 import io.tidemark.history.SendMode;
 import io.tidemark.history.Step.Send;
@@ -238,13 +237,7 @@ final class ProducerActor {
 
         private void ended(SendRound of) {
             round = null;
-            Phase phase = SendOutcome.together(of.outcomes());
-            String error = SendOutcome.firstError(of.outcomes());
-            switch (phase) {
-                case OK -> recorded.ok(of.known());
-                case FAIL -> recorded.fail(of.known(), error);
-                default -> recorded.info(of.known(), error);
-            }
+            of.end(recorded);
             goOn();
         }
 

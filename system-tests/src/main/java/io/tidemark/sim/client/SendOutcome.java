@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param offset where it was written, or -1
  * @param error why it was not, or empty
  */
-record SendOutcome(Phase phase, long offset, String error) {
+public record SendOutcome(Phase phase, long offset, String error) {
     private static final long NOWHERE = -1;
 
-    static SendOutcome of(long offset, @Nullable TidemarkException failure) {
+    /** What a producer's callback was given. */
+    public static SendOutcome of(long offset, @Nullable TidemarkException failure) {
         if (failure == null) {
             return new SendOutcome(Phase.OK, offset, "");
         }

@@ -1,0 +1,96 @@
+package io.tidemark.chaos.check;
+
+import io.tidemark.chaos.check.Finding.Example;
+import io.tidemark.chaos.model.FaultSpan.Harm;
+import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.ProcessExit;
+import io.tidemark.chaos.model.RunFolder;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Finds exits and logged errors that no fault explains. */
+final class ProcessCheck {
+    private static final int STORAGE_FAILURE_STATUS = 3;
+    private static final int MAX_ERRORS_PER_BROKER = 10_000;
+    private static final Pattern ERROR = Pattern.compile("^(\\S+ ERROR |Exception in thread )");
+
+    /** The line that follows an entry and names its exception. */
+    private static final Pattern EXCEPTION = Pattern.compile("^[\\w.$]+(Exception|Error)\\b");
+
+    private static final Pattern OF_FAILING_DISK =
+            Pattern.compile("storage failure|KafkaStorageException|IOException|FileSystemException|may still claim");
+    private static final Pattern OF_DAMAGE = Pattern.compile("damaged");
+
+    private final RunFolder folder;
+    private final Excuses excuses;
+
+    ProcessCheck(RunFolder folder, Excuses excuses) {
+        this.folder = folder;
+        this.excuses = excuses;
+    }
+
+    Finding exits() {
+        List<Example> exits = folder.exits().stream()
+                .filter(exit -> !exit.requested())
+                .map(exit -> Example.of(exit.timeNanos(), exit.host() + " exited with status " + exit.status())
+                        .allowedIf(isExplained(exit)))
+                .toList();
+        return Finding.of("process-exit", "a process ended that the harness had not stopped", exits);
+    }
+
+    Finding logErrors(List<Host> brokers) {
+        return Finding.of(
+                "log-error",
+                "a broker logged an error",
+                brokers.stream().flatMap(host -> errors(host).stream()).toList());
+    }
+
+    private boolean isExplained(ProcessExit exit) {
+        return exit.status() == STORAGE_FAILURE_STATUS && excuses.hadFailingDiskAt(exit.host(), exit.timeNanos());
+    }
+
+    /** By host and wording, not by time: the clock that stamps a log is not the history's, and may be made to jump. */
+    private boolean isExplained(Host host, String entry) {
+        return (OF_FAILING_DISK.matcher(entry).find() && excuses.everSuffered(host, Harm.FAILING_DISK))
+                || (OF_DAMAGE.matcher(entry).find() && excuses.everSuffered(host, Harm.DAMAGED_FILES));
+    }
+
+    /** From the log, its rolled parts and the process's own output, which all begin with the host's name. */
+    private List<Example> errors(Host host) {
+        List<Example> errors = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.logs(), host + ".*")) {
+            for (Path file : files) {
+                scan(host, file, errors);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the logs of " + host, e);
+        }
+        return errors;
+    }
+
+    private void scan(Host host, Path file, List<Example> errors) throws IOException {
+        // Latin-1 reads any bytes, also a character that a kill has torn.
+        try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
+            String line = lines.readLine();
+            for (long number = 1; line != null && errors.size() < MAX_ERRORS_PER_BROKER; number++) {
+                String next = lines.readLine();
+                if (ERROR.matcher(line).lookingAt()) {
+                    String entry = next != null && EXCEPTION.matcher(next).lookingAt() ? line + ": " + next : line;
+                    // No fault explains a flood, and what comes after it is not read.
+                    boolean isFlood = errors.size() == MAX_ERRORS_PER_BROKER - 1;
+                    errors.add(Example.of(Example.NO_TIME, file.getFileName() + ":" + number + ": " + entry)
+                            .allowedIf(!isFlood && isExplained(host, entry)));
+                }
+                line = next;
+            }
+        }
+    }
+}

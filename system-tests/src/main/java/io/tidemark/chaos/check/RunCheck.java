@@ -1,0 +1,168 @@
+package io.tidemark.chaos.check;
+
+import io.tidemark.chaos.check.Finding.Example;
+import io.tidemark.chaos.check.RunVerdict.Outcome;
+import io.tidemark.chaos.check.RunVerdict.Totals;
+import io.tidemark.chaos.check.TimedHistory.Write;
+import io.tidemark.chaos.model.ClusterView;
+import io.tidemark.chaos.model.FaultSpan;
+import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.Promises;
+import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.history.ReadRecords;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Judges a run by all the checks of docs/chaos-results.md. Throws as {@link RunFolder} does. */
+public final class RunCheck {
+    private static final long MS_PER_MINUTE = 60_000;
+
+    private final RunFolder folder;
+    private final RunInfo run;
+    private final TimedHistory history;
+    private final List<FaultSpan> faults;
+    private final SampleCheck samples;
+    private final Availability availability;
+    private final List<Host> brokers;
+    private final List<Finding> findings = new ArrayList<>();
+    private final List<String> shortfalls = new ArrayList<>();
+
+    private RunCheck(RunFolder folder) {
+        this.folder = folder;
+        this.run = folder.run();
+        this.history = TimedHistory.read(folder);
+        this.faults = folder.faults();
+        this.samples = new SampleCheck(run.workload(), folder.samples());
+        this.availability = new Availability(history.writes());
+        this.brokers = IntStream.rangeClosed(1, run.workload().brokers())
+                .mapToObj(id -> new Host(Host.Role.BROKER, id))
+                .toList();
+    }
+
+    /** Judges a folder whose brokers are stopped, and writes its {@code verdict.json}. Changes nothing else. */
+    public static RunVerdict check(RunFolder folder) {
+        RunVerdict verdict = new RunCheck(folder).judge();
+        RunFolder.write(folder.verdict(), verdict);
+        return verdict;
+    }
+
+    /** Reads the verdict that an earlier check wrote. */
+    public static RunVerdict stored(RunFolder folder) {
+        return RunFolder.read(folder.verdict(), RunVerdict.class);
+    }
+
+    private RunVerdict judge() {
+        Excuses excuses = new Excuses(faults);
+        findings.addAll(new HistoryCheck(run, history).findings());
+        findings.add(
+                samples.highWatermarks(excuses).allowedIf(run.promises().durability() == Promises.Durability.MAY_LOSE));
+        findings.add(samples.leaders());
+        checkProcesses(new ProcessCheck(folder, excuses));
+        long comparedBatches = 0;
+        long recoveryMs = Outage.NEVER;
+        if (history.isFinished() && history.healedNanos().isPresent()) {
+            comparedBatches = checkReplicas();
+            recoveryMs = checkRecovery(history.healedNanos().getAsLong());
+        } else {
+            shortfalls.add("the run ended before its final heal and read");
+        }
+        Totals totals = new Totals(
+                history.writes().stream()
+                        .filter(Write::isAcknowledged)
+                        .mapToLong(Write::records)
+                        .sum(),
+                history.history().operations().stream()
+                        .flatMap(TimedHistory::reads)
+                        .mapToLong(ReadRecords::size)
+                        .sum(),
+                faults.size(),
+                samples.leaderChanges(),
+                comparedBatches,
+                recoveryMs);
+        checkMinimum(totals);
+        findings.removeIf(finding -> finding.illegal() + finding.allowed() == 0);
+        findings.sort(Comparator.comparing((Finding finding) -> finding.illegal() == 0)
+                .thenComparing(Finding::kind));
+        return new RunVerdict(outcome(), shortfalls, totals, findings, availability.outages(faults));
+    }
+
+    private Outcome outcome() {
+        if (findings.stream().anyMatch(finding -> finding.illegal() > 0)) {
+            return Outcome.FAILED;
+        }
+        return shortfalls.isEmpty() ? Outcome.PASSED : Outcome.INCONCLUSIVE;
+    }
+
+    private void checkProcesses(ProcessCheck processes) {
+        findings.add(processes.exits());
+        findings.add(processes.logErrors(brokersWith(folder::log)));
+    }
+
+    /** Answers the number of batches compared. */
+    private long checkReplicas() {
+        if (!brokersWith(folder::data).equals(brokers)) {
+            return 0;
+        }
+        ClusterView view = samples.lastView();
+        if (!view.isLevelSince(0)) {
+            shortfalls.add("some replicas were behind at the end and were compared only in part");
+        }
+        ReplicaCheck.Result result = ReplicaCheck.compare(folder, run.workload().partitions(), view);
+        findings.addAll(result.findings());
+        return result.batches();
+    }
+
+    /** Answers the recovery time in milliseconds. */
+    private long checkRecovery(long healedNanos) {
+        long inSyncMs = samples.inSyncMs(healedNanos);
+        long writableMs = availability.nextAckMs(healedNanos);
+        long recoveryMs = Collections.max(List.of(inSyncMs, writableMs), Outage.BY_LENGTH);
+        long limitMs = run.promises().recoveryMs();
+        if (Outage.BY_LENGTH.compare(recoveryMs, limitMs) > 0) {
+            String text = "all in sync: " + Outage.text(inSyncMs) + ", all writable: " + Outage.text(writableMs)
+                    + ", limit: " + Outage.text(limitMs);
+            findings.add(Finding.of(
+                    "not-recovered",
+                    "the cluster did not recover in time after the final heal",
+                    List.of(Example.of(healedNanos, text))));
+        }
+        return recoveryMs;
+    }
+
+    private void checkMinimum(Totals totals) {
+        Promises.Minimum minimum = run.promises().minimum();
+        require("faults", totals.faults(), inRun(minimum.faultsPerMinute()));
+        require("acknowledged records", totals.acknowledged(), minimum.acknowledgedRecords());
+        require("leader changes", totals.leaderChanges(), inRun(minimum.leaderChangesPerMinute()));
+    }
+
+    private long inRun(int perMinute) {
+        return (perMinute * run.durationMs() + MS_PER_MINUTE - 1) / MS_PER_MINUTE;
+    }
+
+    private void require(String what, long seen, long needed) {
+        if (seen < needed) {
+            shortfalls.add(what + ": " + seen + ", needed: " + needed);
+        }
+    }
+
+    /** The brokers for which that file exists; each other one is a shortfall. */
+    private List<Host> brokersWith(Function<Host, Path> file) {
+        List<Host> present = new ArrayList<>();
+        for (Host broker : brokers) {
+            if (Files.exists(file.apply(broker))) {
+                present.add(broker);
+            } else {
+                shortfalls.add(folder.root().relativize(file.apply(broker)) + " is missing");
+            }
+        }
+        return present;
+    }
+}

@@ -1,0 +1,79 @@
+package io.tidemark.chaos.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What came of a run: {@code verdict.json}.
+ *
+ * @param shortfalls why the run proves too little, if it does
+ * @param findings the kinds of anomalies that occurred, illegal ones first
+ * @param outages one for each fault, in the order in which they began
+ */
+public record RunVerdict(
+        Outcome outcome, List<String> shortfalls, Totals totals, List<Finding> findings, List<Outage> outages) {
+    /** Copies the lists. */
+    public RunVerdict {
+        shortfalls = List.copyOf(shortfalls);
+        findings = List.copyOf(findings);
+        outages = List.copyOf(outages);
+    }
+
+    /** An illegal anomaly fails a run however little else happened in it. */
+    public enum Outcome {
+        PASSED,
+        FAILED,
+        INCONCLUSIVE
+    }
+
+    /**
+     * How much there was to judge.
+     *
+     * @param acknowledged records, with acks=all or acks=1
+     * @param read records, counted each time that a consumer was given one
+     * @param comparedBatches batches read from the files of all replicas
+     * @param recoveryMs from the final heal until all partitions were in sync and writable, or {@link Outage#NEVER}
+     */
+    public record Totals(
+            long acknowledged, long read, int faults, int leaderChanges, long comparedBatches, long recoveryMs) {}
+
+    /** 0 passed, 1 failed, 2 inconclusive. */
+    public int exitCode() {
+        return switch (outcome) {
+            case PASSED -> 0;
+            case FAILED -> 1;
+            case INCONCLUSIVE -> 2;
+        };
+    }
+
+    /** The kinds that fail the run. */
+    public List<String> illegalKinds() {
+        return findings.stream()
+                .filter(finding -> finding.illegal() > 0)
+                .map(Finding::kind)
+                .toList();
+    }
+
+    /** A few lines for a terminal. */
+    public List<String> summary() {
+        List<String> lines = new ArrayList<>();
+        lines.add(String.format(
+                Locale.ROOT,
+                "%s: %,d records acknowledged, %,d read, %d faults, %d leader changes, recovery %s",
+                outcome,
+                totals.acknowledged(),
+                totals.read(),
+                totals.faults(),
+                totals.leaderChanges(),
+                Outage.text(totals.recoveryMs())));
+        for (Finding finding : findings) {
+            if (finding.illegal() > 0) {
+                lines.add("  " + finding.kind() + " (" + finding.illegal() + "): " + finding.meaning());
+                finding.examples().stream().limit(1).forEach(example -> lines.add("    " + example.text()));
+            }
+        }
+        shortfalls.forEach(shortfall -> lines.add("  not enough evidence: " + shortfall));
+        return lines;
+    }
+}

@@ -1,0 +1,142 @@
+package io.tidemark.chaos.model;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonDeserializer;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * The files of one run, as docs/chaos-results.md describes them. A disk that fails is an {@link UncheckedIOException}, a
+ * file that makes no sense an {@link IllegalArgumentException} that names it.
+ */
+public record RunFolder(Path root) {
+    /** Reads and writes the folder's values, each on one line; a host is written as its name. */
+    public static final Gson JSON = new GsonBuilder()
+            .disableHtmlEscaping()
+            .registerTypeAdapter(
+                    Host.class, (JsonSerializer<Host>) (host, type, context) -> new JsonPrimitive(host.toString()))
+            .registerTypeAdapter(Host.class, (JsonDeserializer<Host>) (json, type, context) -> host(json.getAsString()))
+            .create();
+
+    static final String RUN = "run.json";
+    static final String FAULTS = "faults.jsonl";
+    static final String EXITS = "exits.jsonl";
+    static final String SAMPLES = "samples.jsonl";
+
+    /** The faults that were planned. */
+    public Path schedule() {
+        return root.resolve("schedule.json");
+    }
+
+    /** The history as JSON lines. */
+    public Path history() {
+        return root.resolve("history.jsonl");
+    }
+
+    /** The directory of all logs. */
+    public Path logs() {
+        return root.resolve("logs");
+    }
+
+    /** The log of all processes of a host. */
+    public Path log(Host host) {
+        return logs().resolve(host + ".log");
+    }
+
+    /** The directory under which a host keeps its data. */
+    public Path data(Host host) {
+        return root.resolve("data").resolve(host.toString());
+    }
+
+    /** The verdict for programs. */
+    public Path verdict() {
+        return root.resolve("verdict.json");
+    }
+
+    /** The page for people. */
+    public Path report() {
+        return root.resolve("report.html");
+    }
+
+    /** Reads what the run set out to do. */
+    public RunInfo run() {
+        return read(root.resolve(RUN), RunInfo.class);
+    }
+
+    /** Reads the faults, in the order in which they began. */
+    public List<FaultSpan> faults() {
+        return lines(FAULTS, FaultSpan.class, FaultSpan::beganNanos);
+    }
+
+    /** Reads the exits, in the order of time. */
+    public List<ProcessExit> exits() {
+        return lines(EXITS, ProcessExit.class, ProcessExit::timeNanos);
+    }
+
+    /** Reads the samples, in the order of time. */
+    public List<Sample> samples() {
+        return lines(SAMPLES, Sample.class, Sample::timeNanos);
+    }
+
+    /** Reads a file that holds one JSON value. */
+    public static <T> T read(Path file, Class<T> type) {
+        if (!Files.isRegularFile(file)) {
+            throw new IllegalArgumentException(file + " is missing: is this the folder of a run?");
+        }
+        try {
+            return parse(Files.readString(file), type, file.toString());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
+    }
+
+    /** Writes one value as indented JSON, in place of what the file held. */
+    public static void write(Path file, Object value) {
+        try {
+            Files.writeString(
+                    file, JSON.newBuilder().setPrettyPrinting().create().toJson(value) + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + file, e);
+        }
+    }
+
+    private <T> List<T> lines(String name, Class<T> type, ToLongFunction<T> time) {
+        Path file = root.resolve(name);
+        List<T> values = new ArrayList<>();
+        try (Stream<String> lines = Files.lines(file)) {
+            lines.forEach(line -> values.add(parse(line, type, file + ", line " + (values.size() + 1))));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
+        values.sort(Comparator.comparingLong(time));
+        return values;
+    }
+
+    private static <T> T parse(String text, Class<T> type, String place) {
+        try {
+            return Objects.requireNonNull(JSON.fromJson(text, type), "it is empty");
+        } catch (RuntimeException e) {
+            // Gson wraps what a record's constructor throws in a plain RuntimeException.
+            throw new IllegalArgumentException(place + " is not valid: " + e.getMessage(), e);
+        }
+    }
+
+    private static Host host(String name) {
+        int dash = name.indexOf('-');
+        return new Host(
+                Host.Role.valueOf(name.substring(0, dash).toUpperCase(Locale.ROOT)),
+                Integer.parseInt(name.substring(dash + 1)));
+    }
+}

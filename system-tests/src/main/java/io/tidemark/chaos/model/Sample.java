@@ -1,0 +1,54 @@
+package io.tidemark.chaos.model;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What one broker said at one time: one line of {@code samples.jsonl}.
+ *
+ * @param timeNanos when it was asked, on the clock of the history
+ * @param pid tells the processes of one broker apart
+ * @param controller the broker that it takes for the controller, or -1
+ * @param partitions those of the workload that it knows of
+ * @param metrics some of its metrics, each summed over its labels; empty in most samples
+ */
+public record Sample(
+        long timeNanos, int broker, long pid, int controller, List<Partition> partitions, Map<String, Double> metrics) {
+    /** Copies the collections. */
+    public Sample {
+        partitions = List.copyOf(partitions);
+        metrics = Collections.unmodifiableMap(new TreeMap<>(metrics));
+    }
+
+    /**
+     * One partition in the broker's view.
+     *
+     * @param key see {@link WorkloadPlan#partitions}
+     * @param leader -1 while there is none
+     * @param highWatermark of the broker's own replica, -1 without one
+     * @param logEndOffset likewise
+     */
+    public record Partition(
+            int key,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> replicas,
+            List<Integer> isr,
+            long highWatermark,
+            long logEndOffset) {
+        /** Copies the lists. */
+        public Partition {
+            replicas = List.copyOf(replicas);
+            isr = List.copyOf(isr);
+        }
+    }
+
+    /** The partition with that key, if the broker knows of it. */
+    public Optional<Partition> partition(int key) {
+        return partitions.stream().filter(partition -> partition.key() == key).findFirst();
+    }
+}

@@ -1,0 +1,84 @@
+package io.tidemark.chaos.model;
+
+import io.tidemark.model.TopicPartition;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * What the clients of a run do.
+ *
+ * @param brokers how many there are; each topic has as many partitions, so that every broker leads
+ * @param recordsPerSecond of all producers together, while nothing holds them up
+ * @param topicConfigs settings of the topics that replace the workload's own
+ */
+public record WorkloadPlan(
+        int brokers,
+        int recordsPerSecond,
+        List<ProducerKind> producers,
+        Consumers consumers,
+        Map<String, String> topicConfigs) {
+    /** The topic that keeps every record. */
+    public static final String EVENTS = "chaos-events";
+
+    /** The compacted topic. */
+    public static final String KEYED = "chaos-keyed";
+
+    private static final int DEFAULT_RECORDS_PER_SECOND = 400;
+
+    /** Throws {@link IllegalArgumentException} for a plan that would send nothing. */
+    public WorkloadPlan {
+        if (brokers < 1 || recordsPerSecond < 1 || producers.isEmpty()) {
+            throw new IllegalArgumentException("a workload needs a broker, a producer and a positive rate");
+        }
+        producers = List.copyOf(producers);
+        topicConfigs = Collections.unmodifiableMap(new TreeMap<>(topicConfigs));
+    }
+
+    /** How the consumers behave. */
+    public enum Consumers {
+        CORRECT,
+        /** A planted fault: one consumer drops a record now and then. */
+        SKIPPING
+    }
+
+    /** Every kind of producer, and correct consumers. */
+    public static WorkloadPlan of(int brokers) {
+        return new WorkloadPlan(
+                brokers, DEFAULT_RECORDS_PER_SECOND, List.of(ProducerKind.values()), Consumers.CORRECT, Map.of());
+    }
+
+    /** The topics that are written to. */
+    public List<String> topics() {
+        return producers.stream().map(ProducerKind::topic).distinct().sorted().toList();
+    }
+
+    /** All partitions. The position of one in this list is its <i>key</i> in the history and in samples. */
+    public List<TopicPartition> partitions() {
+        return topics().stream()
+                .flatMap(topic -> IntStream.range(0, brokers).mapToObj(number -> new TopicPartition(topic, number)))
+                .toList();
+    }
+
+    /** The same at another number of records per second. */
+    public WorkloadPlan withRate(int other) {
+        return new WorkloadPlan(brokers, other, producers, consumers, topicConfigs);
+    }
+
+    /** The same with other producers. */
+    public WorkloadPlan withProducers(List<ProducerKind> other) {
+        return new WorkloadPlan(brokers, recordsPerSecond, other, consumers, topicConfigs);
+    }
+
+    /** The same with other consumers. */
+    public WorkloadPlan withConsumers(Consumers other) {
+        return new WorkloadPlan(brokers, recordsPerSecond, producers, other, topicConfigs);
+    }
+
+    /** The same with other topic settings. */
+    public WorkloadPlan withTopicConfigs(Map<String, String> other) {
+        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, other);
+    }
+}

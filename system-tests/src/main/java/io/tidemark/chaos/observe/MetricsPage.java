@@ -1,0 +1,46 @@
+package io.tidemark.chaos.observe;
+
+import io.tidemark.model.Endpoint;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Takes from a broker's {@code /metrics} those that tell how it fares under faults. */
+final class MetricsPage {
+    private static final int MAX_PAGE_BYTES = 4 << 20;
+    private static final Pattern KEPT = Pattern.compile(
+            "^(tidemark_(?:(?:replica|controller|zk|purgatory|cleaner)_\\w+|log_corrupt_partitions|connections)"
+                    + "|process_open_fds|jvm_memory_used_bytes)(?:\\{.*})? (-?\\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?)$",
+            Pattern.MULTILINE);
+
+    private MetricsPage() {}
+
+    /** Empty if the broker does not answer: faults are expected. */
+    static Map<String, Double> fetch(Endpoint http, Duration timeout) {
+        try {
+            URLConnection page =
+                    URI.create("http://" + http + "/metrics").toURL().openConnection(Proxy.NO_PROXY);
+            page.setConnectTimeout((int) timeout.toMillis());
+            page.setReadTimeout((int) timeout.toMillis());
+            try (InputStream in = page.getInputStream()) {
+                return parse(new String(in.readNBytes(MAX_PAGE_BYTES), StandardCharsets.UTF_8));
+            }
+        } catch (IOException silent) {
+            return Map.of();
+        }
+    }
+
+    /** Each metric summed over its labels. */
+    static Map<String, Double> parse(String page) {
+        return KEPT.matcher(page)
+                .results()
+                .collect(Collectors.toMap(line -> line.group(1), line -> Double.valueOf(line.group(2)), Double::sum));
+    }
+}

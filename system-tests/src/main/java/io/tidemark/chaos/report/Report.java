@@ -1,0 +1,204 @@
+package io.tidemark.chaos.report;
+
+import io.tidemark.chaos.check.Finding;
+import io.tidemark.chaos.check.Outage;
+import io.tidemark.chaos.check.RunVerdict;
+import io.tidemark.chaos.check.TimedHistory;
+import io.tidemark.chaos.check.UnavailabilityTable;
+import io.tidemark.chaos.model.FaultSpan;
+import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.checker.Standing;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Writes {@code report.html}. Throws as {@link RunFolder} does. */
+public final class Report {
+    private static final int MAX_FAULTS = 300;
+    private static final int MAX_FAULTS_NEARBY = 3;
+
+    /** A fault within this time of an anomaly is named beside it. */
+    private static final long NEARBY_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final RunInfo run;
+    private final RunVerdict verdict;
+    private final List<FaultSpan> faults;
+    private final StringBuilder page = new StringBuilder();
+
+    private Report(RunFolder folder, RunVerdict verdict) {
+        this.run = folder.run();
+        this.verdict = verdict;
+        this.faults = folder.faults();
+        if (faults.size() != verdict.outages().size()) {
+            throw new IllegalArgumentException("the verdict does not fit " + folder.root() + ": check it again");
+        }
+    }
+
+    /** Renders the folder with its verdict, in place of an earlier page. */
+    public static void write(RunFolder folder, RunVerdict verdict) {
+        try (InputStream style = Objects.requireNonNull(Report.class.getResourceAsStream("report.css"))) {
+            String page = new Report(folder, verdict)
+                    .render(folder, new String(style.readAllBytes(), StandardCharsets.UTF_8));
+            Files.write(folder.report(), page.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + folder.report(), e);
+        }
+    }
+
+    private String render(RunFolder folder, String style) {
+        String title = verdict.outcome() + ": " + run.scenario() + ", seed " + run.seed();
+        page.append("<!doctype html><html lang=en><meta charset=utf-8><link rel=icon href='data:,'>")
+                .append("<meta name=viewport content='width=device-width'>")
+                .append(Html.element("title", title))
+                .append("<style>" + style + "</style>\n<header class=" + verdict.outcome() + ">");
+        add("h1", title);
+        conclusion();
+        page.append("</header>\n");
+        overview();
+        add("h2", "Timeline");
+        page.append("<div class=wide>")
+                .append(Timeline.draw(run.workload(), TimedHistory.read(folder), faults, folder.samples(), verdict))
+                .append("</div>");
+        anomalies();
+        unavailability();
+        faultList();
+        settings();
+        return page.append("</html>\n").toString();
+    }
+
+    private void conclusion() {
+        add(
+                "p",
+                switch (verdict.outcome()) {
+                    case PASSED -> "The cluster kept every promise of this run.";
+                    case FAILED -> "A promise of this run was broken:";
+                    case INCONCLUSIVE -> "No promise was broken, but the run proves too little:";
+                });
+        page.append("<ul>");
+        verdict.findings().stream()
+                .filter(finding -> finding.illegal() > 0)
+                .forEach(finding -> add(
+                        "li", finding.meaning() + " (" + finding.kind() + ", " + Html.number(finding.illegal()) + ")"));
+        verdict.shortfalls().forEach(shortfall -> add("li", "not enough evidence: " + shortfall));
+        page.append("</ul>");
+    }
+
+    private void overview() {
+        String promise = switch (run.promises().durability()) {
+            case ACKS_ALL -> "No record may be lost that was acknowledged with acks=all or read.";
+            case ACKS_LEADER -> "This run demands more than Tidemark promises: acks=1 records must survive too.";
+            case MAY_LOSE -> "The faults of this run exceed what its settings survive, so records may be lost.";
+        };
+        add(
+                "p",
+                "Clients wrote numbered records to " + run.workload().brokers()
+                        + " Tidemark brokers and read them while faults struck. Then all faults were healed, "
+                        + "everything was read once more, and the replicas' files were compared. " + promise);
+        RunVerdict.Totals totals = verdict.totals();
+        page.append(Html.table(
+                List.of(
+                        "records acknowledged",
+                        "records read",
+                        "faults",
+                        "leader changes",
+                        "batches compared",
+                        "recovery after heal"),
+                List.of(List.of(
+                        Html.number(totals.acknowledged()),
+                        Html.number(totals.read()),
+                        Html.number(totals.faults()),
+                        Html.number(totals.leaderChanges()),
+                        Html.number(totals.comparedBatches()),
+                        Outage.text(totals.recoveryMs())))));
+    }
+
+    private void anomalies() {
+        add("h2", "Anomalies");
+        add(
+                "p",
+                verdict.findings().isEmpty()
+                        ? "None."
+                        : "Illegal ones fail the run. Allowed ones follow from a fault or a client's choice, such as acks=1. "
+                                + "7@3 is the record with value 7 at offset 3; op, writer and reader are indexes in history.jsonl.");
+        // Only the first is unfolded: one loss usually shows as many kinds.
+        String state = " open";
+        for (Finding finding : verdict.findings()) {
+            page.append(finding.illegal() > 0 ? "<details class=FAILED" + state + ">" : "<details>");
+            state = "";
+            add(
+                    "summary",
+                    finding.kind() + ": " + finding.meaning() + " (" + Html.number(finding.illegal()) + " illegal, "
+                            + Html.number(finding.allowed()) + " allowed)");
+            page.append("<ol>");
+            finding.examples().forEach(this::example);
+            page.append("</ol></details>\n");
+        }
+    }
+
+    private void example(Finding.Example example) {
+        page.append("<li>").append(example.standing() == Standing.BAD ? "" : "allowed: ");
+        add("b", example.text());
+        long timeNanos = example.timeNanos();
+        if (timeNanos != Finding.Example.NO_TIME) {
+            String nearby = faults.stream()
+                    .filter(fault -> fault.beganNanos() - NEARBY_NANOS <= timeNanos
+                            && timeNanos <= fault.healedNanos() + NEARBY_NANOS)
+                    .limit(MAX_FAULTS_NEARBY)
+                    .map(fault -> fault.nemesis() + " " + fault.hosts())
+                    .collect(Collectors.joining(", "));
+            add("span", "at " + Html.time(timeNanos) + (nearby.isEmpty() ? "" : ", near " + nearby));
+        }
+        example.evidence().forEach(line -> add("code", line));
+    }
+
+    private void unavailability() {
+        add("h2", "Unavailability");
+        add(
+                "p",
+                "Time from a fault until every partition had acknowledged a record sent after it. "
+                        + "Alone: no other fault was in force. Gap: time without an acknowledgement on one partition.");
+        page.append(Html.table(UnavailabilityTable.HEADER, UnavailabilityTable.rows(List.of(verdict))));
+    }
+
+    private void faultList() {
+        add("h2", "Faults");
+        List<List<String>> rows = new ArrayList<>();
+        for (int i = 0; i < Math.min(faults.size(), MAX_FAULTS); i++) {
+            FaultSpan fault = faults.get(i);
+            Outage outage = verdict.outages().get(i);
+            rows.add(List.of(
+                    Html.time(fault.beganNanos()),
+                    Html.time(fault.healedNanos()),
+                    Outage.text(outage.nextAckMs()),
+                    Outage.text(outage.longestGapMs()),
+                    fault.nemesis(),
+                    fault.hosts() + " " + fault.detail()));
+        }
+        page.append(Html.table(List.of("from", "to", "next ack", "longest gap", "fault", "hosts and detail"), rows));
+        if (rows.size() < faults.size()) {
+            add("p", Html.number(faults.size() - rows.size()) + " more are in faults.jsonl.");
+        }
+    }
+
+    private void settings() {
+        add("h2", "Settings");
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("producers", run.workload().producers().toString()));
+        rows.add(List.of("consumers", run.workload().consumers().toString()));
+        run.workload().topicConfigs().forEach((key, value) -> rows.add(List.of("topic " + key, value)));
+        run.settings().forEach((key, value) -> rows.add(List.of(key, value)));
+        page.append(Html.table(List.of("setting", "value"), rows));
+    }
+
+    private void add(String element, String content) {
+        page.append(Html.element(element, content)).append('\n');
+    }
+}

@@ -1,0 +1,192 @@
+package io.tidemark.chaos.workload;
+
+import io.tidemark.chaos.model.ProducerKind;
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerConfig;
+import io.tidemark.client.producer.ProducerConfig.Idempotence;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.history.Phase;
+import io.tidemark.history.RecordedClient;
+import io.tidemark.history.SendMode;
+import io.tidemark.history.Step.Send;
+import io.tidemark.model.Acks;
+import io.tidemark.model.Endpoint;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.Codec;
+import io.tidemark.runtime.Randomness;
+import io.tidemark.sim.client.SendOutcome;
+import io.tidemark.sim.client.SendRound;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One producer with a lane for each partition. A lane has one operation under way, so a partition without a leader holds up
+ * no other. Confined to the workload's loop.
+ */
+final class RecordingProducer implements AutoCloseable {
+    /** Records of an operation, on average. */
+    static final int MEAN_RECORDS = 5;
+
+    /** A few records each, so that an operation often has several batches in flight. */
+    private static final ProducerConfig.Limits LIMITS = new ProducerConfig.Limits(256, 1 << 20, 8 << 20, 5);
+
+    private static final ProducerConfig.Times TIMES = new ProducerConfig.Times(
+            Duration.ofMillis(1), Duration.ofSeconds(3), Duration.ofSeconds(20), Duration.ofSeconds(3));
+
+    /** The window of record keys slides, so that compaction has work and every part of the run leaves records behind. */
+    private static final int RECORD_KEY_WINDOW = 20;
+
+    private static final int VALUES_PER_RECORD_KEY = 50;
+
+    private final ProducerKind kind;
+    private final ProducerConfig config;
+    private final SendMode mode;
+    private final Ledger ledger;
+    private final Randomness random;
+    private final Executor loop;
+    private final List<Lane> lanes = new ArrayList<>();
+    private Producer producer;
+
+    RecordingProducer(ProducerKind kind, List<Endpoint> bootstrap, Ledger ledger, Randomness random, Executor loop) {
+        this.kind = kind;
+        this.mode = mode(kind);
+        this.config = new ProducerConfig(
+                bootstrap,
+                Acks.valueOf(mode.acks().name()),
+                Idempotence.valueOf(mode.idempotence().name()),
+                kind == ProducerKind.KEYED ? Codec.LZ4 : Codec.NONE,
+                LIMITS,
+                TIMES);
+        this.ledger = ledger;
+        this.random = random;
+        this.loop = loop;
+        for (int key = 0; key < ledger.partitions().size(); key++) {
+            if (ledger.partitions().get(key).topic().equals(kind.topic())) {
+                lanes.add(new Lane(key, ledger.newThread()));
+            }
+        }
+        this.producer = Tidemark.producer(config);
+    }
+
+    private static SendMode mode(ProducerKind kind) {
+        return switch (kind) {
+            case IDEMPOTENT, KEYED -> SendMode.STRICT;
+            case PLAIN -> new SendMode(SendMode.Acks.ALL, SendMode.Idempotence.OFF);
+            case ACKS_LEADER -> new SendMode(SendMode.Acks.LEADER, SendMode.Idempotence.OFF);
+            case ACKS_NONE -> new SendMode(SendMode.Acks.NONE, SendMode.Idempotence.OFF);
+        };
+    }
+
+    /** Begins an operation on each lane that has none under way. */
+    void send() {
+        lanes.stream().filter(lane -> lane.round == null).forEach(Lane::send);
+    }
+
+    boolean isIdle() {
+        return lanes.stream().allMatch(lane -> lane.round == null);
+    }
+
+    /** Whether each partition has acknowledged a record that was sent after the one with that value. */
+    boolean hasSucceededAfter(long value) {
+        return lanes.stream().allMatch(lane -> lane.lastAcknowledged > value);
+    }
+
+    /** Drops the client with all that is under way, and goes on with a new one. */
+    void crash() {
+        close();
+        producer = Tidemark.producer(config);
+    }
+
+    @Override
+    public void close() {
+        lanes.forEach(Lane::abandon);
+        producer.close(Duration.ZERO);
+    }
+
+    @Override
+    public String toString() {
+        return "producer " + kind;
+    }
+
+    private final class Lane {
+        private final int key;
+        private final RecordedClient recorded;
+        private @Nullable SendRound round;
+        private long lastAcknowledged;
+
+        Lane(int key, RecordedClient recorded) {
+            this.key = key;
+            this.recorded = recorded;
+        }
+
+        void send() {
+            List<Send> sends = Stream.generate(this::draw)
+                    .limit(1L + random.nextInt(2 * MEAN_RECORDS - 1))
+                    .toList();
+            SendRound begun = new SendRound(sends, mode);
+            round = begun;
+            recorded.invoke(begun.begun());
+            for (int i = 0; i < sends.size(); i++) {
+                int number = i;
+                Send send = sends.get(i);
+                try {
+                    var unused = producer.trySend(
+                            record(send),
+                            (partition, offset, failure) ->
+                                    loop.execute(() -> answered(begun, number, send, SendOutcome.of(offset, failure))));
+                } catch (TidemarkException notTaken) {
+                    answered(begun, number, send, SendOutcome.of(Send.UNKNOWN_OFFSET, notTaken));
+                }
+            }
+        }
+
+        private Send draw() {
+            long value = ledger.nextValue();
+            long recordKey = kind == ProducerKind.KEYED
+                    ? value / VALUES_PER_RECORD_KEY + random.nextInt(RECORD_KEY_WINDOW)
+                    : Send.NO_RECORD_KEY;
+            return new Send(key, value, Send.UNKNOWN_OFFSET, recordKey);
+        }
+
+        private ProducerRecord record(Send send) {
+            TopicPartition partition = ledger.partitions().get(key);
+            ByteBuffer recordKey =
+                    send.hasRecordKey() ? StandardCharsets.UTF_8.encode("key-" + send.recordKey()) : null;
+            return new ProducerRecord(
+                    partition.topic(), partition.partition(), null, recordKey, Payloads.of(send.value()), List.of());
+        }
+
+        private void answered(SendRound of, int number, Send send, SendOutcome outcome) {
+            if (of != round) {
+                return;
+            }
+            of.answered(number, outcome);
+            if (outcome.phase() == Phase.OK) {
+                lastAcknowledged = send.value();
+                ledger.saw(key, outcome.offset());
+                if (mode.acks() == SendMode.Acks.ALL) {
+                    ledger.countAcknowledged();
+                }
+            }
+            if (of.isComplete()) {
+                round = null;
+                of.end(recorded);
+            }
+        }
+
+        void abandon() {
+            if (round != null) {
+                recorded.info(round.known(), "the client died");
+                round = null;
+            }
+        }
+    }
+}

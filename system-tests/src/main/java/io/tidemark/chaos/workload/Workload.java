@@ -1,0 +1,225 @@
+package io.tidemark.chaos.workload;
+
+import io.tidemark.chaos.model.ProducerKind;
+import io.tidemark.chaos.model.Recording;
+import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.chaos.model.WorkloadPlan;
+import io.tidemark.chaos.model.WorkloadPlan.Consumers;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.net.ClientThread;
+import io.tidemark.client.net.Wire;
+import io.tidemark.history.Action;
+import io.tidemark.model.Endpoint;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.Randomness;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The clients of a run: the plan's producers, two consumers that follow all partitions, and one that rereads old records at
+ * random, so that sealed segments are served too. One loop drives them all. Thread-safe.
+ */
+public final class Workload implements AutoCloseable {
+    /** A long run sends more slowly instead of more than this: it bounds the disks and the checker's memory. */
+    private static final long MAX_RECORDS = 1_000_000;
+
+    private static final int REPLICATION_FACTOR = 3;
+    private static final int SEGMENT_BYTES = 256 << 10;
+    private static final int RECORDS_PER_POLL = 80;
+    private static final int RECORDS_PER_REREAD = 2_000;
+    private static final Duration AWAIT_PERIOD = Duration.ofMillis(20);
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
+
+    private final ClientThread loop = new ClientThread("chaos-workload");
+    private final Recording recording;
+    private final List<Endpoint> bootstrap;
+    private final Randomness random;
+    private final Ledger ledger;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private final List<RecordingProducer> producers = new ArrayList<>();
+    private final List<RecordingConsumer> consumers = new ArrayList<>();
+    private final List<Cancellable> timers = new ArrayList<>();
+
+    private Workload(Recording recording, List<Endpoint> bootstrap, Randomness random) {
+        this.recording = recording;
+        this.bootstrap = List.copyOf(bootstrap);
+        this.random = random;
+        this.ledger =
+                new Ledger(recording.history(), recording.info().workload().partitions());
+    }
+
+    /**
+     * Creates the plan's topics and waits for that.
+     *
+     * @throws java.util.concurrent.CompletionException if the cluster refuses or does not answer
+     */
+    public static void createTopics(Admin admin, WorkloadPlan plan) {
+        int replicas = Math.min(REPLICATION_FACTOR, plan.brokers());
+        for (String topic : plan.topics()) {
+            SortedMap<String, String> configs = new TreeMap<>();
+            configs.put("min.insync.replicas", Integer.toString(replicas / 2 + 1));
+            configs.put("segment.bytes", Integer.toString(SEGMENT_BYTES));
+            // A clock that jumps must not age records out: the checker would take that for a loss.
+            configs.put("retention.ms", "-1");
+            if (topic.equals(WorkloadPlan.KEYED)) {
+                configs.put("cleanup.policy", "compact");
+                configs.put("segment.ms", "10000");
+                configs.put("min.cleanable.dirty.ratio", "0.1");
+            }
+            configs.putAll(plan.topicConfigs());
+            admin.createTopic(new Wire.TopicCreation(topic, plan.brokers(), replicas, configs))
+                    .join();
+        }
+    }
+
+    /** Starts the clients of the recording's plan. Its topics must exist and be empty. */
+    public static Workload start(Recording recording, List<Endpoint> bootstrap, Randomness random) {
+        Workload workload = new Workload(recording, bootstrap, random);
+        workload.onLoop(workload::open);
+        return workload;
+    }
+
+    /** The number of records acknowledged with acks=all so far. */
+    public long acknowledged() {
+        return ledger.acknowledged();
+    }
+
+    /** Crashes one client at random, starts its successor, and says which it was. Only before {@link #drain}. */
+    public String crashClient() {
+        return CompletableFuture.supplyAsync(this::crashOne, loop)
+                .orTimeout(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+    }
+
+    /**
+     * Ends the load after the final heal: waits until every producer has succeeded on every partition once more, stops the
+     * clients, and reads everything with a new one. Each wait is bounded; what did not come about shows in the verdict.
+     */
+    public void drain() {
+        long mark = ledger.nextValue();
+        await(() -> producers.stream().allMatch(producer -> producer.hasSucceededAfter(mark)));
+        onLoop(() -> timers.forEach(Cancellable::cancel));
+        await(() -> producers.stream().allMatch(RecordingProducer::isIdle));
+        close();
+        try (RecordingConsumer last = new RecordingConsumer(bootstrap, ledger, Consumers.CORRECT)) {
+            guarded(new FinalRead(recording, ledger, last)::run).run();
+        }
+    }
+
+    /** Stops all clients; sends that are under way end as unknown. Idempotent. */
+    @Override
+    public void close() {
+        if (!closed.getAndSet(true)) {
+            onLoop(() -> {
+                timers.forEach(Cancellable::cancel);
+                producers.forEach(RecordingProducer::close);
+                consumers.forEach(RecordingConsumer::close);
+            });
+            loop.close();
+        }
+    }
+
+    /** The time between two records of the whole workload. */
+    static Duration pace(RunInfo run) {
+        Duration planned = Duration.ofSeconds(1).dividedBy(run.workload().recordsPerSecond());
+        return Collections.max(
+                List.of(planned, Duration.ofMillis(run.durationMs()).dividedBy(MAX_RECORDS)));
+    }
+
+    private void open() {
+        WorkloadPlan plan = recording.info().workload();
+        for (ProducerKind kind : plan.producers()) {
+            RecordingProducer producer =
+                    new RecordingProducer(kind, bootstrap, ledger, random, task -> loop.execute(guarded(task)));
+            producers.add(producer);
+            every(
+                    RecordingProducer.MEAN_RECORDS
+                            * plan.brokers()
+                            * plan.producers().size(),
+                    producer::send);
+        }
+        for (Consumers behaviour : List.of(plan.consumers(), Consumers.CORRECT)) {
+            RecordingConsumer consumer = newConsumer(behaviour);
+            consumer.begin(Action.Start.BEGINNING);
+            every(RECORDS_PER_POLL, () -> consumer.poll(Duration.ZERO));
+        }
+        RecordingConsumer rereader = newConsumer(Consumers.CORRECT);
+        every(RECORDS_PER_REREAD, () -> reread(rereader));
+    }
+
+    /** Each asks another broker first. */
+    private RecordingConsumer newConsumer(Consumers behaviour) {
+        List<Endpoint> rotated = new ArrayList<>(bootstrap);
+        Collections.rotate(rotated, consumers.size());
+        RecordingConsumer consumer = new RecordingConsumer(rotated, ledger, behaviour);
+        consumers.add(consumer);
+        return consumer;
+    }
+
+    private void reread(RecordingConsumer consumer) {
+        consumer.poll(Duration.ZERO);
+        int key = random.nextInt(ledger.partitions().size());
+        long offset = Math.floorMod(random.nextLong(), ledger.end(key) + 1);
+        consumer.jump(new TreeMap<>(Map.of(ledger.partitions().get(key), offset)));
+    }
+
+    private String crashOne() {
+        if (random.nextInt(2) == 0) {
+            int number = random.nextInt(consumers.size());
+            consumers.get(number).crash();
+            return "consumer " + (number + 1);
+        }
+        RecordingProducer producer = producers.get(random.nextInt(producers.size()));
+        producer.crash();
+        return producer.toString();
+    }
+
+    /** Runs a task once in the time of so many records, at a random phase, so that the clients do not act in step. */
+    private void every(int records, Runnable task) {
+        Duration period = pace(recording.info()).multipliedBy(records);
+        Duration phase = Duration.ofNanos(Math.floorMod(random.nextLong(), period.toNanos()));
+        timers.add(loop.schedule(phase, () -> timers.add(loop.scheduleEvery(period, guarded(task)))));
+    }
+
+    private Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                recording.history().note(Recording.CLIENT_ERROR, List.of(e.toString()));
+            }
+        };
+    }
+
+    private void onLoop(Runnable task) {
+        CompletableFuture.runAsync(task, loop)
+                .orTimeout(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+    }
+
+    private void await(BooleanSupplier condition) {
+        CountDownLatch met = new CountDownLatch(1);
+        Cancellable timer = loop.scheduleEvery(AWAIT_PERIOD, () -> {
+            if (condition.getAsBoolean()) {
+                met.countDown();
+            }
+        });
+        try {
+            var unused = met.await(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            timer.cancel();
+        }
+    }
+}

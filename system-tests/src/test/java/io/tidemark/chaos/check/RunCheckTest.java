@@ -1,0 +1,288 @@
+package io.tidemark.chaos.check;
+
+import static io.tidemark.chaos.check.ScriptedRun.BOTH;
+import static io.tidemark.chaos.check.ScriptedRun.ONE;
+import static io.tidemark.chaos.check.ScriptedRun.SHORT;
+import static io.tidemark.chaos.check.ScriptedRun.TWO;
+import static io.tidemark.chaos.model.WorkloadPlan.EVENTS;
+import static io.tidemark.chaos.model.WorkloadPlan.KEYED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.tidemark.chaos.model.FaultSpan.Harm;
+import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.ProcessExit;
+import io.tidemark.chaos.model.Promises;
+import io.tidemark.chaos.model.Promises.Durability;
+import io.tidemark.chaos.model.Recording;
+import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.checker.Standing;
+import io.tidemark.history.Phase;
+import io.tidemark.history.SendMode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each check of a run, shown to fail on a folder that differs from a passing one in that point alone. */
+final class RunCheckTest {
+    @TempDir
+    Path directory;
+
+    private ScriptedRun run;
+
+    @BeforeEach
+    void begin() throws IOException {
+        run = new ScriptedRun(directory, SHORT);
+    }
+
+    @Test
+    void shouldPassARunWithoutAnomaliesAndStoreItsVerdict() {
+        run.fault("kill", ONE, Harm.NONE);
+        RunVerdict verdict = run.finish();
+
+        assertThat(verdict.exitCode()).isZero();
+        assertThat(verdict.findings()).isEmpty();
+        assertThat(RunCheck.stored(run.folder)).isEqualTo(verdict);
+        assertThat(directory.resolve("history.edn")).content().contains(":f :send");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ACKS_ALL,ALL,1", "ACKS_ALL,LEADER,0", "ACKS_LEADER,LEADER,1", "ACKS_LEADER,NONE,0", "MAY_LOSE,ALL,0"})
+    void shouldFailOnALossOnlyIfTheRecordWasPromised(Durability durability, SendMode.Acks acks, int exitCode)
+            throws IOException {
+        promise(SHORT.with(durability));
+        run.send(new SendMode(acks, SendMode.Idempotence.OFF), Phase.OK);
+        run.loseLastRecord();
+        RunVerdict verdict = run.finish();
+
+        assertThat(verdict.exitCode()).isEqualTo(exitCode);
+        assertThat(verdict.findings()).extracting(Finding::kind).contains("unseen");
+    }
+
+    @Test
+    void shouldMissAnAcknowledgedRecordOfAnOperationThatEndedUnknown() {
+        run.send(SendMode.STRICT, Phase.INFO);
+        run.send(SendMode.STRICT, Phase.INFO);
+        run.loseLastRecord();
+
+        assertThat(illegal(run.finish(), "partly-acked-unseen")).containsExactly("chaos-events-0: value 2, offset 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Recording.STUCK, Recording.CLIENT_ERROR, Recording.EXPECTATION_FAILED})
+    void shouldFailOnWhatTheRunNoted(String note) {
+        run.recording.history().note(note, List.of("why"));
+
+        assertThat(illegal(run.finish(), note)).singleElement().asString().contains("why");
+    }
+
+    @Test
+    void shouldFindAHighWatermarkThatFallsWithoutDamage() {
+        run.fault("bit-flip", ONE, Harm.DAMAGED_FILES);
+        run.sample(1, 1, 0, BOTH, 5);
+        run.sample(1, 1, 0, BOTH, 4);
+        run.fault("bit-flip", TWO, Harm.DAMAGED_FILES);
+
+        assertThat(illegal(run.finish(), "high-watermark-fell"))
+                .hasSize(4)
+                .allMatch(text -> text.endsWith("on broker-2: from 5 to 4"));
+    }
+
+    @Test
+    void shouldLetANewProcessAndANewReplicaBeginLower() {
+        run.sample(1, 1, 0, BOTH, 5);
+        run.sample(2, 1, 0, BOTH, 4);
+        run.sample(2, 1, 0, BOTH, -1);
+        run.sample(2, 1, 0, BOTH, 0);
+
+        assertThat(run.finish().findings()).isEmpty();
+    }
+
+    @Test
+    void shouldFindTwoLeadersOfOneEpoch() {
+        run.sample(1, 1, 3, BOTH, 0);
+        run.sample(1, -1, 3, BOTH, 0);
+        run.sample(1, 2, 3, BOTH, 0);
+
+        assertThat(illegal(run.finish(), "two-leaders"))
+                .hasSize(4)
+                .contains("chaos-events-0: brokers [1, 2] in leader epoch 3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"90000,0", "90001,1"})
+    void shouldHoldTheRecoveryToItsLimit(long recoveryMs, int exitCode) {
+        run.sample(1, 1, 0, BOTH, 0);
+        run.recording.healed();
+        run.send();
+        run.sample(1, 1, 0, List.of(1), 0);
+        run.pass(recoveryMs - 2);
+        run.sample(1, 1, 0, BOTH, 0);
+        RunVerdict verdict = run.drain();
+
+        assertThat(verdict.totals().recoveryMs()).isEqualTo(recoveryMs);
+        assertThat(verdict.exitCode()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void shouldNotTakeAClusterThatAcknowledgesNothingForRecovered() {
+        run.send();
+        run.recording.healed();
+        run.sample(1, 1, 0, BOTH, 0);
+
+        assertThat(illegal(run.drain(), "not-recovered"))
+                .singleElement()
+                .asString()
+                .contains("all writable: never");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,3,0,false,0", "2,3,0,false,1", "1,1,0,false,1", "1,3,11000,false,1", "2,137,0,true,0"})
+    void shouldExcuseAnExitOnlyByThatBrokersDiskAtThatTime(
+            int broker, int status, long laterMs, boolean requested, int exitCode) {
+        run.fault("full-disk", ONE, Harm.FAILING_DISK);
+        run.pass(laterMs);
+        run.recording.exited(
+                new ProcessExit(new Host(Host.Role.BROKER, broker), run.recording.nowNanos(), status, requested));
+
+        assertThat(run.finish().exitCode()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void shouldExcuseOnlyTheErrorsThatFitABrokersFaults() throws IOException {
+        run.fault("full-disk", ONE, Harm.FAILING_DISK);
+        run.fault("bit-flip", TWO, Harm.DAMAGED_FILES);
+        String log = """
+                10:00 ERROR [a] LogScrub x cannot be read
+                java.io.IOException: injected
+                10:01 ERROR [a] LogHealth damaged from offset 3
+                10:02 ERROR [a] FailureRouter a task failed
+                java.lang.NullPointerException
+                """;
+        Files.writeString(run.folder.log(ONE), log);
+        Files.writeString(run.folder.log(TWO), log);
+        Files.writeString(run.folder.logs().resolve("broker-2.out"), "Exception in thread \"a\"\n");
+
+        assertThat(illegal(run.finish(), "log-error"))
+                .map(text -> text.substring(0, text.indexOf(": ")))
+                .containsExactlyInAnyOrder(
+                        "broker-1.log:3", "broker-1.log:4", "broker-2.log:1", "broker-2.log:4", "broker-2.out:1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({EVENTS + ",0,b", EVENTS + ",1,a", KEYED + ",0,b", KEYED + ",1,a"})
+    void shouldFindReplicasThatDiffer(String topic, int epoch, String value) throws IOException {
+        run.store(ONE, topic, 0, 0, "a");
+        run.store(TWO, topic, 0, epoch, value);
+
+        assertThat(illegal(run.finish(), "replicas-differ"))
+                .singleElement()
+                .asString()
+                .startsWith(topic + "-0");
+    }
+
+    @Test
+    void shouldFindAnInSyncReplicaWithoutFiles() throws IOException {
+        run.store(ONE, EVENTS, 0, 0, "a");
+
+        assertThat(illegal(run.finish(), "replicas-differ"))
+                .singleElement()
+                .asString()
+                .endsWith("broker 2 has nothing");
+    }
+
+    @Test
+    void shouldLetReplicasDifferByCompactionAndAboveTheHighWatermark() throws IOException {
+        run.store(ONE, KEYED, 0, 0, "old");
+        run.store(ONE, KEYED, 1, 0, "new");
+        run.store(TWO, KEYED, 1, 0, "new");
+        run.store(ONE, EVENTS, 10, 0, "uncommitted");
+        RunVerdict verdict = run.finish();
+
+        assertThat(verdict.findings()).isEmpty();
+        assertThat(verdict.totals().comparedBatches()).isEqualTo(4);
+    }
+
+    @Test
+    void shouldFindDamageThatWasNeverHealed() throws IOException {
+        Path flipped = run.store(ONE, EVENTS, 0, 0, "a");
+        byte[] bytes = Files.readAllBytes(flipped);
+        Files.write(run.store(TWO, EVENTS, 0, 0, "a"), Arrays.copyOf(bytes, bytes.length - 1));
+        bytes[bytes.length - 2] ^= 1;
+        Files.write(flipped, bytes);
+
+        assertThat(illegal(run.finish(), "replica-damaged")).hasSize(2);
+    }
+
+    @Test
+    void shouldCallARunInWhichTooLittleHappenedInconclusive() throws IOException {
+        promise(Promises.STANDARD);
+        run.sample(1, 1, 0, BOTH, 0);
+        RunVerdict verdict = run.finish();
+
+        assertThat(verdict.exitCode()).isEqualTo(2);
+        assertThat(verdict.shortfalls())
+                .containsExactly(
+                        "faults: 0, needed: 4",
+                        "acknowledged records: 1, needed: 10000",
+                        "leader changes: 0, needed: 1");
+    }
+
+    @Test
+    void shouldPassARunThatJustReachesTheMinimum() throws IOException {
+        promise(SHORT.with(new Promises.Minimum(1, 1, 4)));
+        run.sample(1, 2, 0, BOTH, 0);
+        run.fault("kill", TWO, Harm.NONE);
+
+        assertThat(run.finish().exitCode()).isZero();
+    }
+
+    @Test
+    void shouldNeitherPassNorFailAnInterruptedRun() {
+        run.send();
+
+        assertThat(run.check().exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotPassWithoutLogsOrFiles() throws IOException {
+        Files.delete(run.folder.log(ONE));
+        Files.delete(run.folder.data(TWO));
+
+        assertThat(run.finish().shortfalls())
+                .containsExactly("logs/broker-1.log is missing", "data/broker-2 is missing");
+    }
+
+    @Test
+    void shouldNameTheFileThatMakesNoSense() throws IOException {
+        Files.writeString(directory.resolve("faults.jsonl"), "{\"hosts\":[\"toaster\"]}\n");
+
+        assertThatIllegalArgumentException().isThrownBy(run::finish).withMessageContaining("faults.jsonl, line 1");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> RunCheck.check(new RunFolder(run.folder.logs())))
+                .withMessageContaining("run.json is missing");
+    }
+
+    private void promise(Promises promises) throws IOException {
+        run.recording.close();
+        run = new ScriptedRun(directory, promises);
+    }
+
+    /** The illegal examples of a run that must have failed by that kind alone. */
+    private static List<String> illegal(RunVerdict verdict, String kind) {
+        assertThat(verdict.illegalKinds()).containsExactly(kind);
+        assertThat(verdict.exitCode()).isEqualTo(1);
+        return verdict.findings().get(0).examples().stream()
+                .filter(example -> example.standing() == Standing.BAD)
+                .map(Finding.Example::text)
+                .toList();
+    }
+}
