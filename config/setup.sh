@@ -151,6 +151,27 @@ build_distribution() {
   say "built in $((SECONDS - started)) s"
 }
 
+# Whether the classes of simulator and chaos harness stand, with what they run on, and nothing that goes into them is newer.
+system_tests_are_current() {
+  local module=$root/system-tests
+  is_current && [ -e "$module/target/sim.stamp" ] && [ -e "$module/target/classes/io/tidemark/sim/cli/SimMain.class" ] &&
+    [ -z "$(find "$module/pom.xml" "$module/src/main" -newer "$module/target/sim.stamp" -print -quit)" ]
+}
+
+# Builds them unless they do.
+require_system_tests() {
+  local began
+  if system_tests_are_current; then return; fi
+  lock_builds
+  if ! system_tests_are_current; then
+    require_tools
+    began=$(now)
+    build_distribution deploy,system-tests
+    touch -d "@$began" "$root/system-tests/target/sim.stamp"
+  fi
+  unlock_builds
+}
+
 # Lets the command line start in half the time; it works without.
 archive_classes() {
   say "  preparing the command line for a quick start"

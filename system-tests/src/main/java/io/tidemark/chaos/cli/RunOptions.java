@@ -1,0 +1,93 @@
+package io.tidemark.chaos.cli;
+
+import io.tidemark.chaos.cluster.ClusterPlan;
+import io.tidemark.chaos.model.WorkloadPlan;
+import io.tidemark.chaos.nemesis.Nemesis;
+import io.tidemark.chaos.schedule.Scenario;
+import io.tidemark.chaos.schedule.Schedule;
+import io.tidemark.runtime.SystemRandomness;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that make a schedule. */
+final class RunOptions {
+    private static final Duration DEFAULT_DURATION = Duration.ofMinutes(3);
+    private static final Duration MAX_DURATION = Duration.ofHours(6);
+    private static final Pattern DURATION = Pattern.compile("[1-9]\\d{0,5}[smh]");
+
+    @Option(names = "--scenario", paramLabel = "NAME", description = "One of those that 'list' shows.")
+    private Scenario scenario = Scenario.RANDOM;
+
+    @Option(names = "--random", description = "A random mix of all nemeses (the default).")
+    private boolean random;
+
+    @Option(
+            names = "--nemeses",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Use only these, in a mix or in each-nemesis.")
+    private List<Nemesis> nemeses = new ArrayList<>();
+
+    @Option(names = "--seed", paramLabel = "S", description = "Decides the schedule (default: drawn and printed).")
+    private long seed = new SystemRandomness().nextInt(Integer.MAX_VALUE);
+
+    @Option(names = "--duration", paramLabel = "D", description = "Of a mix, such as 90s, 10m or 2h (default: 3m).")
+    private @Nullable String duration;
+
+    @Option(names = "--brokers", paramLabel = "N", description = "3 to 9 (default: 3).")
+    private int brokers = 3;
+
+    @Option(names = "--zookeepers", paramLabel = "M", description = "1, 3 or 5 (default: 3).")
+    private int zookeepers = 3;
+
+    @Option(names = "--network", paramLabel = "KIND", description = "proxy (the default), or netns as root.")
+    private ClusterPlan.NetworkKind network = ClusterPlan.NetworkKind.PROXY;
+
+    @Option(names = "--disks", paramLabel = "KIND", description = "injected (the default), or mounted as root.")
+    private ClusterPlan.DiskKind disks = ClusterPlan.DiskKind.INJECTED;
+
+    @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
+    private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
+
+    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting of all brokers; may be repeated.")
+    private Map<String, String> configs = new TreeMap<>();
+
+    @Option(names = "--jvm-options", paramLabel = "FLAGS", description = "Of the brokers (default: ${DEFAULT-VALUE}).")
+    private String jvmOptions = ClusterPlan.SMALL_JVM;
+
+    /** Throws {@link IllegalArgumentException} for options that are out of range or contradict each other. */
+    Schedule schedule() {
+        require(!random || scenario == Scenario.RANDOM, "--random and --scenario exclude each other");
+        require(duration == null || scenario.isMix(), scenario + " takes as long as its script: leave out --duration");
+        require(
+                nemeses.isEmpty() || !scenario.nemeses().isEmpty(),
+                scenario + " has its own faults: leave out --nemeses");
+        List<String> flags =
+                Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
+        ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags);
+        List<Nemesis> chosen = nemeses.isEmpty() ? scenario.nemeses() : nemeses;
+        return scenario.schedule(seed, duration == null ? DEFAULT_DURATION : parse(duration), chosen, rate, cluster);
+    }
+
+    private static Duration parse(String text) {
+        require(DURATION.matcher(text).matches(), "--duration takes a time such as 90s, 10m or 2h, not " + text);
+        Duration parsed = Duration.parse("PT" + text);
+        require(
+                parsed.compareTo(MAX_DURATION) <= 0,
+                "--duration is at most " + MAX_DURATION.toHours() + "h: make several runs");
+        return parsed;
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The {@code tidemark-chaos} command line. */
+package io.tidemark.chaos.cli;

@@ -1,0 +1,184 @@
+package io.tidemark.chaos.cluster;
+
+import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.Recording;
+import io.tidemark.cli.dev.Pause;
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.ClusterHealth;
+import io.tidemark.client.net.Metadata;
+import io.tidemark.model.Endpoint;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** The running processes of a run and their watchdog. Thread-safe. What it asks the brokers passes no faulty link. */
+public final class Cluster implements AutoCloseable {
+    private static final Duration START_PATIENCE = Duration.ofMinutes(3);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final long WATCH_INTERVAL_MS = 50;
+
+    private final ClusterPlan plan;
+    private final Testbed testbed;
+    private final Deployment deployment;
+    private final Map<Host, Server> servers = new HashMap<>();
+    private final Map<Host, Admin> admins = new HashMap<>();
+    private final ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
+    private final Future<?> watching;
+
+    /** Configures a cluster of the distribution in {@code home}; starts no process. */
+    public Cluster(Path home, ClusterPlan plan, Testbed testbed, Recording recording) {
+        this.plan = plan;
+        this.testbed = testbed;
+        this.deployment = new Deployment(home, plan, testbed);
+        for (Host host : plan.servers()) {
+            servers.put(host, new Server(host, deployment.install(host), testbed, recording));
+        }
+        for (Host broker : brokers()) {
+            admins.put(broker, Tidemark.admin(new Admin.Settings(List.of(client(broker)), CALL_TIMEOUT)));
+        }
+        watching = watchdog.scheduleWithFixedDelay(
+                () -> servers.values().forEach(Server::watch), 0, WATCH_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Starts all processes and waits for the cluster to form; throws {@link IllegalStateException} if it does not. */
+    public void start() {
+        plan.servers().forEach(host -> server(host).release());
+        BooleanSupplier formed = () -> {
+            plan.servers().forEach(this::requireRunning);
+            return isHealthy();
+        };
+        if (!await(formed, START_PATIENCE)) {
+            throw new IllegalStateException("the cluster did not form within " + START_PATIENCE.toSeconds()
+                    + " s: see the logs in " + testbed.folder().root());
+        }
+    }
+
+    /** What it is made of. */
+    public ClusterPlan plan() {
+        return plan;
+    }
+
+    /** Its network and disks. */
+    public Testbed testbed() {
+        return testbed;
+    }
+
+    /** The hosts of its brokers, by id. */
+    public List<Host> brokers() {
+        return plan.hosts(Host.Role.BROKER);
+    }
+
+    /** The processes of a broker's or ZooKeeper server's host. */
+    public Server server(Host host) {
+        return Objects.requireNonNull(servers.get(host));
+    }
+
+    /** Where the workload connects, over links that faults strike. */
+    public List<Endpoint> bootstrap() {
+        return brokers().stream().map(deployment::advertised).toList();
+    }
+
+    /** A broker's client listener itself. */
+    public Endpoint client(Host broker) {
+        return Deployment.endpoint(deployment.listeners(broker).client());
+    }
+
+    /** A broker's HTTP listener. */
+    public Endpoint http(Host broker) {
+        return Deployment.endpoint(deployment.listeners(broker).auxiliary());
+    }
+
+    /** The cluster as the latest controller sees it, or else as another broker does; {@link Metadata#NONE} if nobody answers. */
+    public Metadata view() {
+        return views().stream()
+                .max(Comparator.comparingInt(Metadata::controllerEpoch)
+                        .thenComparing(view -> view.answeredBy() == view.controllerId()))
+                .orElse(Metadata.NONE);
+    }
+
+    /** Makes an operator's call at the controller; empty if it failed or its outcome is unknown, as is usual among faults. */
+    public <T> Optional<T> operate(Function<Admin, CompletableFuture<T>> call) {
+        return Optional.ofNullable(admins.get(new Host(Host.Role.BROKER, view().controllerId())))
+                .flatMap(admin -> answer(call.apply(admin)));
+    }
+
+    /** Whether every broker has joined the cluster, in sync or not. */
+    public boolean isUp() {
+        return views().size() == plan.brokers();
+    }
+
+    /** Whether every broker has joined, all agree, and every replica is in sync. */
+    public boolean isHealthy() {
+        List<Metadata> views = views();
+        SortedMap<Integer, ClusterHealth.Statement> statements = new TreeMap<>();
+        views.forEach(view -> statements.put(view.answeredBy(), new ClusterHealth.Statement.Said(view)));
+        return views.size() == plan.brokers()
+                && views.get(0).brokers().size() == plan.brokers()
+                && ClusterHealth.of(views.get(0).brokers(), statements).isHealthy();
+    }
+
+    /** Whether a condition came to hold within the limit; it is tested a few times a second. */
+    public boolean await(BooleanSupplier condition, Duration limit) {
+        return Pause.until(
+                () -> {
+                    if (watching.isDone()) {
+                        throw new IllegalStateException("the watchdog could not record or restart a process");
+                    }
+                    Pause.rest(POLL_INTERVAL);
+                    return condition.getAsBoolean();
+                },
+                limit);
+    }
+
+    /** Kills these servers at the same moment, and holds them down. */
+    public void kill(List<Host> hosts) {
+        hosts.stream().map(host -> server(host).kill()).toList().forEach(CompletableFuture::join);
+    }
+
+    /** Kills what still runs. */
+    @Override
+    public void close() {
+        watchdog.shutdown();
+        kill(plan.servers());
+        admins.values().forEach(Admin::close);
+    }
+
+    private void requireRunning(Host host) {
+        if (server(host).pid().isEmpty()) {
+            throw new IllegalStateException(host + " ended while it started: see " + deployment.output(host));
+        }
+    }
+
+    private List<Metadata> views() {
+        List<CompletableFuture<Metadata>> asked = brokers().stream()
+                .filter(broker -> server(broker).pid().isPresent())
+                .map(broker -> Objects.requireNonNull(admins.get(broker)).describeClusterAt(client(broker)))
+                .toList();
+        return asked.stream()
+                .flatMap(call -> answer(call).stream())
+                .filter(view -> view.brokers().containsKey(view.answeredBy()))
+                .toList();
+    }
+
+    private static <T> Optional<T> answer(CompletableFuture<T> call) {
+        return call.thenApply(Optional::of)
+                .exceptionally(failure -> Optional.empty())
+                .join();
+    }
+}

@@ -1,0 +1,81 @@
+package io.tidemark.chaos.cluster;
+
+import io.tidemark.chaos.model.Host;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * What a cluster is made of.
+ *
+ * @param brokerConfigs settings of all brokers that replace the harness's own
+ * @param jvmOptions of each broker
+ */
+public record ClusterPlan(
+        int brokers,
+        int zookeepers,
+        NetworkKind network,
+        DiskKind disks,
+        Map<String, String> brokerConfigs,
+        List<String> jvmOptions) {
+    /** For a JVM that starts often and shares a small machine with many others. */
+    public static final String SMALL_JVM = "-Xms96m -Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
+    /** What links the hosts. */
+    public enum NetworkKind {
+        /** A proxy on every link. */
+        PROXY,
+        /** A network namespace for each host; needs root. */
+        NETNS
+    }
+
+    /** What the brokers write to. */
+    public enum DiskKind {
+        /** Directories; faults are injected into the broker's file operations. */
+        INJECTED,
+        /** A file system for each broker; needs root. */
+        MOUNTED
+    }
+
+    /** Throws {@link IllegalArgumentException} for a cluster that the harness does not run. */
+    public ClusterPlan {
+        if (brokers < 3 || brokers > 9) {
+            throw new IllegalArgumentException("a cluster has 3 to 9 brokers, not " + brokers);
+        }
+        if (!List.of(1, 3, 5).contains(zookeepers)) {
+            throw new IllegalArgumentException("an ensemble has 1, 3 or 5 ZooKeeper servers, not " + zookeepers);
+        }
+        Objects.requireNonNull(network, "network");
+        Objects.requireNonNull(disks, "disks");
+        brokerConfigs = Collections.unmodifiableMap(new TreeMap<>(brokerConfigs));
+        jvmOptions = List.copyOf(jvmOptions);
+    }
+
+    /** The hosts of one role, by id. */
+    public List<Host> hosts(Host.Role role) {
+        if (role == Host.Role.CLIENT) {
+            return List.of(Host.CLIENTS);
+        }
+        int count = role == Host.Role.BROKER ? brokers : zookeepers;
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(id -> new Host(role, id))
+                .toList();
+    }
+
+    /** ZooKeeper's hosts, then the brokers'. */
+    public List<Host> servers() {
+        return Stream.concat(hosts(Host.Role.ZOOKEEPER).stream(), hosts(Host.Role.BROKER).stream())
+                .toList();
+    }
+
+    /** The same with further settings of the brokers, where it has none of its own. */
+    public ClusterPlan withDefaults(Map<String, String> defaults) {
+        Map<String, String> merged = new TreeMap<>(defaults);
+        merged.putAll(brokerConfigs);
+        return new ClusterPlan(brokers, zookeepers, network, disks, merged, jvmOptions);
+    }
+}

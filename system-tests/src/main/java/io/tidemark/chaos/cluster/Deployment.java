@@ -1,0 +1,202 @@
+package io.tidemark.chaos.cluster;
+
+import io.tidemark.chaos.broker.ChaosBroker;
+import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.network.Network;
+import io.tidemark.model.Endpoint;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The addresses, configuration files and command lines of a cluster's processes. */
+final class Deployment {
+    private final Path home;
+    private final ClusterPlan plan;
+    private final Testbed testbed;
+    private final Map<Host, Listeners> listeners = new HashMap<>();
+
+    /** @param auxiliary HTTP of a broker, leader election of a ZooKeeper server */
+    record Listeners(InetSocketAddress client, InetSocketAddress peer, InetSocketAddress auxiliary) {}
+
+    Deployment(Path home, ClusterPlan plan, Testbed testbed) {
+        this.home = home;
+        this.plan = plan;
+        this.testbed = testbed;
+        Network network = testbed.network();
+        for (Host host : plan.servers()) {
+            listeners.put(
+                    host,
+                    new Listeners(
+                            network.listenAddress(host), network.listenAddress(host), network.listenAddress(host)));
+        }
+    }
+
+    Listeners listeners(Host host) {
+        return Objects.requireNonNull(listeners.get(host));
+    }
+
+    Endpoint advertised(Host broker) {
+        return route(Host.CLIENTS, listeners(broker).client());
+    }
+
+    static Endpoint endpoint(InetSocketAddress address) {
+        return new Endpoint(address.getHostString(), address.getPort());
+    }
+
+    /** Writes a host's configuration, and returns what starts its process. */
+    ProcessBuilder install(Host host) {
+        Path root = testbed.folder().root();
+        Path config = root.resolve("conf").resolve(host + ".properties");
+        List<String> command = new ArrayList<>(testbed.network().commandPrefix(host));
+        command.addAll(java(host, root.resolve("logs")));
+        if (host.role() == Host.Role.BROKER) {
+            write(config, lines(brokerSettings(host)));
+            command.addAll(plan.jvmOptions());
+            command.addAll(List.of(
+                    ChaosBroker.class.getName(),
+                    testbed.disks().switches(host).directory().toString(),
+                    "--config"));
+        } else {
+            write(config, lines(zooKeeperSettings(host)));
+            write(testbed.folder().data(host).resolve("myid"), List.of(Integer.toString(host.id())));
+            command.addAll(List.of(ClusterPlan.SMALL_JVM.split(" ")));
+            command.add("org.apache.zookeeper.server.quorum.QuorumPeerMain");
+        }
+        command.add(config.toString());
+        return new ProcessBuilder(command)
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(output(host).toFile()));
+    }
+
+    /** Standard output and error of a host's processes. */
+    Path output(Host host) {
+        return testbed.folder().log(host).resolveSibling(host + ".out");
+    }
+
+    private List<String> java(Host host, Path logs) {
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                // A killed JVM would leave its performance data in /tmp, and the native libraries that it unpacked.
+                "-XX:-UsePerfData",
+                "-Djava.io.tmpdir=" + logs,
+                // Not ExitOnOutOfMemoryError, whose status 3 would pass for a storage failure.
+                "-XX:+CrashOnOutOfMemoryError",
+                "-XX:-CreateCoredumpOnCrash",
+                "-Dfile.encoding=UTF-8",
+                "-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider",
+                "-Dslf4j.internal.verbosity=WARN",
+                "-Dlogback.configurationFile=" + home.resolve("conf/logback-server.xml"),
+                "-Dtidemark.log.dir=" + logs,
+                "-Dtidemark.log.name=" + host,
+                "-cp",
+                home.resolve("lib/*") + File.pathSeparator + harnessClasses());
+    }
+
+    private Map<String, String> brokerSettings(Host host) {
+        Listeners own = listeners(host);
+        Map<String, String> settings = new TreeMap<>();
+        // What takes minutes in production must happen within one fault.
+        settings.put("replica.lag.time.max.ms", "5000");
+        settings.put("leader.imbalance.check.interval.ms", "20000");
+        settings.put("controlled.shutdown.retry.backoff.ms", "500");
+        settings.put("log.cleaner.backoff.ms", "2000");
+        settings.put("log.cleaner.dedupe.buffer.size", "4194304");
+        settings.put("log.segment.delete.delay.ms", "5000");
+        settings.put("log.scrub.bytes.per.second", "16777216");
+        settings.putAll(plan.brokerConfigs());
+        settings.put("broker.id", Integer.toString(host.id()));
+        settings.put("log.dirs", testbed.disks().logDirectory(host).toString());
+        settings.put("listeners", "client://" + endpoint(own.client()));
+        settings.put("advertised.listeners", "client://" + advertised(host));
+        settings.put("peer.listeners", "peer://" + endpoint(own.peer()));
+        settings.put("http.listeners", "http://" + endpoint(own.auxiliary()));
+        settings.put(
+                "zookeeper.connect",
+                others(
+                        host,
+                        Host.Role.ZOOKEEPER,
+                        other -> route(host, other.client()).toString()));
+        settings.put(
+                "peer.endpoints.override",
+                others(host, Host.Role.BROKER, other -> endpoint(other.peer()) + "=" + route(host, other.peer())));
+        return settings;
+    }
+
+    private Map<String, String> zooKeeperSettings(Host host) {
+        Listeners own = listeners(host);
+        Map<String, String> settings = new TreeMap<>();
+        settings.put("dataDir", testbed.folder().data(host).toString());
+        settings.put("clientPortAddress", own.client().getHostString());
+        settings.put("clientPort", Integer.toString(own.client().getPort()));
+        settings.put("tickTime", "500");
+        settings.put("initLimit", "20");
+        settings.put("syncLimit", "10");
+        settings.put("maxSessionTimeout", "60000");
+        settings.put("maxClientCnxns", "0");
+        // In KiB. Each start begins a transaction log, of 64 MiB otherwise.
+        settings.put("preAllocSize", "256");
+        settings.put("admin.enableServer", "false");
+        for (Host member : plan.hosts(Host.Role.ZOOKEEPER)) {
+            Function<InetSocketAddress, Endpoint> dialled =
+                    member.equals(host) ? Deployment::endpoint : address -> route(host, address);
+            Listeners its = listeners(member);
+            settings.put(
+                    "server." + member.id(),
+                    dialled.apply(its.peer()) + ":"
+                            + dialled.apply(its.auxiliary()).port());
+        }
+        return settings;
+    }
+
+    private String others(Host host, Host.Role role, Function<Listeners, String> entry) {
+        return plan.hosts(role).stream()
+                .filter(other -> !other.equals(host))
+                .map(this::listeners)
+                .map(entry)
+                .collect(Collectors.joining(","));
+    }
+
+    private Endpoint route(Host from, InetSocketAddress listener) {
+        return endpoint(testbed.network().route(from, listener));
+    }
+
+    private static Path harnessClasses() {
+        try {
+            return Path.of(ChaosBroker.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException("cannot tell where the harness's classes are", e);
+        }
+    }
+
+    private static List<String> lines(Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .map(entry -> entry.getKey() + "=" + entry.getValue())
+                .toList();
+    }
+
+    private static void write(Path file, List<String> lines) {
+        try {
+            Files.createDirectories(file.getParent());
+            Files.write(file, lines);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + file, e);
+        }
+    }
+}

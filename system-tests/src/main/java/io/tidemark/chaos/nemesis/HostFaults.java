@@ -1,0 +1,82 @@
+package io.tidemark.chaos.nemesis;
+
+import io.tidemark.chaos.cluster.Server;
+import io.tidemark.chaos.disk.DiskFault;
+import io.tidemark.chaos.disk.Disks;
+import io.tidemark.chaos.model.Host;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/** Faults of a host's process, clock and disk. */
+final class HostFaults {
+    /** Below {@code log.message.timestamp.after.max.ms}, beyond which a broker rightly refuses every record. */
+    private static final int MAX_JUMP_SECONDS = 3_000;
+
+    private HostFaults() {}
+
+    static Optional<ActiveFault> kill(Strike strike) {
+        strike.cluster().kill(strike.hosts());
+        return down(strike, "SIGKILL");
+    }
+
+    static Optional<ActiveFault> stop(Strike strike) {
+        strike.eachServer(Server::stop);
+        return down(strike, "SIGTERM");
+    }
+
+    static Optional<ActiveFault> pause(Strike strike) {
+        if (strike.hosts().stream()
+                .allMatch(host -> strike.cluster().server(host).pid().isEmpty())) {
+            return Optional.empty();
+        }
+        strike.eachServer(Server::pause);
+        return ActiveFault.of("SIGSTOP", () -> strike.eachServer(Server::resume));
+    }
+
+    static Optional<ActiveFault> jumpClock(Strike strike) {
+        Disks disks = strike.cluster().testbed().disks();
+        Consumer<Duration> offset =
+                by -> strike.hosts().forEach(host -> disks.switches(host).offsetClock(by));
+        int seconds = strike.random().nextInt(-MAX_JUMP_SECONDS, MAX_JUMP_SECONDS);
+        offset.accept(Duration.ofSeconds(seconds));
+        return ActiveFault.of("wall clock off by " + seconds + " s", () -> offset.accept(Duration.ZERO));
+    }
+
+    static Optional<ActiveFault> failDisk(Strike strike, DiskFault fault) {
+        Disks disks = strike.cluster().testbed().disks();
+        strike.hosts().forEach(host -> disks.fail(host, fault));
+        // A read-only file system is mended by mounting it anew, which an open file would prevent.
+        List<Host> remounted = fault == DiskFault.READ_ONLY ? strike.hosts() : List.of();
+        return ActiveFault.of("disk is " + fault, () -> {
+            strike.cluster().kill(remounted);
+            strike.hosts().forEach(disks::heal);
+            remounted.forEach(host -> strike.cluster().server(host).release());
+        });
+    }
+
+    static Optional<ActiveFault> wipe(Strike strike) {
+        return damage(strike, (disks, host) -> {
+            disks.wipe(host);
+            return Optional.of("emptied the log directory of " + host);
+        });
+    }
+
+    /** Kills the brokers and alters their files; {@code damage} says what it did. */
+    static Optional<ActiveFault> damage(Strike strike, BiFunction<Disks, Host, Optional<String>> damage) {
+        strike.cluster().kill(strike.hosts());
+        List<String> details = new ArrayList<>();
+        for (Host host : strike.hosts()) {
+            details.add(
+                    damage.apply(strike.cluster().testbed().disks(), host).orElse(host + " had no records to damage"));
+        }
+        return down(strike, String.join("; ", details));
+    }
+
+    private static Optional<ActiveFault> down(Strike strike, String detail) {
+        return ActiveFault.of(detail, () -> strike.eachServer(Server::release));
+    }
+}

@@ -1,0 +1,131 @@
+package io.tidemark.chaos.nemesis;
+
+import io.tidemark.chaos.disk.DiskFault;
+import io.tidemark.chaos.model.FaultSpan.Harm;
+import io.tidemark.chaos.model.Host;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The kinds of faults (REQUIREMENTS section 3). */
+public enum Nemesis {
+    KILL(Family.PROCESS, "kill -9, and a start when it is healed"),
+    PAUSE(Family.PROCESS, "SIGSTOP for longer than the ZooKeeper session"),
+    RESTART(Family.BROKER, "a clean stop, and a start when it is healed"),
+    CLOCK_JUMP(Family.PROCESS, "the wall clock jumps by up to 50 minutes either way, and back"),
+    PARTITION(Family.BROKER, "a broker is cut off from all servers; clients still reach it"),
+    PARTITION_PEERS(Family.BROKER, "a broker is cut off from the other brokers only"),
+    PARTITION_HALVES(Family.CLUSTER, "brokers and ZooKeeper servers are split into two sides"),
+    PARTITION_MAJORITIES(Family.CLUSTER, "each broker reaches a majority, but not the same one"),
+    PARTITION_ONE_WAY(Family.BROKER, "what a broker sends to other brokers is dropped"),
+    PARTITION_ZOOKEEPER(Family.PROCESS, "brokers are cut off from ZooKeeper only, for a time of any length"),
+    PARTITION_CLIENTS(Family.BROKER, "a broker is cut off from the clients only"),
+    SLOW_LINKS(Family.BROKER, "delay, jitter and a rate limit on all links of a broker"),
+    LOSSY_LINKS(Family.BROKER, "packet loss on all links of a broker"),
+    DISK_FULL(Family.FAILING_DISK, "the disk has no space left"),
+    DISK_READ_ONLY(Family.FAILING_DISK, "the log directory becomes read-only"),
+    DISK_FAILING(Family.FAILING_DISK, "forces and reads fail"),
+    DISK_SLOW(Family.BROKER, "writes and forces are slow"),
+    BIT_FLIP(Family.DATA_LOSS, "kill -9, then one bit of a segment is flipped"),
+    TRUNCATE(Family.DATA_LOSS, "kill -9, then a segment is cut short"),
+    WIPE(Family.DATA_LOSS, "kill -9, then the log directory is emptied"),
+    POWER_LOSS(Family.DATA_LOSS, "kill -9, unforced writes are lost, and the boot id changes"),
+    SESSION_LOSS(Family.PROCESS, "brokers are cut off from ZooKeeper until their sessions have expired"),
+    ZOOKEEPER_KILL(Family.ZOOKEEPER, "kill -9 of a member, of the quorum or of the ensemble"),
+    ZOOKEEPER_PAUSE(Family.ZOOKEEPER, "SIGSTOP of the same"),
+    ZOOKEEPER_SLOW(Family.ZOOKEEPER, "slow links to the same"),
+    CLIENT_CRASH(Family.CLUSTER, "a producer or consumer ends abruptly, and a new one takes its place"),
+    ROLLING_RESTART(Family.OPERATION, "each broker restarts cleanly, once the one before is in sync"),
+    REASSIGNMENT(Family.OPERATION, "a replica moves to a spare broker, or is dropped if there is none; then back"),
+    LEADER_TRANSFER(Family.OPERATION, "a follower is made leader"),
+    ELECTION(Family.OPERATION, "preferred leaders are elected, and the controller resigns"),
+    TOPIC_CHURN(Family.OPERATION, "a topic is created, and deleted when it is healed"),
+    CONFIG_CHANGE(Family.OPERATION, "a topic's min ISR, flush or roll setting changes, and changes back");
+
+    /** Nemeses that are aimed and mixed alike, in the order in which they strike within a random round. */
+    public enum Family {
+        /** An operator's doing: it needs a controller, so it comes first and is undone last. */
+        OPERATION,
+        CLUSTER,
+        /** Strikes one broker. */
+        BROKER,
+        FAILING_DISK,
+        /** Strikes any number of brokers. */
+        PROCESS,
+        ZOOKEEPER,
+        /** Destroys part of a copy. Records survive that only while the other copies are whole. */
+        DATA_LOSS
+    }
+
+    private final Family family;
+    private final String description;
+
+    Nemesis(Family family, String description) {
+        this.family = family;
+        this.description = description;
+    }
+
+    /** How it is aimed and mixed. */
+    public Family family() {
+        return family;
+    }
+
+    /** One line for a person. */
+    public String description() {
+        return description;
+    }
+
+    /** Among which hosts its target is chosen. */
+    public Host.Role role() {
+        return family == Family.ZOOKEEPER ? Host.Role.ZOOKEEPER : Host.Role.BROKER;
+    }
+
+    /** Which errors of the struck brokers it explains. */
+    public Harm harm() {
+        return switch (family) {
+            case FAILING_DISK -> Harm.FAILING_DISK;
+            case DATA_LOSS -> Harm.DAMAGED_FILES;
+            default -> Harm.NONE;
+        };
+    }
+
+    /** Puts the fault into effect; empty if it found nothing to strike. */
+    public Optional<ActiveFault> strike(Strike strike) {
+        return switch (this) {
+            case KILL, ZOOKEEPER_KILL -> HostFaults.kill(strike);
+            case PAUSE, ZOOKEEPER_PAUSE -> HostFaults.pause(strike);
+            case RESTART -> HostFaults.stop(strike);
+            case CLOCK_JUMP -> HostFaults.jumpClock(strike);
+            case PARTITION -> LinkFaults.isolate(strike, Host.Role.BROKER, Host.Role.ZOOKEEPER);
+            case PARTITION_PEERS -> LinkFaults.isolate(strike, Host.Role.BROKER);
+            case PARTITION_HALVES -> LinkFaults.halves(strike);
+            case PARTITION_MAJORITIES -> LinkFaults.majorities(strike);
+            case PARTITION_ONE_WAY -> LinkFaults.oneWay(strike);
+            case PARTITION_ZOOKEEPER, SESSION_LOSS -> LinkFaults.isolate(strike, Host.Role.ZOOKEEPER);
+            case PARTITION_CLIENTS -> LinkFaults.isolate(strike, Host.Role.CLIENT);
+            case SLOW_LINKS, ZOOKEEPER_SLOW -> LinkFaults.slow(strike);
+            case LOSSY_LINKS -> LinkFaults.lossy(strike);
+            case DISK_FULL -> HostFaults.failDisk(strike, DiskFault.FULL);
+            case DISK_READ_ONLY -> HostFaults.failDisk(strike, DiskFault.READ_ONLY);
+            case DISK_FAILING -> HostFaults.failDisk(strike, DiskFault.FAILING);
+            case DISK_SLOW -> HostFaults.failDisk(strike, DiskFault.SLOW);
+            case BIT_FLIP -> HostFaults.damage(strike, (disks, host) -> disks.flipBit(host, strike.random()));
+            case TRUNCATE -> HostFaults.damage(strike, (disks, host) -> disks.truncate(host, strike.random()));
+            case WIPE -> HostFaults.wipe(strike);
+            case POWER_LOSS ->
+                HostFaults.damage(strike, (disks, host) -> Optional.of(disks.losePower(host, strike.random())));
+            case CLIENT_CRASH -> ActiveFault.momentary(strike.workload().crashClient());
+            case ROLLING_RESTART -> Operations.rollingRestart(strike);
+            case REASSIGNMENT -> Operations.reassign(strike);
+            case LEADER_TRANSFER -> Operations.transferLeader(strike);
+            case ELECTION -> Operations.elect(strike);
+            case TOPIC_CHURN -> Operations.createTopic(strike);
+            case CONFIG_CHANGE -> Operations.changeConfig(strike);
+        };
+    }
+
+    /** The name on the command line and in reports, such as {@code disk-full}. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

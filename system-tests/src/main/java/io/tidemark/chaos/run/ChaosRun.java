@@ -1,0 +1,107 @@
+package io.tidemark.chaos.run;
+
+import io.tidemark.chaos.cluster.Cluster;
+import io.tidemark.chaos.cluster.Testbed;
+import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.Recording;
+import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.chaos.observe.Observer;
+import io.tidemark.chaos.schedule.Scenario;
+import io.tidemark.chaos.schedule.Schedule;
+import io.tidemark.chaos.workload.Workload;
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.runtime.SystemClock;
+import io.tidemark.runtime.SystemRandomness;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** One run, from an empty folder to all that the checks read. However it ends, it leaves no process behind. */
+public final class ChaosRun {
+    private static final Duration SET_UP_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Schedule schedule;
+    private final Cluster cluster;
+    private final Recording recording;
+    private final Consumer<String> progress;
+
+    private ChaosRun(Schedule schedule, Cluster cluster, Recording recording, Consumer<String> progress) {
+        this.schedule = schedule;
+        this.cluster = cluster;
+        this.recording = recording;
+        this.progress = progress;
+    }
+
+    /**
+     * Carries a schedule out on the distribution in {@code home}. Both paths are absolute.
+     *
+     * @param progress gets a line for each step
+     * @throws IllegalArgumentException if {@code home} is no distribution or the folder is not empty
+     * @throws IllegalStateException if the cluster does not start
+     * @throws UncheckedIOException if the machine refuses something
+     */
+    public static void execute(Schedule schedule, Path home, RunFolder folder, Consumer<String> progress) {
+        String[] present = folder.root().toFile().list();
+        if (Files.exists(folder.root()) && (present == null || present.length > 0)) {
+            throw new IllegalArgumentException(
+                    folder.root() + " is not an empty directory: a run needs one of its own");
+        }
+        if (!Files.isRegularFile(home.resolve("bin/tidemark-server"))) {
+            throw new IllegalArgumentException(
+                    home + " is not an unpacked distribution: it has no bin/tidemark-server");
+        }
+        try (Recording recording = Recording.begin(folder, schedule.info(), new SystemClock());
+                Testbed testbed = Testbed.open(folder, schedule.cluster(), schedule.seed());
+                Cluster cluster = new Cluster(home, schedule.cluster(), testbed, recording)) {
+            RunFolder.write(folder.schedule(), schedule);
+            ChaosRun run = new ChaosRun(schedule, cluster, recording, progress);
+            run.setUp();
+            run.torture();
+            run.say("stopping the brokers");
+            cluster.brokers().forEach(broker -> cluster.server(broker).stop());
+            Expectations.unmet(schedule.scenario(), folder).forEach(recording::expectationFailed);
+        }
+    }
+
+    private void setUp() {
+        say("starting the cluster for " + schedule.scenario() + ", seed " + schedule.seed());
+        if (schedule.scenario() == Scenario.PLANTED_EARLY_ACK) {
+            cluster.brokers()
+                    .forEach(
+                            broker -> cluster.testbed().disks().switches(broker).acknowledgeEarly());
+        }
+        cluster.start();
+        try (Admin admin = Tidemark.admin(new Admin.Settings(cluster.bootstrap(), SET_UP_TIMEOUT))) {
+            Workload.createTopics(admin, recording.info().workload());
+        }
+    }
+
+    private void torture() {
+        say("starting the workload");
+        try (Observer observer = Observer.start(recording, schedule.cluster().brokers(), this::observed);
+                Workload workload = Workload.start(recording, cluster.bootstrap(), new SystemRandomness())) {
+            new SchedulePlayer(cluster, workload, recording, this::say).play(schedule);
+            recording.healed();
+            say("all is healed; waiting for the replicas");
+            observer.awaitRecovered();
+            say("reading every partition from its beginning");
+            workload.drain();
+            observer.awaitLevel();
+        }
+    }
+
+    private Optional<Observer.Target> observed(int brokerId) {
+        Host broker = new Host(Host.Role.BROKER, brokerId);
+        return cluster.server(broker)
+                .pid()
+                .map(pid -> new Observer.Target(pid, cluster.client(broker), cluster.http(broker)));
+    }
+
+    private void say(String line) {
+        progress.accept(String.format(Locale.ROOT, "%7.1f s  %s", recording.nowNanos() / 1e9, line));
+    }
+}

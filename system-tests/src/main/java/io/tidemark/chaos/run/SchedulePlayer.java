@@ -1,0 +1,114 @@
+package io.tidemark.chaos.run;
+
+import io.tidemark.chaos.cluster.Cluster;
+import io.tidemark.chaos.model.FaultSpan;
+import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.Recording;
+import io.tidemark.chaos.nemesis.ActiveFault;
+import io.tidemark.chaos.nemesis.Nemesis;
+import io.tidemark.chaos.nemesis.Strike;
+import io.tidemark.chaos.schedule.Fault;
+import io.tidemark.chaos.schedule.Round;
+import io.tidemark.chaos.schedule.Schedule;
+import io.tidemark.chaos.workload.Workload;
+import io.tidemark.cli.dev.Pause;
+import io.tidemark.client.net.Metadata;
+import io.tidemark.model.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** Strikes and heals the faults of a schedule, on the calling thread, and records what really happened. */
+final class SchedulePlayer {
+    /** Even a late round leaves the clients so long to get records through. */
+    private static final Duration MIN_REST = Duration.ofSeconds(2);
+
+    private final Cluster cluster;
+    private final Workload workload;
+    private final Recording recording;
+    private final Consumer<String> progress;
+
+    private record Struck(Fault fault, List<Host> hosts, ActiveFault active, long beganNanos) {}
+
+    SchedulePlayer(Cluster cluster, Workload workload, Recording recording, Consumer<String> progress) {
+        this.cluster = cluster;
+        this.workload = workload;
+        this.recording = recording;
+        this.progress = progress;
+    }
+
+    /** Returns with every fault healed. A cluster that does not recover between two rounds fails the run, and ends it. */
+    void play(Schedule schedule) {
+        long startNanos = recording.nowNanos();
+        Duration patience = Duration.ofMillis(recording.info().promises().recoveryMs());
+        for (Round round : schedule.rounds()) {
+            if (!cluster.await(round.fromHealth() ? cluster::isHealthy : cluster::isUp, patience)) {
+                recording.expectationFailed(
+                        "the cluster did not recover within " + patience.toSeconds() + " s between two rounds");
+                return;
+            }
+            Pause.rest(MIN_REST);
+            restUntil(startNanos, round.atMs());
+            playRound(round);
+        }
+        restUntil(startNanos, schedule.durationMs());
+    }
+
+    private void restUntil(long startNanos, long atMs) {
+        Pause.rest(Duration.ofMillis(atMs).minusNanos(recording.nowNanos() - startNanos));
+    }
+
+    private void playRound(Round round) {
+        Random random = new Random(round.seed());
+        List<TopicPartition> partitions = recording.info().workload().partitions();
+        TopicPartition partition = partitions.get(random.nextInt(partitions.size()));
+        Metadata view = cluster.view();
+        List<Struck> latestFirst = new ArrayList<>();
+        long previousMs = 0;
+        for (long momentMs : round.momentsMs()) {
+            // Relative, so that a strike that takes long does not shorten the faults.
+            Pause.rest(Duration.ofMillis(momentMs - previousMs));
+            previousMs = momentMs;
+            latestFirst.stream()
+                    .filter(struck -> struck.fault().untilMs() == momentMs)
+                    .forEachOrdered(this::heal);
+            for (Fault fault : round.faults()) {
+                if (fault.fromMs() == momentMs) {
+                    List<Host> hosts = fault.target()
+                            .resolve(cluster.plan().hosts(fault.nemesis().role()), view, partition, random);
+                    Strike strike =
+                            new Strike(cluster, workload, recording, hosts, partition, new Random(random.nextLong()));
+                    strike(fault, strike).ifPresent(struck -> latestFirst.add(0, struck));
+                }
+            }
+        }
+    }
+
+    private Optional<Struck> strike(Fault fault, Strike strike) {
+        long beganNanos = recording.nowNanos();
+        Optional<ActiveFault> active = fault.nemesis().strike(strike);
+        if (active.isPresent()) {
+            recording.struck(fault.nemesis().toString(), strike.hosts());
+        }
+        String whom = strike.hosts().isEmpty() ? "" : " " + strike.hosts();
+        progress.accept(
+                fault.nemesis() + whom + ": " + active.map(ActiveFault::detail).orElse("not possible now, left out"));
+        return active.map(effect -> new Struck(fault, strike.hosts(), effect, beganNanos));
+    }
+
+    private void heal(Struck struck) {
+        Nemesis nemesis = struck.fault().nemesis();
+        struck.active().heal().run();
+        recording.undone(new FaultSpan(
+                nemesis.toString(),
+                struck.hosts(),
+                struck.active().detail(),
+                struck.beganNanos(),
+                recording.nowNanos(),
+                nemesis.harm()));
+        progress.accept("healed " + nemesis);
+    }
+}

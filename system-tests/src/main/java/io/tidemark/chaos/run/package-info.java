@@ -1,0 +1,2 @@
+/** Carries a schedule out: starts cluster and workload, strikes, heals and drains. */
+package io.tidemark.chaos.run;

@@ -1,0 +1,38 @@
+package io.tidemark.chaos.schedule;
+
+import io.tidemark.chaos.cluster.ClusterPlan;
+import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.chaos.model.WorkloadPlan;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * All that is needed to make a run again: {@code schedule.json}.
+ *
+ * @param durationMs the workload runs at least so long
+ * @param recordsPerSecond of all producers together
+ */
+public record Schedule(
+        Scenario scenario, long seed, long durationMs, int recordsPerSecond, ClusterPlan cluster, List<Round> rounds) {
+    /** Copies the list. */
+    public Schedule {
+        Objects.requireNonNull(scenario, "unknown scenario");
+        Objects.requireNonNull(cluster, "cluster");
+        rounds = List.copyOf(rounds);
+    }
+
+    /** What the checks and the report need to know of it. */
+    public RunInfo info() {
+        Map<String, String> settings = new TreeMap<>(cluster.brokerConfigs());
+        settings.put("brokers", Integer.toString(cluster.brokers()));
+        settings.put("zookeepers", Integer.toString(cluster.zookeepers()));
+        settings.put("network", cluster.network().name().toLowerCase(Locale.ROOT));
+        settings.put("disks", cluster.disks().name().toLowerCase(Locale.ROOT));
+        WorkloadPlan workload =
+                scenario.workload(WorkloadPlan.of(cluster.brokers()).withRate(recordsPerSecond));
+        return new RunInfo(scenario.toString(), seed, durationMs, settings, workload, scenario.promises());
+    }
+}

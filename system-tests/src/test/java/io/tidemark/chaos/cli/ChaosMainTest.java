@@ -1,0 +1,55 @@
+package io.tidemark.chaos.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ChaosMainTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({
+        "run --scenario nope, nope is not among",
+        "run --random --scenario smoke, exclude each other",
+        "run --scenario blackout-async --duration 1m, leave out --duration",
+        "run --scenario blackout-async --nemeses kill, leave out --nemeses",
+        "run --duration 10, such as 90s",
+        "run --duration 7h, at most 6h",
+        "run --brokers 2, 3 to 9 brokers",
+        "run --zookeepers 2, 3 or 5 ZooKeeper servers",
+        "run --home nowhere, not an unpacked distribution",
+        "replay nowhere, schedule.json is missing"
+    })
+    void shouldRefuseBadInputBeforeItWritesAnything(String arguments, String reason) {
+        Invocation call = Invocation.of(Stream.concat(Stream.of(arguments.split(" ")), Stream.of("--out=" + directory))
+                .toArray(String[]::new));
+
+        assertThat(call.output()).contains(reason);
+        assertThat(call.exitCode()).isEqualTo(64);
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void shouldLeaveAFolderAloneThatHoldsSomething() throws IOException {
+        Path theirs = Files.writeString(directory.resolve("run.json"), "theirs");
+
+        assertThat(Invocation.of("run", "--out=" + directory).output()).contains("not an empty directory");
+        assertThat(theirs).hasContent("theirs");
+    }
+
+    @Test
+    void shouldListScenariosAndNemeses() {
+        Invocation call = Invocation.of("list");
+
+        assertThat(call.exitCode()).isZero();
+        assertThat(call.output()).contains("planted-acks-1", "partition-one-way");
+    }
+}

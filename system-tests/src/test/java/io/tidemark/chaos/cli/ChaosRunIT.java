@@ -1,0 +1,36 @@
+package io.tidemark.chaos.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.chaos.model.FaultSpan;
+import io.tidemark.chaos.model.RunFolder;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The harness on the built distribution, without root. A run that fails keeps its folder. */
+final class ChaosRunIT {
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    /** Exit code 0 also says that there were enough faults, records and leader changes. */
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void shouldLoseNothingInThreeMinutesOfKillsPausesAndPartitions() {
+        List<ProcessHandle> before = ProcessHandle.current().children().toList();
+
+        Invocation run = Invocation.of("run", "--scenario=smoke", "--seed=1", "--duration=3m", "--out=" + directory);
+
+        System.out.println(run.output());
+        assertThat(run.exitCode()).as(run.output()).isZero();
+        RunFolder folder = new RunFolder(directory);
+        assertThat(folder.faults()).extracting(FaultSpan::nemesis).contains("kill", "pause", "partition");
+        assertThat(folder.report().toFile().length()).isBetween(1L, 2_000_000L);
+        assertThat(ProcessHandle.current().children().filter(child -> !before.contains(child)))
+                .isEmpty();
+    }
+}

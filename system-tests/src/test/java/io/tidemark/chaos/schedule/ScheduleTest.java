@@ -1,0 +1,72 @@
+package io.tidemark.chaos.schedule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.chaos.cluster.ClusterPlan;
+import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.chaos.nemesis.Nemesis;
+import io.tidemark.chaos.nemesis.Target;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class ScheduleTest {
+    private static final ClusterPlan CLUSTER =
+            new ClusterPlan(3, 3, ClusterPlan.NetworkKind.PROXY, ClusterPlan.DiskKind.INJECTED, Map.of(), List.of());
+    private static final int SEEDS = 100;
+
+    @Test
+    void shouldBeAFunctionOfTheSeedAndSurviveItsFile() {
+        for (Scenario scenario : Scenario.values()) {
+            String json = RunFolder.JSON.toJson(tenMinutes(scenario, 1));
+
+            assertThat(RunFolder.JSON.fromJson(json, Schedule.class)).isEqualTo(tenMinutes(scenario, 1));
+            assertThat(tenMinutes(scenario, 2).rounds())
+                    .isNotEqualTo(tenMinutes(scenario, 1).rounds());
+        }
+    }
+
+    @Test
+    void shouldPlanEveryNemesisAndEnoughFaultsWithAQuarterOfTheRoundsQuiet() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            List<Round> rounds = tenMinutes(Scenario.RANDOM, seed).rounds();
+
+            assertThat(rounds.stream().flatMap(round -> round.faults().stream()).map(Fault::nemesis))
+                    .as("seed %d", seed)
+                    .contains(Nemesis.values())
+                    .hasSizeGreaterThan(600 / 15);
+            assertThat(rounds)
+                    .as("seed %d", seed)
+                    .filteredOn(round -> round.faults().isEmpty())
+                    .hasSizeBetween(rounds.size() / 4, rounds.size() / 4 + 1);
+        }
+    }
+
+    @Test
+    void shouldDestroyOneCopyAtATimeAndOnlyOfAHealthyCluster() {
+        assertThat(mixedRounds())
+                .allSatisfy(round -> assertThat(round.faults())
+                        .filteredOn(fault -> fault.nemesis().family() == Nemesis.Family.DATA_LOSS)
+                        .hasSizeLessThanOrEqualTo(round.fromHealth() ? 1 : 0)
+                        .extracting(Fault::target)
+                        .isSubsetOf(Target.LEADER, Target.FOLLOWER, Target.CONTROLLER));
+    }
+
+    @Test
+    void shouldPauseForLongerThanTheSession() {
+        assertThat(mixedRounds().flatMap(round -> round.faults().stream()))
+                .filteredOn(fault -> fault.nemesis() == Nemesis.PAUSE || fault.nemesis() == Nemesis.SESSION_LOSS)
+                .allMatch(fault -> fault.untilMs() - fault.fromMs() > 6_000);
+    }
+
+    private static Stream<Round> mixedRounds() {
+        return IntStream.range(0, SEEDS).boxed().flatMap(seed -> tenMinutes(Scenario.RANDOM, seed).rounds().stream());
+    }
+
+    private static Schedule tenMinutes(Scenario scenario, long seed) {
+        return scenario.schedule(seed, Duration.ofMinutes(10), scenario.nemeses(), 400, CLUSTER);
+    }
+}
