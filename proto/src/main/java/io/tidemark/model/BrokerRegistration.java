@@ -32,6 +32,11 @@ public record BrokerRegistration(
         directoryIds = List.copyOf(directoryIds);
     }
 
+    /** The same registration with other log directories. */
+    public BrokerRegistration withDirectoryIds(List<String> ids) {
+        return new BrokerRegistration(id, brokerEpoch, processNonce, client, peer, http, rack, ids, continuesEpoch);
+    }
+
     /** The same registration as created under {@code epoch}. */
     public BrokerRegistration withBrokerEpoch(long epoch) {
         return new BrokerRegistration(id, epoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch);

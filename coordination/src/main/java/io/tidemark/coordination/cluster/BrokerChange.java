@@ -95,6 +95,9 @@ final class BrokerChange {
                 failed.brokerId(),
                 new Departure(failed.brokerEpoch(), Departure.Reason.STORAGE_FAILED),
                 "its disk failed");
+        if (draft.phase() == Phase.RUNNING) {
+            Incarnations.recordStorageFailure(draft, failed.brokerId(), failed.brokerEpoch());
+        }
     }
 
     /** A broker's process has ended; there is nobody to ask. */

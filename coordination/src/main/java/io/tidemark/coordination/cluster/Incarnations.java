@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import java.util.List;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Member;
 import io.tidemark.model.SafetyRule;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * used twice, even if a controller died between writing a partition and recording the incarnation.
  */
 final class Incarnations {
+    /** Recorded in place of the directories of a broker whose disk failed; no directory has this id. */
+    private static final List<String> FAILED_DIRECTORIES = List.of("failed");
+
     private Incarnations() {}
 
     /** What a registration is compared with what is recorded. */
@@ -73,6 +77,17 @@ final class Incarnations {
             draft.pushFull(registration.id());
         }
         return restarted;
+    }
+
+    /**
+     * Has the broker's next registration begin a new incarnation, whatever it claims. A disk that turned read-only keeps the stamp
+     * that its broker tried to remove, and loses unforced writes when it is mounted again, on the same boot.
+     */
+    static void recordStorageFailure(ClusterDraft draft, int brokerId, long brokerEpoch) {
+        Incarnation recorded = draft.incarnations.now().get(brokerId);
+        if (recorded != null && recorded.registration().brokerEpoch() == brokerEpoch) {
+            draft.record(recorded.number(), recorded.registration().withDirectoryIds(FAILED_DIRECTORIES));
+        }
     }
 
     private static Arrival arrival(

@@ -398,6 +398,21 @@ final class BrokerChangeTest {
             assertThat(cluster.state().departures()).isEmpty();
         }
 
+        // DESIGN 6: a read-only disk keeps the stamp that vouches for it.
+        // Fails if: BrokerChange.onStorageFailed does not record the failure
+        @Test
+        void shouldBelieveNoProofAfterAStorageFailureEvenUnderANewController() {
+            // given
+            cluster.on(new BrokerStorageFailed(1, cluster.node(1).brokerEpoch()));
+            cluster.newController();
+
+            // when
+            cluster.restart(1);
+
+            // then
+            assertThat(cluster.state().incarnations().get(1).number()).isEqualTo(2);
+        }
+
         // DESIGN 6: what was proven dead is lost at once, and nobody is asked again when its node goes.
         // Fails if: BrokerView counts only failed disks as lost
         @Test
