@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.config.RetentionConfig;
 import io.tidemark.core.io.FileBytes;
+import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.record.ProducerStamp;
@@ -95,6 +96,31 @@ final class DamagedStartTest {
                 assertThat(disk.size(FIRST_SEGMENT)).as(what).isEqualTo(sizeBytes);
                 flip(batch * BATCH_BYTES + index, bit);
             }
+        }
+    }
+
+    // Decision 0007: records that are gone are damage, not a gap for readers to pass
+    // Fails if: SegmentOpening makes indexes anew without a look at what the old ones name
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 9})
+    void shouldKnowASealedFileThatWasCutBetweenTwoBatches(int batchesLeft) throws Exception {
+        // given
+        LogRig rig = filled();
+        rig.directories.closeCleanly();
+        try (FileHandle file = disk.openForAppend(FIRST_SEGMENT)) {
+            file.truncate((long) batchesLeft * BATCH_BYTES);
+        }
+
+        for (int start = 0; start < 2; start++) {
+            // when
+            rig.start();
+
+            // then
+            Log log = rig.log();
+            assertThat(LogRig.ask(log, batchesLeft, BATCH_BYTES)).isInstanceOf(ReadResult.Corrupt.class);
+            assertThat(log.damage().map(LogDamage::firstBadOffset)).contains((long) batchesLeft);
+            assertThat(log.damage().map(LogDamage::behindOffset)).contains((long) BATCHES_PER_SEGMENT);
+            rig.directories.closeCleanly();
         }
     }
 

@@ -1,9 +1,9 @@
 package io.tidemark.coordination.cluster;
 
-import java.util.List;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Member;
 import io.tidemark.model.SafetyRule;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

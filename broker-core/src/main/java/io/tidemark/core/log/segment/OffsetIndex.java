@@ -31,6 +31,7 @@ public final class OffsetIndex {
     private final EntryFile entries;
     private final EntryFile.Search<Hint> search = this::search;
     private int sealedLastPosition;
+    private long storedLastOffset = Hint.NO_ENTRY;
 
     /**
      * Where to look for an offset.
@@ -81,9 +82,15 @@ public final class OffsetIndex {
             return last == null ? null : Hint.START;
         }
         int relative = last.intAt(0, 0);
+        storedLastOffset = base + relative;
         sealedLastPosition = last.intAt(0, POSITION_AT);
         boolean isPossible = relative >= 0 && sealedLastPosition >= 0 && sealedLastPosition < logSizeBytes;
         return isPossible ? new Hint(base + relative, sealedLastPosition, Integer.MAX_VALUE) : null;
+    }
+
+    /** The offset of the last entry that {@link #openSealed} found, sound or not. */
+    long storedLastOffset() {
+        return storedLastOffset;
     }
 
     int count() {

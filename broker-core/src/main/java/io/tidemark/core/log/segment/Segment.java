@@ -131,6 +131,15 @@ public final class Segment {
         bad = found == null ? List.of() : found;
     }
 
+    /** Durably ends the file with a byte that is no batch, so that it counts as cut short whatever its indexes say. */
+    void markTorn() throws IOException {
+        try (FileHandle file = space.io().openForAppend(files.log())) {
+            file.append(ByteBuffer.allocate(1));
+            file.force();
+            sizeBytes = (int) file.size();
+        }
+    }
+
     /** What a {@linkplain #survey} has found, as far as it was not cut off since; in order. */
     public List<BadStretch> bad() {
         return bad;

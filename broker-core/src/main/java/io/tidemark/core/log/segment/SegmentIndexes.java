@@ -22,6 +22,7 @@ final class SegmentIndexes {
     private volatile TimeIndex.Entry largest = TimeIndex.Entry.NONE;
     private volatile int unreadFrom = NOTHING;
     private int bytesSinceEntry;
+    private long storedLastOffset;
 
     /**
      * Where a walk for a time starts: no batch before that place has the time or a later one.
@@ -56,6 +57,7 @@ final class SegmentIndexes {
     OffsetIndex.@Nullable Hint openSealed(int logSizeBytes) throws IOException {
         OffsetIndex.Hint lastHint = offsets.openSealed(logSizeBytes);
         TimeIndex.Entry lastTime = times.openSealed();
+        storedLastOffset = Math.max(offsets.storedLastOffset(), lastTime == null ? -1 : lastTime.lastOffset());
         int mostEntries = logSizeBytes / RecordBatch.HEADER_BYTES;
         boolean isTooLong = offsets.count() > mostEntries || times.count() > mostEntries;
         if (lastHint == null || lastTime == null || isTooLong) {
@@ -63,6 +65,11 @@ final class SegmentIndexes {
         }
         largest = lastTime;
         return lastHint;
+    }
+
+    /** The greatest offset that {@link #openSealed} found in a last entry, sound or not; negative without any. */
+    long storedLastOffset() {
+        return storedLastOffset;
     }
 
     /** Counts a batch that was written at {@code position}, and adds its entries if they are due. */

@@ -43,6 +43,9 @@ final class SegmentOpening {
         if (areRight()) {
             return Indexes.KEPT;
         }
+        if (hasLostWholeBatches()) {
+            segment.markTorn();
+        }
         try {
             rebuild();
         } catch (InvalidBatchException e) {
@@ -50,6 +53,25 @@ final class SegmentOpening {
             rebuild();
         }
         return Indexes.MADE_ANEW;
+    }
+
+    /**
+     * A sealed file that was cut between two batches is sound, and what it lacks looks like a gap that compaction left. Only its
+     * indexes still name an offset in that gap.
+     */
+    private boolean hasLostWholeBatches() throws IOException {
+        long indexed = indexes.storedLastOffset();
+        if (upperOffset == Long.MAX_VALUE || indexed < segment.base() || indexed >= upperOffset) {
+            return false;
+        }
+        return Boolean.TRUE.equals(segment.scan(0, scan -> {
+            while (scan.next()) {
+                if (scan.lastOffset() >= indexed || !scan.isCrcValid()) {
+                    return false;
+                }
+            }
+            return scan.fault() == null;
+        }));
     }
 
     private boolean areRight() throws IOException {
