@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -65,7 +66,10 @@ public final class LogPauses implements Callable<Integer> {
     @Option(names = "--segment-mib", defaultValue = "256", description = "size of a segment; default 256")
     private int segmentMebibytes;
 
-    @Option(names = "--idle-seconds", defaultValue = "8", description = "of each round without anything; default 8")
+    @Option(
+            names = "--idle-seconds",
+            defaultValue = "8",
+            description = "of each round without anything, at least; default 8")
     private int idleSeconds;
 
     @Option(names = "--quick", description = "one round with small logs: does it work?")
@@ -106,13 +110,19 @@ public final class LogPauses implements Callable<Integer> {
         for (Disturbance disturbance : disturbances) {
             lines.add(new PausesTable.Line(disturbance.what(), new Latencies(), new Latencies()));
         }
+        List<Duration> lengths = new ArrayList<>(Collections.nCopies(disturbances.size(), idleTime()));
         // The first round is the compiler's.
         for (int round = 0; round <= (quick ? 1 : rounds); round++) {
             for (int i = 0; i < disturbances.size(); i++) {
                 Disturbance disturbance = disturbances.get(i);
                 disturbance.prepare();
-                Latencies idle = load.idle(disturbance.log(), idleTime());
+                Latencies idle = load.idle(disturbance.log(), lengths.get(i));
                 Latencies beside = load.beside(disturbance, others);
+                // The longer stretch would else meet more of the machine's own stalls, and more rolls.
+                lengths.set(
+                        i,
+                        Collections.max(List.of(
+                                idleTime(), Duration.ofSeconds(beside.count()).dividedBy(perSecond))));
                 if (round > 0) {
                     lines.get(i).idle().add(idle);
                     lines.get(i).beside().add(beside);
