@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * what was read is good if the count was the same before the view was taken and after the bytes were copied; otherwise,
  * and if a segment was removed meanwhile, the read is done again.
  *
- * <p>What is sealed is checked as it is read. A batch that is not sound is examined once; from then on {@link LogHealth} knows
+ * <p>What is sealed, or lies below {@link LogState#firstFreshOffset()}, is checked as it is read.
+ * A batch that is not sound is examined once; from then on {@link LogHealth} knows
  * where the bad bytes are, and no read touches them: one in front of them ends there, one behind them starts there.
  */
 final class LogReader {
@@ -156,8 +157,8 @@ final class LogReader {
 
     private SegmentRequest segmentRequest(
             LogView view, Segment segment, ReadRequest request, @Nullable LogDamage ahead) {
-        boolean isSealed = segment != view.segments().active();
-        BatchExpectation expected = isSealed ? state.health.expectation(view, state.config()) : null;
+        boolean isFresh = segment == view.segments().active() && request.offset() >= state.firstFreshOffset();
+        BatchExpectation expected = isFresh ? null : state.health.expectation(view, state.config());
         int from = LogExaminer.startBehind(state.health.before(segment, request.offset()));
         return new SegmentRequest(
                 request.offset(),

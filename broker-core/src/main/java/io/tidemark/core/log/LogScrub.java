@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the sealed segments of one log, a stretch at a time, without its lock. What vanishes or becomes active meanwhile is
- * passed over; so is a segment that cannot be read: whoever needs it meets the same error. For one scrubber.
+ * Checks the sealed segments of one log, a stretch at a time, without its lock; and, once, what of the active one lies below
+ * {@link LogState#firstFreshOffset()}. What vanishes meanwhile is passed over; so is a segment that cannot be read: whoever
+ * needs it meets the same error. For one scrubber.
  */
 final class LogScrub {
     private static final Logger LOG = LoggerFactory.getLogger(LogScrub.class);
@@ -24,6 +25,7 @@ final class LogScrub {
     private @Nullable Segment entered;
 
     private long truncationsThen;
+    private long activeCheckedBelow;
 
     LogScrub(LogState state) {
         this.state = state;
@@ -32,7 +34,7 @@ final class LogScrub {
     Scrubbed scrub(ScrubPoint from, int maxBytes) {
         long truncations = state.truncations();
         LogView view = state.lastView();
-        Segment segment = state.isClosed() ? null : sealedFrom(view, from.segmentBase());
+        Segment segment = state.isClosed() ? null : dueFrom(view, from.segmentBase());
         if (segment == null) {
             return AT_THE_END;
         }
@@ -45,7 +47,7 @@ final class LogScrub {
                     at.lastBefore(),
                     Long.MAX_VALUE,
                     maxBytes,
-                    segment.sizeBytes(),
+                    view.publishedBytes(segment),
                     view.upperOffset(segment),
                     state.health.expectation(view, state.config())));
             return finding == null || state.truncations() != truncations
@@ -70,17 +72,23 @@ final class LogScrub {
         BadStretch bad = finding.bad();
         if (bad == null) {
             ScrubPoint next = new ScrubPoint(segment.base(), finding.nextPosition(), finding.lastOffset());
-            return onwards(segment, next, finding.nextPosition() - at.position(), Optional.empty());
+            return onwards(view, segment, next, finding.nextPosition() - at.position(), Optional.empty());
         }
         LogDamage damage = LogHealth.damage(segment, bad);
         boolean isNews = state.health.add(view, segment, damage, () -> state.truncations() == truncations);
         ScrubPoint next = new ScrubPoint(segment.base(), bad.behindPosition(), bad.behindOffset() - 1);
         long readBytes = Math.max(0, bad.behindPosition() - at.position());
-        return onwards(segment, next, readBytes, isNews ? Optional.of(damage) : Optional.empty());
+        return onwards(view, segment, next, readBytes, isNews ? Optional.of(damage) : Optional.empty());
     }
 
-    private static Scrubbed onwards(Segment segment, ScrubPoint next, long readBytes, Optional<LogDamage> found) {
-        boolean isDone = next.position() >= segment.sizeBytes();
+    private Scrubbed onwards(
+            LogView view, Segment segment, ScrubPoint next, long readBytes, Optional<LogDamage> found) {
+        boolean isDone = next.position() >= view.publishedBytes(segment);
+        long firstFresh = state.firstFreshOffset();
+        if (segment == view.segments().active() && (isDone || next.lastBefore() >= firstFresh)) {
+            activeCheckedBelow = firstFresh;
+            isDone = true;
+        }
         ScrubPoint goesOn = isDone ? ScrubPoint.frontOf(segment.base() + 1) : next;
         return new Scrubbed(Optional.of(goesOn), readBytes, found);
     }
@@ -89,9 +97,10 @@ final class LogScrub {
         return new Scrubbed(Optional.of(ScrubPoint.frontOf(segment.base() + 1)), 0, Optional.empty());
     }
 
-    private static @Nullable Segment sealedFrom(LogView view, long base) {
+    private @Nullable Segment dueFrom(LogView view, long base) {
         for (Segment segment : view.segments().from(base)) {
-            return segment == view.segments().active() ? null : segment;
+            boolean hasRested = state.firstFreshOffset() > Math.max(segment.base(), activeCheckedBelow);
+            return segment != view.segments().active() || hasRested ? segment : null;
         }
         return null;
     }

@@ -37,6 +37,7 @@ final class LogState {
     private volatile LogConfig config;
     private volatile long truncations;
     private volatile long committedBound;
+    private volatile long firstFreshOffset;
     private volatile @Nullable KafkaStorageException failure;
     private volatile boolean closed;
 
@@ -49,6 +50,7 @@ final class LogState {
         this.producers = producers;
         this.view = view;
         this.committedBound = view.startOffset();
+        this.firstFreshOffset = view.end().offset();
         for (Segment segment : view.segments().all()) {
             for (BadStretch bad : segment.bad()) {
                 health.add(view, segment, LogHealth.damage(segment, bad), () -> true);
@@ -107,6 +109,21 @@ final class LogState {
         requireLocked();
         long count = truncations;
         truncations = count + 1;
+    }
+
+    /**
+     * From this offset on the active segment holds only what this process has checked and written. What lies below has rested
+     * on the disk, through a stop or in a sealed segment, and is trusted no more than a sealed segment is.
+     */
+    long firstFreshOffset() {
+        return firstFreshOffset;
+    }
+
+    /** A sealed segment is about to become the active one, and to end at {@code endOffset}. */
+    void beforeUnsealing(long endOffset) {
+        requireLocked();
+        long before = firstFreshOffset;
+        firstFreshOffset = Math.max(before, endOffset);
     }
 
     long committedBound() {

@@ -138,6 +138,9 @@ final class LogTruncator {
         LeaderEpochHistory epochs = view.epochs().truncatedFromEnd(endOffset);
         LogEnd end = new LogEnd(endOffset, segment.startPosition() + cut.position(), epochBefore(view, segment, cut));
         Segments kept = view.segments().upTo(segment.base());
+        if (!removed.isEmpty()) {
+            state.beforeUnsealing(endOffset);
+        }
         state.publish(new LogView(kept, end, view.startOffset(), epochs));
         state.countTruncation();
         state.health.truncatedAt(segment, cut.position());

@@ -415,4 +415,43 @@ final class CheckedReadsTest {
         assertThat(log.bytesBehindEnd(0)).isEqualTo(RECORDS * BATCH_BYTES);
         assertThat(log.bytesBehindEnd(15)).isEqualTo(15 * BATCH_BYTES);
     }
+
+    // S5. Fails if: LogState begins with a first fresh offset of 0
+    @Test
+    void shouldCheckWhatTheActiveSegmentHeldAtTheStart() throws Exception {
+        LogRig rig = new LogRig(CONFIG, disk);
+        filled(rig);
+        rig.restartCleanly();
+        flip(FIRST_SEGMENT.resolveSibling("00000000000000000020.log"), 2 * BATCH_BYTES + 100, 2);
+
+        assertThat(Batches.outline(read(rig.log(), 20).batches())).containsExactly("20-20@0", "21-21@0");
+        assertThat(damageAt(rig.log(), 22).behindOffset()).isEqualTo(23);
+    }
+
+    // S5. Fails if: LogTruncator.cutAt does not call beforeUnsealing
+    @Test
+    void shouldCheckASegmentThatATruncationMadeActive() throws Exception {
+        SegmentedLog log = filled(new LogRig(CONFIG, disk));
+        flip(2 * BATCH_BYTES + 100, 2);
+
+        log.truncateTo(8);
+
+        assertThat(damageAt(log, 2).behindOffset()).isEqualTo(3);
+    }
+
+    // Fails if: LogScrub.dueFrom never gives the active segment, or always
+    @Test
+    void shouldScrubOnceWhatTheActiveSegmentHeldAtTheStart() throws Exception {
+        LogRig rig = new LogRig(CONFIG, disk);
+        filled(rig);
+        rig.restartCleanly();
+        flip(FIRST_SEGMENT.resolveSibling("00000000000000000020.log"), 2 * BATCH_BYTES + 100, 2);
+
+        Scrubbed first = rig.log().scrub(ScrubPoint.frontOf(20), 1 << 20);
+        Scrubbed rest = rig.log().scrub(first.next().orElseThrow(), 1 << 20);
+
+        assertThat(first.found().map(LogDamage::firstBadOffset)).hasValue(22L);
+        assertThat(rest.readBytes()).isEqualTo(7 * BATCH_BYTES);
+        assertThat(rig.log().scrub(ScrubPoint.frontOf(20), 1 << 20).readBytes()).isZero();
+    }
 }

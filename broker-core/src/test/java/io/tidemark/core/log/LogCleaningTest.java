@@ -2,8 +2,13 @@ package io.tidemark.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.tidemark.core.config.CleanerConfig;
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.log.cleaner.LogCleaner;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.record.Codec;
 import io.tidemark.record.LogRecord;
@@ -14,11 +19,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** What a pass leaves of a log. */
 final class LogCleaningTest {
@@ -195,11 +202,10 @@ final class LogCleaningTest {
         log.committedBound(log.end().offset());
 
         // when
-        for (int i = 0; i < 1_000; i++) {
-            rig.tick();
-        }
+        List<String> warnings = warningsDuring(() -> IntStream.range(0, 1_000).forEach(i -> rig.tick()));
 
         // then
+        assertThat(warnings).singleElement().asString().endsWith("checkpoint 0 is not in the log; it is 166301 now");
         assertThat(rig.cleaner.passes()).isZero();
         assertThat(rig.cleaner.checkpointResets()).isEqualTo(1);
         assertThat(rig.checkpoint()).hasValue(166_301);
@@ -455,5 +461,21 @@ final class LogCleaningTest {
         assertThat(List.copyOf(log.cleaning().snapshot().orElseThrow().segments()))
                 .extracting(Segment::base)
                 .containsExactly(0L, 9L);
+    }
+
+    private static List<String> warningsDuring(Runnable action) {
+        Logger logger = (Logger) LoggerFactory.getLogger(LogCleaner.class.getPackageName());
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        logger.addAppender(events);
+        try {
+            action.run();
+        } finally {
+            logger.detachAppender(events);
+        }
+        return events.list.stream()
+                .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
     }
 }
