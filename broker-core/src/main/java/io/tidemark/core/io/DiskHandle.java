@@ -9,11 +9,14 @@ import java.nio.file.Path;
 /** An open file of the default file system. */
 final class DiskHandle implements FileHandle {
     /**
-     * What is read to the heap, or written from there, at once. The JDK puts a direct buffer of that size in between, which it
+     * What is read to the heap at once. The JDK puts a direct buffer of that size in between, which it
      * keeps for the thread: one that is small stays in the processor's cache, and memory outside the heap does not grow with the
      * largest read or write.
      */
-    private static final int HEAP_PIECE_BYTES = 64 * 1024;
+    private static final int READ_PIECE_BYTES = 64 * 1024;
+
+    /** The same for writes, but larger: the size of a write bounds the folios that the page cache takes for it. */
+    private static final int WRITE_PIECE_BYTES = 1024 * 1024;
 
     private final Path path;
     private final FileChannel channel;
@@ -44,15 +47,16 @@ final class DiskHandle implements FileHandle {
 
     /** Another handle may have cut or extended the file; writing at a stale position would leave a hole. */
     private void moveToEnd() throws IOException {
-        long end = channel.size();
-        if (writePosition != end) {
-            channel.position(end);
-            writePosition = end;
+        // Not by the size: since Linux 6.13, whoever asks for that makes the next write update the inode's timestamps.
+        boolean isAtEnd = writePosition > 0 && channel.read(ByteBuffer.allocate(2), writePosition - 1) == 1;
+        if (!isAtEnd) {
+            writePosition = channel.size();
+            channel.position(writePosition);
         }
     }
 
     private int writeSome(ByteBuffer source) throws IOException {
-        int limit = limitToPiece(source);
+        int limit = limitToPiece(source, WRITE_PIECE_BYTES);
         try {
             int written = channel.write(source);
             if (written <= 0) {
@@ -65,10 +69,10 @@ final class DiskHandle implements FileHandle {
     }
 
     /** Returns the limit that the buffer had. */
-    private static int limitToPiece(ByteBuffer buffer) {
+    private static int limitToPiece(ByteBuffer buffer, int pieceBytes) {
         int limit = buffer.limit();
         if (!buffer.isDirect()) {
-            buffer.limit(buffer.position() + Math.min(buffer.remaining(), HEAP_PIECE_BYTES));
+            buffer.limit(buffer.position() + Math.min(buffer.remaining(), pieceBytes));
         }
         return limit;
     }
@@ -91,7 +95,7 @@ final class DiskHandle implements FileHandle {
     }
 
     private int readSome(ByteBuffer target, long position) throws IOException {
-        int limit = limitToPiece(target);
+        int limit = limitToPiece(target, READ_PIECE_BYTES);
         try {
             return channel.read(target, position);
         } finally {
