@@ -49,6 +49,7 @@ final class CleanerRig {
     CleanerRig(LogRig logs, CleanerConfig config) {
         this.logs = logs;
         this.config = config;
+        SweptRun.watch(storageFailures);
         start();
     }
 

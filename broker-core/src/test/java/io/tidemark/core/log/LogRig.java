@@ -79,7 +79,8 @@ final class LogRig {
         scheduler = new ManualScheduler(clock, (runner, failure) -> failures.add(failure));
         LogDirectories.Settings settings =
                 new LogDirectories.Settings(List.of(DIRECTORY), config, RECORDING_PERIOD, 4, 4, rules);
-        directories = LogDirectories.load(io, scheduler, settings, Runnable::run, LoadProgress.SILENT);
+        directories = SweptRun.load(
+                this, files -> LogDirectories.load(files, scheduler, settings, Runnable::run, LoadProgress.SILENT));
     }
 
     /** The partition's log. */
