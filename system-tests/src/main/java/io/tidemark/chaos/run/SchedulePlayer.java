@@ -19,12 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Strikes and heals the faults of a schedule, on the calling thread, and records what really happened. */
 final class SchedulePlayer {
-    /** Even a late round leaves the clients so long to get records through. */
-    private static final Duration MIN_REST = Duration.ofSeconds(2);
+    /** A round waits so long for fresh records: faults on a cluster that takes none would show little. */
+    private static final Duration PROGRESS_PATIENCE = Duration.ofSeconds(10);
 
     private final Cluster cluster;
     private final Workload workload;
@@ -43,18 +44,31 @@ final class SchedulePlayer {
     /** Returns with every fault healed. A cluster that does not recover between two rounds fails the run, and ends it. */
     void play(Schedule schedule) {
         long startNanos = recording.nowNanos();
-        Duration patience = Duration.ofMillis(recording.info().promises().recoveryMs());
         for (Round round : schedule.rounds()) {
-            if (!cluster.await(round.fromHealth() ? cluster::isHealthy : cluster::isUp, patience)) {
-                recording.expectationFailed(
-                        "the cluster did not recover within " + patience.toSeconds() + " s between two rounds");
+            if (!recovers(cluster::isUp)) {
                 return;
             }
-            Pause.rest(MIN_REST);
+            long wanted = workload.acknowledged() + schedule.recordsPerSecond();
+            cluster.await(() -> workload.acknowledged() >= wanted, PROGRESS_PATIENCE);
             restUntil(startNanos, round.atMs());
+            if (round.fromHealth() && !recovers(cluster::isHealthy)) {
+                return;
+            }
+            // A late round moves all later ones: to catch up would squeeze out the quiet times.
+            startNanos = recording.nowNanos() - Duration.ofMillis(round.atMs()).toNanos();
             playRound(round);
         }
         restUntil(startNanos, schedule.durationMs());
+    }
+
+    private boolean recovers(BooleanSupplier condition) {
+        Duration patience = Duration.ofMillis(recording.info().promises().recoveryMs());
+        boolean recovered = cluster.await(condition, patience);
+        if (!recovered) {
+            recording.expectationFailed(
+                    "the cluster did not recover within " + patience.toSeconds() + " s between two rounds");
+        }
+        return recovered;
     }
 
     private void restUntil(long startNanos, long atMs) {
