@@ -4,6 +4,7 @@ import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class EpochWriter {
     private static final Duration COALESCING_DELAY = Duration.ofMillis(200);
 
+    /** Of all logs. A failover changes thousands of histories, and two forces for each would compete with the failover itself. */
+    private static final int WRITES_PER_DELAY = 10;
+
     private final LogState state;
     private final LeaderEpochCheckpoint file;
+    private final AtomicInteger waiting;
     private final AtomicBoolean queued = new AtomicBoolean();
     private LeaderEpochHistory written;
     private boolean closed;
@@ -22,8 +27,10 @@ final class EpochWriter {
 
     /**
      * @param written what the file holds
+     * @param waiting counts the writes that all logs have scheduled
      */
-    EpochWriter(LogState state, LeaderEpochCheckpoint file, LeaderEpochHistory written) {
+    EpochWriter(LogState state, LeaderEpochCheckpoint file, LeaderEpochHistory written, AtomicInteger waiting) {
+        this.waiting = waiting;
         this.state = state;
         this.file = file;
         this.written = written;
@@ -32,7 +39,8 @@ final class EpochWriter {
     /** The published history is another one; under the log's lock. */
     void onChanged() {
         if (queued.compareAndSet(false, true)) {
-            state.afterUnlock(() -> task = state.scheduler.schedule(COALESCING_DELAY, this::writePending));
+            Duration delay = COALESCING_DELAY.multipliedBy(1L + waiting.getAndIncrement() / WRITES_PER_DELAY);
+            state.afterUnlock(() -> task = state.scheduler.schedule(delay, this::writePending));
         }
     }
 
@@ -50,13 +58,14 @@ final class EpochWriter {
         if (pending != null) {
             pending.cancel();
         }
+        dequeue();
         synchronized (this) {
             closed = true;
         }
     }
 
     private void writePending() {
-        queued.set(false);
+        dequeue();
         if (state.isClosed()) {
             return;
         }
@@ -64,6 +73,12 @@ final class EpochWriter {
             write(state.view().epochs());
         } catch (KafkaStorageException e) {
             throw state.fenceUnlocked("write the epochs of", e);
+        }
+    }
+
+    private void dequeue() {
+        if (queued.getAndSet(false)) {
+            waiting.decrementAndGet();
         }
     }
 }

@@ -8,6 +8,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.runtime.Scheduler;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What a log is given by its directory.
@@ -17,6 +18,7 @@ import java.nio.file.Path;
  * @param randomness the jitter of segments
  * @param recoveryPoints told before a truncation cuts below what was recorded as durable
  * @param flusher of the log directory; asked after appends, as {@link FlushTrigger} decides
+ * @param waitingEpochWrites of all logs of the broker
  * @param rules that are kept
  */
 record LogContext(
@@ -29,4 +31,5 @@ record LogContext(
         LogConfig config,
         RecoveryPoints recoveryPoints,
         LogFlusher flusher,
+        AtomicInteger waitingEpochWrites,
         SafetyRules rules) {}

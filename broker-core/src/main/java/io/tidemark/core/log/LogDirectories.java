@@ -21,8 +21,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +44,8 @@ public final class LogDirectories implements LogRegistry {
     private final Randomness randomness;
     private final Settings settings;
     private final LogFlushers flushers;
+    private final Executor creating;
+    private final AtomicInteger waitingEpochWrites = new AtomicInteger();
     private final ResourceCache descriptors;
     private final ResourceCache mappings;
     private final List<LogDirectory> directories;
@@ -104,8 +109,14 @@ public final class LogDirectories implements LogRegistry {
      *
      * @param randomness the jitter of segments
      * @param flushers of the same directories; closed by their owner, before these
+     * @param creating makes new logs; several at a time share their waits for the disk
      */
-    public record World(Files io, Scheduler scheduler, Randomness randomness, LogFlushers flushers) {}
+    public record World(Files io, Scheduler scheduler, Randomness randomness, LogFlushers flushers, Executor creating) {
+        /** New logs are made one by one, on the caller's thread. */
+        public World(Files io, Scheduler scheduler, Randomness randomness, LogFlushers flushers) {
+            this(io, scheduler, randomness, flushers, Runnable::run);
+        }
+    }
 
     /**
      * {@link #load(World, Settings, Executor, LoadProgress)} for logs whose segments have no jitter, without threads for background
@@ -153,6 +164,7 @@ public final class LogDirectories implements LogRegistry {
         this.scheduler = world.scheduler();
         this.randomness = world.randomness();
         this.flushers = world.flushers();
+        this.creating = world.creating();
         this.settings = settings;
         this.directories = takeAll(io, settings.paths());
         this.descriptors = new ResourceCache(settings.maxIdleFiles());
@@ -202,15 +214,21 @@ public final class LogDirectories implements LogRegistry {
         requireOpen();
         Map<LogDirectory, Integer> counts = new LinkedHashMap<>();
         directories.forEach(directory -> counts.put(directory, logsIn(directory).size()));
-        List<SegmentedLog> created = new ArrayList<>();
+        List<FoundLog> placed = new ArrayList<>();
+        for (TopicPartition partition : partitions) {
+            LogDirectory emptiest = Collections.min(counts.entrySet(), Map.Entry.comparingByValue())
+                    .getKey();
+            counts.merge(emptiest, 1, Integer::sum);
+            placed.add(
+                    new FoundLog(emptiest, partition, topicId, emptiest.path().resolve(partition.toString())));
+        }
+        Queue<SegmentedLog> created = new ConcurrentLinkedQueue<>();
         try {
-            for (TopicPartition partition : partitions) {
-                LogDirectory emptiest = Collections.min(counts.entrySet(), Map.Entry.comparingByValue())
-                        .getKey();
-                counts.merge(emptiest, 1, Integer::sum);
-                LogContext context = context(emptiest, partition, topicId, emptiest.create(partition, topicId), config);
+            new ParallelLoad(creating, LoadProgress.SILENT).run(placed, each -> {
+                Path path = each.directory().create(each.partition(), topicId);
+                LogContext context = context(each.directory(), each.partition(), topicId, path, config);
                 created.add(new LogLoader(context, LogLoader.Start.NEW).load());
-            }
+            });
             created.stream().map(this::directoryOf).distinct().forEach(LogDirectory::force);
         } catch (RuntimeException e) {
             created.forEach(SegmentedLog::closeAtOnce);
@@ -341,6 +359,7 @@ public final class LogDirectories implements LogRegistry {
                 config,
                 directory,
                 flushers.of(directory.path()),
+                waitingEpochWrites,
                 settings.rules());
     }
 

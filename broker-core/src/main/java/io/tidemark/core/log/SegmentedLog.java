@@ -67,7 +67,7 @@ final class SegmentedLog implements Log {
         DelayedDeletion deletion = new DelayedDeletion(state);
         OpenSwap swap = new OpenSwap(state, deletion);
         this.snapshots = snapshots;
-        this.epochWriter = new EpochWriter(state, epochFile, writtenEpochs);
+        this.epochWriter = new EpochWriter(state, epochFile, writtenEpochs, context.waitingEpochWrites());
         this.flushes = new FlushTrigger(state, () -> context.flusher().request(this));
         this.forcer = new LogForcer(state, epochWriter, snapshots, flushes);
         this.cleaning = new LogCleaning(context, state, new LogCleaning.Parts(swap, snapshots, forcer));

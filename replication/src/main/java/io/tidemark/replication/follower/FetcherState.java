@@ -55,6 +55,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class FetcherState {
+    /** Roughly how many partitions both ends of a fetch handle in a millisecond. */
+    static final int PARTITIONS_PER_MS = 10;
+
     private final FetcherConfig config;
     private final Backoff backoff;
     private final TargetThrottle throttle;
@@ -169,7 +172,7 @@ final class FetcherState {
         if (paused.size() + held.size() < entries.size()) {
             return OptionalLong.empty();
         }
-        long pausedUntilNs = paused.isEmpty() ? Long.MAX_VALUE : paused.first().atNs();
+        long pausedUntilNs = paused.isEmpty() ? Long.MAX_VALUE : nextReleaseNs();
         long heldUntilNs = held.isEmpty() ? Long.MAX_VALUE : throttle.opensAtNs(nowNs);
         return OptionalLong.of(Math.min(pausedUntilNs, heldUntilNs));
     }
@@ -184,7 +187,8 @@ final class FetcherState {
         if (outstanding || isBlocked(nowNs)) {
             return Optional.empty();
         }
-        while (!paused.isEmpty() && paused.first().atNs() <= nowNs) {
+        boolean isDue = !paused.isEmpty() && nextReleaseNs() <= nowNs;
+        while (isDue && !paused.isEmpty() && paused.first().atNs() <= nowNs) {
             release(paused.first());
         }
         holdBack(nowNs);
@@ -198,6 +202,11 @@ final class FetcherState {
             sessionEpoch++;
         }
         return Optional.of(request(self, nowNs));
+    }
+
+    /** Many paused partitions come back together: by their jitter each would have a request of its own. */
+    private long nextReleaseNs() {
+        return paused.first().atNs() + TimeUnit.MILLISECONDS.toNanos(paused.size() / PARTITIONS_PER_MS);
     }
 
     /** Decides anew what is not asked for, at a cost of the throttled partitions alone. */
@@ -271,8 +280,7 @@ final class FetcherState {
             longestMs = Math.min(longestMs, untilOpenMs);
         }
         if (!paused.isEmpty()) {
-            longestMs = Math.min(
-                    longestMs, TimeUnit.NANOSECONDS.toMillis(paused.first().atNs() - nowNs) + 1);
+            longestMs = Math.min(longestMs, TimeUnit.NANOSECONDS.toMillis(nextReleaseNs() - nowNs) + 1);
         }
         return Math.toIntExact(longestMs);
     }

@@ -21,6 +21,7 @@ import io.tidemark.runtime.EventLoops;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -48,6 +49,9 @@ final class ReplicaFetcherThread implements AutoCloseable {
 
     /** To be copied as soon as what they hold is flushed. */
     private final TreeMap<TopicPartition, Partition> joining = new TreeMap<>();
+
+    /** Those that the present answer has paused. */
+    private final Map<ErrorCode, List<TopicPartition>> pauses = new TreeMap<>();
 
     private Endpoint leader;
     private @Nullable LeaderChannel channel;
@@ -167,7 +171,9 @@ final class ReplicaFetcherThread implements AutoCloseable {
             partitions.put(name, partition);
             state.add(position.get());
             if (state.isOutstanding() && abandonment == null && !stopped) {
-                abandonment = loop.schedule(NEW_PARTITION_PATIENCE, this::abandonRequest);
+                // The new session names all partitions again, which is worth less the more there are.
+                long costMs = partitions.size() / FetcherState.PARTITIONS_PER_MS;
+                abandonment = loop.schedule(NEW_PARTITION_PATIENCE.plusMillis(costMs), this::abandonRequest);
             }
         } else {
             drop(name);
@@ -270,6 +276,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
                 carryOut(step, changed);
             }
         }
+        logPauses();
         if (changed.isEmpty() || stopped) {
             pump();
             return;
@@ -368,7 +375,18 @@ final class ReplicaFetcherThread implements AutoCloseable {
     }
 
     private void onPause(Pause pause) {
-        LOG.info("{} is not fetched from broker {} for a while: {}", pause.partition(), leaderId, pause.reason());
+        pauses.computeIfAbsent(pause.reason(), reason -> new ArrayList<>()).add(pause.partition());
         environment.metrics().failed(pause.partition());
+    }
+
+    /** A line for each reason: a leader that has not heard of its election yet refuses thousands of partitions. */
+    private void logPauses() {
+        pauses.forEach((reason, names) -> LOG.info(
+                "{} (and {} more) is not fetched from broker {} for a while: {}",
+                names.get(0),
+                names.size() - 1,
+                leaderId,
+                reason));
+        pauses.clear();
     }
 }

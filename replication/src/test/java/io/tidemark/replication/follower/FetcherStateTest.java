@@ -16,6 +16,8 @@ import io.tidemark.replication.partition.FollowerStep;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -363,5 +365,24 @@ final class FetcherStateTest {
 
         // then
         assertThat(fetcher.next().maxWaitMs()).isEqualTo((pause.untilNs() - fetcher.nowNs) / 1_000_000 + 1);
+    }
+
+    @Test
+    void shouldAskForThousandsOfPausedPartitionsInOneRequest() {
+        // given a leader that has not heard of its election yet
+        TopicPartition[] many = IntStream.range(0, 3_000)
+                .mapToObj(number -> new TopicPartition("many", number))
+                .toArray(TopicPartition[]::new);
+        fetcher.openSession(many);
+        fetcher.next();
+        fetcher.answer(Stream.of(many)
+                .map(name -> FetcherDriver.error(name, ErrorCode.UNKNOWN_LEADER_EPOCH, -1))
+                .toArray(ReplicaFetch.Result[]::new));
+
+        // when
+        fetcher.nowNs = fetcher.state.wakeAtNs(fetcher.nowNs).orElseThrow();
+
+        // then
+        assertThat(fetcher.next().changed()).hasSize(3_000);
     }
 }

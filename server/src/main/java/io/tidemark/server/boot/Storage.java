@@ -23,14 +23,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The log directories of this broker: whose they are, what they can prove, and their logs. For the starting thread. */
 final class Storage {
     private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
+    private static final int CREATING_THREADS = 8;
     private static final int PROGRESS_EVERY = 100;
 
     private final BrokerConfig config;
@@ -187,7 +192,8 @@ final class Storage {
         ExecutorService loading = Executors.newFixedThreadPool(threads);
         try {
             return LogDirectories.load(
-                    new LogDirectories.World(files, foundation.logScheduler(), foundation.randomness(), flushers),
+                    new LogDirectories.World(
+                            files, foundation.logScheduler(), foundation.randomness(), flushers, creators()),
                     LogDirectories.Settings.of(
                             paths, config.log(), config.storage().offsetCheckpointInterval()),
                     loading,
@@ -200,6 +206,19 @@ final class Storage {
         } finally {
             loading.shutdown();
         }
+    }
+
+    /** Its threads end when they are idle, so nobody has to close it. */
+    private static Executor creators() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                CREATING_THREADS,
+                CREATING_THREADS,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> new Thread(task, "log-creator"));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** What forces the logs in the background; to be closed before them. */
