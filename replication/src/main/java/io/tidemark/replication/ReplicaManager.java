@@ -1,5 +1,6 @@
 package io.tidemark.replication;
 
+import io.tidemark.replication.partition.Follower;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogEnd;
@@ -61,6 +62,7 @@ public final class ReplicaManager {
     private final List<Cancellable> timers = new ArrayList<>();
     private final AtomicLong retiredCuts = new AtomicLong();
     private int controllerId = -1;
+    private List<Follower> registered = List.of();
     private volatile List<TopicPartition> strays = List.of();
 
     /** This broker; {@code epoch} is that of its present registration, a plain read. */
@@ -188,6 +190,7 @@ public final class ReplicaManager {
             deleteLogs(log -> !named.contains(log.partition()));
         }
         following.connect(update.brokers());
+        releaseGone(update);
         others.live().are(new TreeSet<>(update.brokers().keySet()));
         if (controllerId != update.controllerId()) {
             controllerId = update.controllerId();
@@ -218,10 +221,23 @@ public final class ReplicaManager {
     private void checkReplicas() {
         for (Partition partition : partitions()) {
             others.damages().check(partition);
-            Advance advance = partition.checkIsr(clock.monotonicNs());
-            if (advance.moved()) {
-                others.signals().advanced(partition.partition(), advance);
-            }
+            signal(partition, partition.checkIsr(clock.monotonicNs()));
+        }
+    }
+
+    /** Leaders hear of each registration that has ended since the last update. */
+    private void releaseGone(ClusterUpdate update) {
+        List<Follower> gone = new ArrayList<>(registered);
+        registered = update.brokers().values().stream().map(broker -> new Follower(broker.id(), broker.brokerEpoch())).toList();
+        gone.removeAll(registered);
+        for (Follower follower : gone) {
+            partitions().forEach(each -> signal(each, each.onFollowerGone(follower, clock.monotonicNs())));
+        }
+    }
+
+    private void signal(Partition partition, Advance advance) {
+        if (advance.moved()) {
+            others.signals().advanced(partition.partition(), advance);
         }
     }
 
@@ -297,9 +313,7 @@ public final class ReplicaManager {
         if (became.change() == Became.Change.FOLLOWER) {
             following.begin(partition);
         }
-        if (became.advance().moved()) {
-            others.signals().advanced(partition.partition(), became.advance());
-        }
+        signal(partition, became.advance());
         if (became.change() != Became.Change.STALE) {
             others.damages().check(partition);
         }

@@ -227,6 +227,19 @@ final class LeaderRole {
         return moved(wasOpen, now.counted(), made);
     }
 
+    /**
+     * That life of a broker is registered no more. If it was about to join, no proposal names it and so no state would release the
+     * high watermark: it counts as refused. Members, confirmed or proposed, are still waited for (I8).
+     */
+    Advance onGone(Follower gone, LeaderNow now) {
+        FollowerProgress progress = followers.get(gone.brokerId());
+        if (progress == null || progress.confirmed() || progress.brokerEpoch() != gone.brokerEpoch()) {
+            return Advance.none(highWatermark.offset());
+        }
+        progress.onRefused(now.timeNs());
+        return moved(gateOpen(), now.counted(), null);
+    }
+
     /** Takes over a state of this leader epoch with a greater partition epoch, whatever channel brought it. */
     Advance adopt(PartitionState newer, LeaderNow now) {
         Invariant.check(

@@ -242,6 +242,12 @@ public final class Partition {
         return lockedLeader(role -> role.checkIsr(replica.now(nowNs, brokerEpoch)));
     }
 
+    /** That life of a broker is registered no more: a leader stops waiting for it to join the in-sync set. */
+    public Advance onFollowerGone(Follower gone, long nowNs) {
+        long brokerEpoch = localBrokerEpoch.getAsLong();
+        return lockedLeader(role -> role.onGone(gone, replica.now(nowNs, brokerEpoch)));
+    }
+
     /** The proposal that is under way, to be sent again unchanged; empty once a state has released it. */
     public Optional<IsrProposal> pendingProposal() {
         return locked(() -> Optional.ofNullable(replica.leader()).flatMap(LeaderRole::proposal));

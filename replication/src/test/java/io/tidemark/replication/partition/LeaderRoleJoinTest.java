@@ -101,4 +101,36 @@ final class LeaderRoleJoinTest {
         // then
         assertThat(leader.hw()).isEqualTo(2);
     }
+
+    @Test
+    void shouldStopWaitingForAReplicaThatDiesAsItJoins() {
+        // given 2 has all that there was at its previous fetch: it is waited for, and not proposed yet
+        Leader leader = leader(States.led(1, 5).replicas(1, 2).at(1, 1));
+        leader.appendTo(5);
+        leader.fetch(TWO, 0);
+        leader.appendTo(6);
+        assertThat(ids(leader.fetch(TWO, 5))).isEmpty();
+        leader.appendTo(7);
+        leader.role.onGone(new Follower(2, TWO.brokerEpoch() - 1), leader.now());
+        assertThat(leader.hw()).as("after the end of an earlier life").isEqualTo(6);
+
+        // when
+        assertThat(leader.role.onGone(TWO, leader.now()).committed()).isTrue();
+
+        // then a fetch that was still on its way holds nothing up either
+        leader.fetch(TWO, 6);
+        leader.appendTo(8);
+        assertThat(leader.hw()).isEqualTo(8);
+    }
+
+    @Test
+    void shouldWaitForAProposedReplicaThatIsGoneUntilTheControllerAnswers() {
+        Leader leader = leader(States.led(1, 5).replicas(1, 2).at(1, 1));
+        assertThat(ids(leader.fetch(TWO, 0))).containsExactly(1, 2);
+        leader.appendTo(1);
+
+        leader.role.onGone(TWO, leader.now());
+
+        assertThat(leader.hw()).isZero();
+    }
 }
