@@ -46,7 +46,7 @@ final class TopicRules {
         String override = configs.get(UNCLEAN_ELECTION);
         return override == null
                 ? draft.topicDefaults(settings.topicDefaults()).uncleanLeaderElection()
-                : override.equals("true");
+                : override.trim().equals("true");
     }
 
     /** Brings every partition's effective min ISR into line with the configuration; others are not written. */
@@ -72,7 +72,7 @@ final class TopicRules {
 
     private static Optional<Integer> positive(String text) {
         try {
-            int number = Integer.parseInt(text);
+            int number = Integer.parseInt(text.trim());
             return number > 0 ? Optional.of(number) : Optional.empty();
         } catch (NumberFormatException e) {
             return Optional.empty();

@@ -381,4 +381,15 @@ final class TopicChangeTest {
     private static TopicSpec spec(String name, int partitions, int factor, Map<String, String> configs) {
         return new TopicSpec(name, partitions, factor, new TreeMap<>(configs));
     }
+
+    @Test
+    void blanksAroundAValueDoNotMakeItCountAsAbsent() {
+        ClusterFixture padded = ClusterFixture.withTopic(3, 1, "min.insync.replicas= 2 ");
+        assertThat(padded.partition().effectiveMinIsr()).isEqualTo(2);
+
+        ClusterFixture unclean = ClusterFixture.withTopic(2, 1, "unclean.leader.election.enable=true ");
+        unclean.propose(1);
+        unclean.lose(1);
+        assertThat(unclean.partition().leader()).isEqualTo(2);
+    }
 }
