@@ -152,7 +152,7 @@ public final class SimProcess {
                 metadata,
                 replication.replicas(),
                 replication.fetchers(),
-                new Unobserved());
+                storageFailures, new Unobserved());
         replication.replicas().startup();
         rooms = rooms(clusterId, logs, replication, pushes);
         listening = true;

@@ -26,7 +26,7 @@ public final class Push {
         STALE_CONTROLLER,
         /** Meant for an earlier life of this broker: refused for good. */
         STALE_BROKER_EPOCH,
-        /** Meant for a registration that this broker does not know of yet: send it again. */
+        /** Meant for a registration that this broker does not know of yet, or the broker is halting: send it again. */
         RETRY
     }
 }

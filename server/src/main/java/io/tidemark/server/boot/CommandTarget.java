@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.broker.PushReceiver;
 import io.tidemark.model.ClusterUpdate;
@@ -38,9 +39,7 @@ final class CommandTarget implements PushTarget {
             MetadataCache metadata,
             ReplicaManager replicas,
             FetcherPool fetchers,
-            PeerConnections peers,
-            Observer observer) {
-        pushes = new PushApplication(new PushReceiver(), metadata, replicas, fetchers, new Told(peers, observer));
+            PeerConnections peers, StorageLatch storageFailures, Observer observer) { pushes = new PushApplication(new PushReceiver(), metadata, replicas, fetchers, storageFailures, new Told(peers, observer));
     }
 
     /** The broker has a registration: pushes for it are taken from now on. */

@@ -172,7 +172,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                 observation.proposals(channel),
                 channel));
         CommandTarget target =
-                new CommandTarget(metadata, replicas.replicas(), replicas.fetchers(), peers, this::applied);
+                new CommandTarget(metadata, replicas.replicas(), replicas.fetchers(), peers, foundation.storageFailures(), this::applied);
         EventLoops.Loop commandLoop = foundation.loops().open("tidemark-commands");
         StreamContext peerContext = Doors.peerContext(config, foundation);
         BrokerCommandService commandService = new BrokerCommandService(

@@ -1,5 +1,6 @@
 package io.tidemark.server.metadata;
 
+import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.broker.PushReceiver;
 import io.tidemark.model.BrokerRegistration;
@@ -21,7 +22,8 @@ public final class PushApplication {
     private final MetadataCache metadata;
     private final ReplicaManager replicas;
     private final FetcherPool fetchers;
-    private final Observer observer;
+    private final StorageLatch storageFailures;
+private final Observer observer;
     private SortedMap<Integer, BrokerRegistration> known = new TreeMap<>();
 
     /** Hears of each update, on the loop. */
@@ -39,12 +41,13 @@ public final class PushApplication {
             MetadataCache metadata,
             ReplicaManager replicas,
             FetcherPool fetchers,
-            Observer observer) {
+            StorageLatch storageFailures, Observer observer) {
         this.receiver = receiver;
         this.metadata = metadata;
         this.replicas = replicas;
         this.fetchers = fetchers;
-        this.observer = observer;
+        this.storageFailures = storageFailures;
+this.observer = observer;
     }
 
     /** The broker has a registration: pushes for it are taken from now on. */
@@ -52,14 +55,15 @@ public final class PushApplication {
         receiver.registered(brokerEpoch);
     }
 
-    /** Applies the push, or says why not. Throws what an application throws. */
+    /** Applies the push, or says why not. Confirms nothing after a storage failure (S15). Throws what an application throws. */
     public Push.Answer onPush(Push.Request push) {
         PushReceiver.Received received = receiver.receive(push);
         ClusterUpdate update = received.update();
         if (update != null) {
             apply(update, push.controllerEpoch());
         }
-        return received.answer();
+        // APPLIED confirms deletions. A failure beside the one that halts the process does not stop this thread.
+        return storageFailures.isTripped() ? new Push.Answer(push.sequence(), Push.Result.RETRY) : received.answer();
     }
 
     private void apply(ClusterUpdate update, int controllerEpoch) {

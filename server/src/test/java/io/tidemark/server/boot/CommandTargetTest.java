@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.core.runtime.KafkaStorageException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,7 +53,8 @@ final class CommandTargetTest {
 
     private final MetadataCache metadata = new MetadataCache();
     private final List<ClusterUpdate> observed = new ArrayList<>();
-    private boolean broken;
+    private final StorageLatch storageFailures = new StorageLatch(failure -> {});
+private boolean broken;
     private PeerConnections peers;
     private ReplicationAssembly replicas;
     private CommandTarget target;
@@ -64,9 +66,7 @@ final class CommandTargetTest {
         ManualScheduler scheduler = new ManualScheduler(new ManualClock());
         SeededRandomness randomness = new SeededRandomness(1);
         ManualEventLoops loops = new ManualEventLoops(scheduler);
-        StorageLatch storageFailures = new StorageLatch(failure -> {
-            throw failure;
-        });
+        
         LogFlushers flushers = LogFlushers.onLoops(List.of(LOGS), loops, storageFailures);
         LogDirectories logs = LogDirectories.load(
                 new LogDirectories.World(disk, scheduler, new SeededRandomness(1), flushers),
@@ -105,7 +105,7 @@ final class CommandTargetTest {
         replicas.replicas().startup();
         peers = new PeerConnections(PeerSettings.of(MessageLimits.fitting(1 << 20, 1 << 20)), scheduler, randomness);
         target = new CommandTarget(
-                metadata, replicas.replicas(), replicas.fetchers(), peers, (before, update) -> observed.add(update));
+                metadata, replicas.replicas(), replicas.fetchers(), peers, storageFailures, (before, update) -> observed.add(update));
         target.registered(BROKER_EPOCH);
     }
 
@@ -167,5 +167,13 @@ final class CommandTargetTest {
         assertThat(observed).hasSize(1);
         assertThat(push(4, false, States.partition(0, 1, 4, 1)).result()).isEqualTo(Push.Result.APPLIED);
         assertThat(leaderEpoch()).isEqualTo(4);
+    }
+
+    @Test
+    void shouldConfirmNoPushAfterAStorageFailure() {
+        storageFailures.onStorageFailure(new KafkaStorageException("on another thread"));
+
+        assertThat(push(1, true, States.partition(0, 1, 1, 1)).result()).isEqualTo(Push.Result.RETRY);
+        assertThat(push(1, true, States.partition(0, 1, 1, 1)).result()).as("its repetition").isEqualTo(Push.Result.RETRY);
     }
 }
