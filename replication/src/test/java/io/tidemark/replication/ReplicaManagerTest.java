@@ -479,4 +479,20 @@ final class ReplicaManagerTest {
         delete(States.TOPIC_ID);
         assertThat(broker.manager.belowHighWatermarkCuts()).isEqualTo(1);
     }
+
+    @Test
+    void shouldCommitAsSoonAsAJoiningBrokerIsRegisteredNoMore() {
+        broker.full(States.led(1, 0).replicas(1, 2).minIsr(1).at(0, 1));
+        Partition partition = broker.replica(T0);
+        for (int offset = 0; offset < 2; offset++) {
+            append(partition);
+            partition.countFollowerFetch(new FetchEntry(States.TOPIC_ID, T0, 0, offset, offset - 1, 0, 1_000), new Follower(2, 102), 0);
+        }
+        append(partition);
+        assertThat(partition.view().highWatermark()).isEqualTo(2);
+
+        broker.manager.apply(new ClusterUpdate(false, ReplicaBroker.brokers(1, 3), 2, List.of(), List.of()));
+
+        assertThat(broker.news()).endsWith("advanced t-0 3");
+    }
 }
