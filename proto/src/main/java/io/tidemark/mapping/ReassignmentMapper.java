@@ -1,5 +1,6 @@
 package io.tidemark.mapping;
 
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
@@ -21,7 +22,7 @@ public final class ReassignmentMapper {
                 .setId(spec.id())
                 .setOwner(spec.owner())
                 .setThrottleBytesPerSecond(spec.throttleBytesPerSecond())
-                .setBatchSize(spec.batchSize())
+                .setBatchSize(spec.batchSize()).setWindow(spec.window().text())
                 .addAllMoves(
                         spec.moves().stream().map(ReassignmentMapper::planned).toList());
     }
@@ -53,7 +54,7 @@ public final class ReassignmentMapper {
                     .setOwner(each.owner())
                     .setState(ReassignmentsResponse.State.valueOf("STATE_" + each.state()))
                     .setThrottleBytesPerSecond(each.throttleBytesPerSecond())
-                    .setBatchSize(each.batchSize())
+                    .setBatchSize(each.batchSize()).setWindow(each.window().text()).setBlockedSinceMs(each.blockedSinceMs())
                     .setAcceptedAtMs(each.acceptedAtMs());
             for (ReassignmentStatus.Move move : each.moves()) {
                 status.addMovesBuilder()
@@ -71,7 +72,7 @@ public final class ReassignmentMapper {
                 wire.getId(),
                 wire.getOwner(),
                 wire.getThrottleBytesPerSecond(),
-                wire.getBatchSize(),
+                wire.getBatchSize(), DailyWindow.parse(wire.getWindow()),
                 wire.getMovesList().stream().map(ReassignmentMapper::move).toList());
     }
 
@@ -101,8 +102,8 @@ public final class ReassignmentMapper {
                 wire.getOwner(),
                 AdminMapper.constant(ReassignmentStatus.State.class, wire.getState()),
                 wire.getThrottleBytesPerSecond(),
-                wire.getBatchSize(),
-                wire.getAcceptedAtMs(),
+                wire.getBatchSize(), DailyWindow.parse(wire.getWindow()),
+                wire.getAcceptedAtMs(), wire.getBlockedSinceMs(),
                 wire.getMovesList().stream()
                         .map(each -> new ReassignmentStatus.Move(
                                 move(each.getMove()),

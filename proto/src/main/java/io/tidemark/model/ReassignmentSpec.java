@@ -9,10 +9,11 @@ import java.util.List;
  * @param owner who asked, for people
  * @param throttleBytesPerSecond what each broker may send, and receive, for replicas that are being added; or {@link #UNTHROTTLED}
  * @param batchSize how many partitions move at once, at least 1
+ * @param window outside of which nothing begins and nothing is copied, by the controller's clock
  * @param moves in the order in which they begin
  */
 public record ReassignmentSpec(
-        String id, String owner, long throttleBytesPerSecond, int batchSize, List<PartitionMove> moves) {
+        String id, String owner, long throttleBytesPerSecond, int batchSize, DailyWindow window, List<PartitionMove> moves) {
     /** The throttle of copies that go as fast as they can. */
     public static final long UNTHROTTLED = 0;
 
@@ -21,5 +22,10 @@ public record ReassignmentSpec(
 
     public ReassignmentSpec {
         moves = List.copyOf(moves);
+    }
+
+    /** One that runs at any time of day. */
+    public ReassignmentSpec(String id, String owner, long throttleBytesPerSecond, int batchSize, List<PartitionMove> moves) {
+        this(id, owner, throttleBytesPerSecond, batchSize, DailyWindow.ALWAYS, moves);
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
  *
  * @param throttleBytesPerSecond as {@link ReassignmentSpec#throttleBytesPerSecond}; none once the reassignment has ended
  * @param acceptedAtMs wall time, milliseconds since the epoch
+ * @param blockedSinceMs wall time since which, without a break, at least one move is blocked; 0 if none is
  * @param moves in the order in which they begin
  */
 public record ReassignmentStatus(
@@ -15,7 +16,7 @@ public record ReassignmentStatus(
         State state,
         long throttleBytesPerSecond,
         int batchSize,
-        long acceptedAtMs,
+        DailyWindow window, long acceptedAtMs, long blockedSinceMs,
         List<Move> moves) {
     public ReassignmentStatus {
         moves = List.copyOf(moves);
@@ -26,6 +27,8 @@ public record ReassignmentStatus(
         RUNNING,
         PAUSED,
         HARD_PAUSED,
+/** Outside its window: as a hard pause, which ends when the window opens. */
+WAITING,
         /** Running, and nothing that is left can go on. */
         BLOCKED,
         CANCELLING,

@@ -1,5 +1,6 @@
 package io.tidemark.mapping;
 
+import io.tidemark.model.DailyWindow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -49,7 +50,7 @@ final class MappersTest {
 
     @Test
     void shouldCarryRequestsOfReassignments() {
-        ReassignmentSpec spec = new ReassignmentSpec("id", "owner", 8, 9, List.of(MOVE));
+        ReassignmentSpec spec = new ReassignmentSpec("id", "owner", 8, 9, DailyWindow.parse("22:00-06:00"), List.of(MOVE));
         assertThat(ReassignmentMapper.fromWire(ReassignmentMapper.toWire(spec).build()))
                 .isEqualTo(spec);
         for (ReassignmentAction action : List.of(
@@ -71,7 +72,7 @@ final class MappersTest {
                 .map(step -> new ReassignmentStatus.Move(MOVE, step, "why"))
                 .toList();
         List<ReassignmentStatus> all = Arrays.stream(ReassignmentStatus.State.values())
-                .map(state -> new ReassignmentStatus("id", "owner", state, 1, 2, 3, moves))
+                .map(state -> new ReassignmentStatus("id", "owner", state, 1, 2, DailyWindow.parse("01:00-02:30"), 3, 4, moves))
                 .toList();
         assertThat(ReassignmentMapper.fromWire(ReassignmentMapper.toWire(all))).isEqualTo(all);
     }

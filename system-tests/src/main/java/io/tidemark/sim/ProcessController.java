@@ -80,7 +80,7 @@ final class ProcessController implements RegistrationListener, ControllerLoop.Li
         FailureDetection detection =
                 settings.detection() == Detection.FAST ? new FailureDetection(peers, clock, known) : null;
         ControllerLoop made = new ControllerLoop(
-                new ControllerPorts(brokerId, self.peer(), loop, zooKeeper, peers, clusterId, detection),
+                new ControllerPorts(brokerId, self.peer(), loop, clock, zooKeeper, peers, clusterId, detection),
                 clusterSettings(settings),
                 this);
         controller = made;

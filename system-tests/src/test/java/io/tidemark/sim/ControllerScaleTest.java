@@ -139,7 +139,7 @@ final class ControllerScaleTest {
                 new ControllerPorts(
                         id,
                         new Endpoint("broker", id),
-                        loop,
+                        loop, scheduler.clock(),
                         zooKeeper.connect(loop, SESSION),
                         others,
                         "cluster",

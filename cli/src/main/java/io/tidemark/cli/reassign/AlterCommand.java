@@ -88,13 +88,8 @@ abstract class AlterCommand extends SessionCommand {
 
         @Override
         int run(Session session) {
-            return hard
-                    ? alter(session, session.status(id), new ReassignmentAction.HardPause(), "copying stops")
-                    : alter(
-                            session,
-                            session.status(id),
-                            new ReassignmentAction.Pause(),
-                            "moves under way finish, and no others begin");
+            ReassignmentStatus status = session.status(id);
+return hard || !status.window().isAlways() ? alter(session, status, new ReassignmentAction.HardPause(), "copying stops") : alter(session, status, new ReassignmentAction.Pause(), "moves under way finish, and no others begin");
         }
     }
 
@@ -106,7 +101,8 @@ abstract class AlterCommand extends SessionCommand {
     static final class Resume extends AlterCommand {
         @Override
         int run(Session session) {
-            return alter(session, session.status(id), new ReassignmentAction.Resume(), "its moves go on");
+            ReassignmentStatus status = session.status(id);
+return alter(session, status, new ReassignmentAction.Resume(), "its moves go on" + Notation.window(status.window()));
         }
     }
 

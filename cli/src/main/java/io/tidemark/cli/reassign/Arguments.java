@@ -1,5 +1,6 @@
 package io.tidemark.cli.reassign;
 
+import io.tidemark.model.DailyWindow;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.model.ReassignmentSpec;
@@ -42,6 +43,14 @@ final class Arguments {
             throw expected("a throttle above 0, or none", text);
         }
         return rate;
+    }
+
+    static DailyWindow window(String text) {
+        try {
+            return DailyWindow.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.getMessage() + ", not \"" + text + "\"");
+        }
     }
 
     static int number(String text) {

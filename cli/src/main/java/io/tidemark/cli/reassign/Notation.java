@@ -1,5 +1,6 @@
 package io.tidemark.cli.reassign;
 
+import io.tidemark.model.DailyWindow;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -43,6 +44,11 @@ final class Notation {
     /** {@code HARD_PAUSED} as {@code hard-paused}. */
     static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** A clause to append; empty for the whole day. */
+    static String window(DailyWindow window) {
+        return window.isAlways() ? "" : ", only " + window.text() + " UTC";
     }
 
     static String time(long epochMs) {

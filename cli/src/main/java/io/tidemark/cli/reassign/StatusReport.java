@@ -69,7 +69,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
         String pace = status().state().hasEnded()
                 ? ""
                 : "\nthrottle " + Notation.throttle(status().throttleBytesPerSecond()) + ", inflow "
-                        + Units.bytes(rate.inflowBytesPerSecond()) + "/s, batch " + status().batchSize() + ", owner "
+                        + Units.bytes(rate.inflowBytesPerSecond()) + "/s, batch " + status().batchSize() + Notation.window(status().window()) + ", owner "
                         + status().owner() + ", accepted " + Notation.time(status().acceptedAtMs());
         output.sentence(json(), status().id(), status().id() + " " + line() + pace);
     }
@@ -77,7 +77,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
     /** Short enough for one line of a terminal. */
     String line() {
         String moves = Notation.word(status().state()) + ": " + done(status()) + "/"
-                + status().moves().size() + " done";
+                + status().moves().size() + " done" + blockage();
         if (status().state().hasEnded()) {
             return moves;
         }
@@ -94,6 +94,11 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
                 + rate.etaSeconds(progress)
                         .map(seconds -> ", ETA " + Units.seconds(seconds))
                         .orElse("");
+    }
+
+    private String blockage() {
+        long forMs = Math.max(0, Session.CLOCK.wallMs() - status().blockedSinceMs());
+        return status().blockedSinceMs() == 0 ? "" : ", moves blocked for " + Units.seconds(TimeUnit.MILLISECONDS.toSeconds(forMs));
     }
 
     static String step(ReassignmentStatus.Move move) {
@@ -122,7 +127,9 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
         json.addProperty("acceptedAtMs", status.acceptedAtMs());
         json.addProperty("throttleBytesPerSecond", status.throttleBytesPerSecond());
         json.addProperty("batchSize", status.batchSize());
-        json.addProperty("movesDone", done(status));
+        json.addProperty("window", status.window().isAlways() ? null : status.window().text());
+json.addProperty("blockedSinceMs", status.blockedSinceMs() == 0 ? null : status.blockedSinceMs());
+json.addProperty("movesDone", done(status));
         json.addProperty("movesTotal", status.moves().size());
         return json;
     }

@@ -41,6 +41,9 @@ final class Submission {
             description = "partitions that move at once; default ${DEFAULT-VALUE}")
     private int batchSize;
 
+    @Option(names = "--window", paramLabel = "FROM-TO", description = "copy only in this part of each day, in UTC, such as 22:00-06:00; default: always")
+    private String window = "";
+
     @Option(
             names = "--force",
             description = "accept a throttle below 1MB or below the partitions' inflow; default: refuse it")
@@ -62,7 +65,8 @@ final class Submission {
         if (batchSize < 1) {
             throw Arguments.expected("a --batch from 1", String.valueOf(batchSize));
         }
-        if (dryRun.isAsked() || !session.output().isForPrograms()) {
+        String when = Notation.window(Arguments.window(window));
+if (dryRun.isAsked() || !session.output().isForPrograms()) {
             report(check, layout).print(session.output());
         }
         List<PartitionMove> moves = moves(check);
@@ -70,7 +74,7 @@ final class Submission {
             session.requireEnough(throttle.bytesPerSecond(), moves, batchSize);
         }
         if (!dryRun.isAsked()) {
-            confirmation.require(effect + ": " + report(check, layout).cost() + ".", "nothing is changed");
+            confirmation.require(effect + ": " + report(check, layout).cost() + when + ".", "nothing is changed");
             return true;
         }
         if (!moves.isEmpty()) {
@@ -100,7 +104,7 @@ final class Submission {
 
     /** Tells of a reassignment that was accepted, and waits for it if that is wanted; answers the exit code. */
     static int announce(Session session, ReassignmentStatus status, Watch watch) {
-        String sentence = "reassignment " + status.id() + " is " + Notation.word(status.state());
+        String sentence = "reassignment " + status.id() + " is " + Notation.word(status.state()) + Notation.window(status.window());
         if (watch.isWanted()) {
             session.output().progress(sentence);
             return watch.await(session, status, ReassignmentStatus.State.COMPLETED);
@@ -131,6 +135,5 @@ final class Submission {
 
     private ReassignmentSpec spec(String id, List<PartitionMove> moves) {
         return new ReassignmentSpec(
-                id, System.getProperty("user.name", "unknown"), throttle.bytesPerSecond(), batchSize, moves);
-    }
+                id, System.getProperty("user.name", "unknown"), throttle.bytesPerSecond(), batchSize, Arguments.window(window), moves); }
 }

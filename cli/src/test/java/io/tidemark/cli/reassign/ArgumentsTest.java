@@ -58,4 +58,10 @@ final class ArgumentsTest {
                         .execute(("reassign plan " + words).split(" ")))
                 .isEqualTo(ExitCode.USAGE);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"22:00", "22-06", "24:00-06:00", "06:00-06:00", "22:00-06:60"})
+    void shouldRefuseWhatIsNoWindow(String text) {
+        assertThatThrownBy(() -> Arguments.window(text)).isInstanceOf(CommandFailure.class).hasMessageContaining(text);
+    }
 }

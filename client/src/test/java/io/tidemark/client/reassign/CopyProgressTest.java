@@ -1,5 +1,6 @@
 package io.tidemark.client.reassign;
 
+import io.tidemark.model.DailyWindow;
 import static io.tidemark.client.reassign.Layouts.GB;
 import static io.tidemark.client.reassign.Layouts.lines;
 import static io.tidemark.client.reassign.Layouts.state;
@@ -25,7 +26,7 @@ final class CopyProgressTest {
                 ReassignmentStatus.State.RUNNING,
                 0,
                 1,
-                0,
+                DailyWindow.ALWAYS, 0, 0,
                 List.of(new ReassignmentStatus.Move(MOVE, step, "")));
     }
 

@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 /** What happens to the cluster, as the controller hears of it. */
 public sealed interface ClusterEvent {
 
+    /** This event as a timer delivers it at that wall time: the machine has no clock. */
+    default ClusterEvent firedAt(long wallMs) {
+        return this;
+    }
+
     /** A request of a broker or an operator, which is answered by exactly one {@link Command.Reply} with its token. */
     sealed interface Request extends ClusterEvent {
         long token();
@@ -91,8 +96,13 @@ public sealed interface ClusterEvent {
         }
     }
 
-    /** Something has changed that reassignments may have waited for. */
-    record ReassignmentsDue() implements ClusterEvent {}
+    /** Something has changed that reassignments may have waited for, be it only the time of day. */
+    record ReassignmentsDue(long nowMs) implements ClusterEvent {
+        @Override
+        public ClusterEvent firedAt(long wallMs) {
+            return new ReassignmentsDue(wallMs);
+        }
+    }
 
     /** Time to ask again for log ends that were not answered. */
     record RecoveryRetryDue() implements ClusterEvent {}

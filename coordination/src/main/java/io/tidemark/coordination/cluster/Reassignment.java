@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
  * is, is not recorded here: the partition's state says so ({@link MoveSteps}).
  *
  * @param spec with the throttle that is wanted now
+ * @param blockedSinceMs wall time since which, without a break, at least one move is blocked; 0 if none is
  * @param state never BLOCKED, which is found anew whenever somebody asks
  * @param marks one for each move
  * @param endNumber greater for one that ended later; 0 until it has ended
@@ -22,7 +23,7 @@ import java.util.stream.IntStream;
  */
 public record Reassignment(
         ReassignmentSpec spec,
-        long acceptedAtMs,
+        long acceptedAtMs, long blockedSinceMs,
         State state,
         List<Mark> marks,
         long endNumber,
@@ -55,7 +56,7 @@ public record Reassignment(
     static Reassignment accepted(ReassignmentSpec spec, long nowMs) {
         List<Mark> marks = Collections.nCopies(spec.moves().size(), Mark.OPEN);
         return new Reassignment(
-                spec, nowMs, State.RUNNING, marks, 0, chunked(spec.moves()).size(), StateWrite.NO_NODE);
+                spec, nowMs, 0, State.RUNNING, marks, 0, chunked(spec.moves()).size(), StateWrite.NO_NODE).at(nowMs);
     }
 
     /** The moves in their order, in parts of which each fits a node of 64 KiB. */
@@ -88,25 +89,34 @@ public record Reassignment(
 
     /** As {@link Movement#bytesPerSecond}. */
     long rate() {
-        return state == State.HARD_PAUSED ? Movement.PAUSED : spec.throttleBytesPerSecond();
+        return state == State.HARD_PAUSED || state == State.WAITING ? Movement.PAUSED : spec.throttleBytesPerSecond();
     }
 
     Reassignment with(State next, List<Mark> marked) {
-        return new Reassignment(spec, acceptedAtMs, next, marked, endNumber, chunks, version);
+        return new Reassignment(spec, acceptedAtMs, blockedSinceMs, next, marked, endNumber, chunks, version);
+    }
+
+    /** Running or waiting as its window says at that wall time, unless an operator wants something else. */
+    Reassignment at(long nowMs) {
+        boolean followsWindow = state == State.RUNNING || state == State.WAITING;
+        return followsWindow ? with(spec.window().isOpen(nowMs) ? State.RUNNING : State.WAITING, marks) : this;
+    }
+
+    Reassignment blockedSince(long wallMs) {
+        return new Reassignment(spec, acceptedAtMs, wallMs, state, marks, endNumber, chunks, version);
     }
 
     Reassignment withThrottle(long bytesPerSecond) {
         ReassignmentSpec next =
-                new ReassignmentSpec(id(), spec.owner(), bytesPerSecond, spec.batchSize(), spec.moves());
-        return new Reassignment(next, acceptedAtMs, state, marks, endNumber, chunks, version);
+                new ReassignmentSpec(id(), spec.owner(), bytesPerSecond, spec.batchSize(), spec.window(), spec.moves());
+        return new Reassignment(next, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version);
     }
 
     /** Once all moves have ended: cancelled if none is done, or if cancelling the whole kept any from being done. */
     Reassignment ended(long number) {
         boolean cancelled = !marks.contains(Mark.DONE) || (state == State.CANCELLING && marks.contains(Mark.CANCELLED));
         return new Reassignment(
-                        spec,
-                        acceptedAtMs,
+                        spec, acceptedAtMs, blockedSinceMs,
                         cancelled ? State.CANCELLED : State.COMPLETED,
                         marks,
                         number,
@@ -117,6 +127,6 @@ public record Reassignment(
 
     /** As a write of its header leaves it. */
     Reassignment written() {
-        return new Reassignment(spec, acceptedAtMs, state, marks, endNumber, chunks, version + 1);
+        return new Reassignment(spec, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version + 1);
     }
 }

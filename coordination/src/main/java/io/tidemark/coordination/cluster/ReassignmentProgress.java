@@ -23,7 +23,10 @@ final class ReassignmentProgress {
     /** Fewer are if they have more moves than this together: each new controller reads them. */
     private static final int HISTORY_MOVES = 10_000;
 
-    private final ReplicaChange replicas;
+    /** Windows are looked at each full minute, so a jump of the clock is followed within one. */
+private static final long MINUTE_MS = 60_000;
+
+private final ReplicaChange replicas;
 
     ReassignmentProgress(TopicRules rules) {
         replicas = new ReplicaChange(rules);
@@ -33,25 +36,30 @@ final class ReassignmentProgress {
     static void schedule(ClusterDraft draft) {
         if (draft.reassignments.now().values().stream()
                 .anyMatch(each -> !each.state().hasEnded())) {
-            draft.command(new Command.StartTimer(
-                    Command.TimerKey.reassignments(), Duration.ZERO, new ClusterEvent.ReassignmentsDue()));
+            dueIn(draft, Duration.ZERO);
         }
     }
 
-    void advance(ClusterDraft draft) {
+    private static void dueIn(ClusterDraft draft, Duration delay) {
+        draft.command(new Command.StartTimer(Command.TimerKey.reassignments(), delay, new ClusterEvent.ReassignmentsDue(0)));
+    }
+
+    void advance(ClusterDraft draft, long nowMs) {
         for (Reassignment each : List.copyOf(draft.reassignments.now().values())) {
             if (!each.state().hasEnded()) {
-                record(draft, each, stepAll(draft, each));
+                record(draft, each, stepAll(draft, each.at(nowMs), nowMs));
+if (!each.spec().window().isAlways()) { dueIn(draft, Duration.ofMillis(MINUTE_MS - Math.floorMod(nowMs, MINUTE_MS))); }
             }
         }
         forgetOldest(draft);
     }
 
-    private List<Mark> stepAll(ClusterDraft draft, Reassignment reassignment) {
+    private Reassignment stepAll(ClusterDraft draft, Reassignment reassignment, long nowMs) {
         MoveSteps steps = new MoveSteps(draft.view());
         List<Mark> marks = new ArrayList<>(reassignment.marks());
         List<PartitionMove> ready = new ArrayList<>();
-        int room = reassignment.state() == State.RUNNING ? reassignment.spec().batchSize() : 0;
+        long blockedSinceMs = 0;
+int room = reassignment.state() == State.RUNNING ? reassignment.spec().batchSize() : 0;
         for (int index = 0; index < marks.size(); index++) {
             if (marks.get(index).hasEnded()) {
                 continue;
@@ -63,13 +71,14 @@ final class ReassignmentProgress {
             } else if (next.action() == MoveSteps.Action.BEGIN && !next.isBlocked()) {
                 ready.add(move);
             }
-            step(draft, move, next.action(), reassignment.rate());
+            if (next.isBlocked()) { blockedSinceMs = reassignment.blockedSinceMs() == 0 ? nowMs : reassignment.blockedSinceMs(); }
+step(draft, move, next.action(), reassignment.rate());
             marks.set(index, marked(next.action(), marks.get(index)));
         }
         ready.stream()
                 .limit(Math.max(0, room))
                 .forEach(move -> replicas.begin(draft, state(draft, move), move, reassignment.rate()));
-        return marks;
+        return reassignment.with(reassignment.state(), marks).blockedSince(blockedSinceMs);
     }
 
     private void step(ClusterDraft draft, PartitionMove move, MoveSteps.Action action, long rate) {
@@ -101,9 +110,7 @@ final class ReassignmentProgress {
         return Objects.requireNonNull(draft.partition(move.partition()));
     }
 
-    private static void record(ClusterDraft draft, Reassignment before, List<Mark> marks) {
-        Reassignment next = before.with(before.state(), marks);
-        if (marks.stream().allMatch(Mark::hasEnded)) {
+    private static void record(ClusterDraft draft, Reassignment before, Reassignment stepped) { Reassignment next = stepped; if (next.marks().stream().allMatch(Mark::hasEnded)) {
             long last = draft.reassignments.now().values().stream()
                     .mapToLong(Reassignment::endNumber)
                     .max()

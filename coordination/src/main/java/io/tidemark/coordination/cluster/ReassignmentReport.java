@@ -58,7 +58,7 @@ public final class ReassignmentReport {
                 blocked ? State.BLOCKED : reassignment.state(),
                 spec.throttleBytesPerSecond(),
                 spec.batchSize(),
-                reassignment.acceptedAtMs(),
+                spec.window(), reassignment.acceptedAtMs(), reassignment.blockedSinceMs(),
                 moves);
     }
 

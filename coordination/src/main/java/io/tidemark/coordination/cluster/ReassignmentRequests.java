@@ -95,10 +95,11 @@ final class ReassignmentRequests {
             return known.state().hasEnded() ? known : known.with(State.CANCELLING, marks);
         }
         if (action instanceof ReassignmentAction.Resume) {
-            return known.with(State.RUNNING, known.marks());
+            return known.state() == State.WAITING ? known : known.with(State.RUNNING, known.marks());
         }
-        return known.with(
-                action instanceof ReassignmentAction.HardPause ? State.HARD_PAUSED : State.PAUSED, known.marks());
+        // Under a soft pause moves would go on copying outside their window.
+boolean hard = action instanceof ReassignmentAction.HardPause || !known.spec().window().isAlways();
+return known.with(hard ? State.HARD_PAUSED : State.PAUSED, known.marks());
     }
 
     private static void cancelMove(

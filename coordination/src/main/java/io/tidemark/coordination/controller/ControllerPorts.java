@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.runtime.Clock;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.Endpoint;
 import io.tidemark.runtime.EventLoop;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ControllerPorts(
         int brokerId,
         Endpoint peer,
-        EventLoop loop,
+        EventLoop loop, Clock clock,
         ZkSession session,
         BrokerCommands commands,
         String clusterId,

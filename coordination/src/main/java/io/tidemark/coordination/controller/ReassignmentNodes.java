@@ -63,9 +63,9 @@ final class ReassignmentNodes {
             return Optional.empty();
         }
         ReassignmentSpec spec =
-                new ReassignmentSpec(id, header.owner(), header.throttleBytesPerSecond(), header.batchSize(), moves);
+                new ReassignmentSpec(id, header.owner(), header.throttleBytesPerSecond(), header.batchSize(), header.window(), moves);
         return Optional.of(new Reassignment(
-                spec, header.acceptedAtMs(), header.state(), marks, header.endNumber(), header.chunks(), version));
+                spec, header.acceptedAtMs(), header.blockedSinceMs(), header.state(), marks, header.endNumber(), header.chunks(), version));
     }
 
     private static ZkContent.Reassignment header(Reassignment reassignment) {
@@ -77,7 +77,7 @@ final class ReassignmentNodes {
                 reassignment.state(),
                 spec.throttleBytesPerSecond(),
                 spec.batchSize(),
-                reassignment.acceptedAtMs(),
+                spec.window(), reassignment.acceptedAtMs(), reassignment.blockedSinceMs(),
                 reassignment.endNumber(),
                 reassignment.chunks(),
                 marks.toString());

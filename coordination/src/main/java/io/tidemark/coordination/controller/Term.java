@@ -139,7 +139,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
         cancelTimer(timer.key());
         timers.put(timer.key(), ports.loop().schedule(timer.delay(), () -> {
             timers.remove(timer.key());
-            handle(timer.event());
+            handle(timer.event().firedAt(ports.clock().wallMs()));
         }));
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.zookeeper;
 
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ReassignmentStatus;
@@ -58,7 +59,7 @@ public final class ZkContent {
             ReassignmentStatus.State state,
             long throttleBytesPerSecond,
             int batchSize,
-            long acceptedAtMs,
+            DailyWindow window, long acceptedAtMs, long blockedSinceMs,
             long endNumber,
             int chunks,
             String marks) {}

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.zookeeper;
 
+import io.tidemark.model.DailyWindow;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.tidemark.coordination.zookeeper.ZkContent.ProducerIdBlock;
@@ -161,7 +162,7 @@ final class ZkMessages {
                 .setState(header.state().name())
                 .setThrottleBytesPerSecond(header.throttleBytesPerSecond())
                 .setBatchSize(header.batchSize())
-                .setAcceptedAtMs(header.acceptedAtMs())
+                .setWindow(header.window().text()).setAcceptedAtMs(header.acceptedAtMs()).setBlockedSinceMs(header.blockedSinceMs())
                 .setEndNumber(header.endNumber())
                 .setChunks(header.chunks())
                 .setMarks(header.marks())
@@ -177,7 +178,7 @@ final class ZkMessages {
                 ReassignmentStatus.State.valueOf(node.getState()),
                 node.getThrottleBytesPerSecond(),
                 node.getBatchSize(),
-                node.getAcceptedAtMs(),
+                DailyWindow.parse(node.getWindow()), node.getAcceptedAtMs(), node.getBlockedSinceMs(),
                 node.getEndNumber(),
                 node.getChunks(),
                 node.getMarks());

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import java.time.Duration;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOKEN;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOPIC_ID;
 
@@ -22,6 +23,8 @@ final class MoveFixture {
     static final long RATE = 1_000;
 
     final ClusterFixture cluster = ClusterFixture.ofBrokers(5);
+private long nowMs;
+private long dueMs = Long.MAX_VALUE;
 
     MoveFixture(int replicas, int minIsr) {
         SortedMap<String, String> configs = new TreeMap<>(Map.of("min.insync.replicas", Integer.toString(minIsr)));
@@ -79,8 +82,24 @@ final class MoveFixture {
     Decision settle(Decision decision) {
         ClusterFixture.all(decision, Command.StartTimer.class).stream()
                 .filter(timer -> timer.event() instanceof ClusterEvent.ReassignmentsDue)
-                .forEach(timer -> settle(cluster.on(timer.event())));
+                .forEach(timer -> dueMs = nowMs + timer.delay().toMillis());
+        pass(Duration.ZERO);
         return decision;
+    }
+
+    /** The wall clock, which begins at midnight, moves on; the timer fires if it is due then. */
+    void pass(Duration time) {
+        nowMs += time.toMillis();
+        if (dueMs <= nowMs) {
+            dueMs = Long.MAX_VALUE;
+            settle(cluster.on(new ClusterEvent.ReassignmentsDue(nowMs)));
+        }
+    }
+
+    void failOver() {
+        dueMs = Long.MAX_VALUE;
+        cluster.failOverAfter(cluster.writeCount());
+        settle(cluster.brokersChanged());
     }
 
     void inSync(int number, List<Integer> brokers) {

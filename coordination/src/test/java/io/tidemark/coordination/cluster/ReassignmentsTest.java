@@ -1,5 +1,9 @@
 package io.tidemark.coordination.cluster;
 
+import java.util.TreeMap;
+import java.util.Map;
+import java.time.Duration;
+import io.tidemark.model.DailyWindow;
 import static io.tidemark.coordination.cluster.ClusterFixture.PARTITION;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOKEN;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOPIC_ID;
@@ -235,5 +239,72 @@ class ReassignmentsTest {
                 .hasSize(ReassignmentProgress.HISTORY)
                 .containsKey("r")
                 .doesNotContainKey("quick-0");
+    }
+
+    private void startWithin(String window) {
+        ReassignmentSpec spec = new ReassignmentSpec("r", "ann", 7, 1, DailyWindow.parse(window), List.of(moves.move(0, "13")));
+        moves.ask(new ClusterEvent.ReassignmentRequested(TOKEN, spec, 0, Effect.APPLIED));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"22:00-06:00, 22, 8", "01:00-03:00, 1, 2"})
+    void copiesAreMadeOnlyWithinTheWindowUnderAnyController(String window, int opensHour, int hours) {
+        moves.pass(Duration.ofHours(opensHour).minusMillis(1));
+        startWithin(window);
+        moves.alter(new ReassignmentAction.Resume());
+        assertThat(moves.status().state()).isEqualTo(State.WAITING);
+        assertThat(moves.steps()).containsExactly(Step.QUEUED);
+
+        moves.pass(Duration.ofMillis(1));
+        assertThat(moves.steps()).containsExactly(Step.COPYING);
+        moves.pass(Duration.ofHours(hours).minusMillis(1));
+        assertThat(moves.partition(0).movement().bytesPerSecond()).isEqualTo(7);
+        moves.pass(Duration.ofMillis(1));
+        assertThat(moves.partition(0).isPaused(3)).isTrue();
+
+        moves.failOver();
+        moves.pass(Duration.ofHours(24 - hours));
+        assertThat(moves.partition(0).movement().bytesPerSecond()).isEqualTo(7);
+    }
+
+    @Test
+    void aWindowEndsNoPauseAndDelaysNoCancel() {
+        startWithin("00:00-01:00");
+        moves.alter(new ReassignmentAction.Pause());
+        moves.pass(Duration.ofHours(24));
+        assertThat(moves.partition(0).isPaused(3)).isTrue();
+
+        moves.pass(Duration.ofHours(1));
+        moves.alter(new ReassignmentAction.Resume());
+        assertThat(moves.partition(0).isPaused(3)).isTrue();
+        moves.alter(new ReassignmentAction.Cancel());
+        moves.delete(0);
+        assertThat(moves.status().state()).isEqualTo(State.CANCELLED);
+    }
+
+    @Test
+    void theTimeSinceWhichAMoveIsBlockedOutlivesTheController() {
+        moves.start("r", 1, moves.move(0, "13"), moves.move(1, "25"));
+        moves.pass(Duration.ofSeconds(5));
+        moves.settle(moves.cluster.lose(5));
+        moves.pass(Duration.ofMinutes(4));
+        moves.failOver();
+        assertThat(moves.status().blockedSinceMs()).isEqualTo(5_000);
+
+        moves.settle(moves.cluster.restart(5));
+        assertThat(moves.status().blockedSinceMs()).isZero();
+    }
+
+    @Test
+    void aLowerMinIsrEndsACancelThatWaitsForDeadBrokers() {
+        moves.start("34");
+        moves.inSync(0, ids("123"));
+        List.of(2, 4).forEach(moves.cluster::lose);
+        moves.alter(new ReassignmentAction.Cancel());
+        assertThat(moves.steps()).containsExactly(Step.BLOCKED);
+
+        moves.ask(new ClusterEvent.TopicConfigsRequested(TOKEN, "t", new TreeMap<>(Map.of("min.insync.replicas", "1"))));
+        moves.delete(0);
+        assertThat(moves.status().state()).isEqualTo(State.CANCELLED);
     }
 }

@@ -163,7 +163,7 @@ final class RequestedElectionsTest {
                             TOKEN, "add-" + id, new ReassignmentAction.Cancel(), Effect.APPLIED));
                 default -> throw new IllegalArgumentException(step.group());
             }
-            cluster.on(new ClusterEvent.ReassignmentsDue());
+            cluster.on(new ClusterEvent.ReassignmentsDue(0));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.model.DailyWindow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.Reassignment;
@@ -41,8 +42,7 @@ final class ReassignmentNodesTest {
                 .mapToObj(number -> Mark.values()[number % Mark.values().length])
                 .toList();
         Reassignment reassignment = new Reassignment(
-                new ReassignmentSpec("r", "ann", 7, 3, moves),
-                99,
+                new ReassignmentSpec("r", "ann", 7, 3, DailyWindow.parse("22:00-06:00"), moves), 99, 100,
                 ReassignmentStatus.State.HARD_PAUSED,
                 marks,
                 0,
