@@ -1,5 +1,11 @@
 package io.tidemark.sim;
 
+import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.SortedSet;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.ElectionType;
+import io.tidemark.model.BrokerAction;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.zookeeper.ZkCodec;
@@ -19,23 +25,31 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The operator who moves {@link SimCluster#PARTITION}, going by what ZooKeeper holds. Requests may be refused or lost. */
+/** The operator who moves replicas and leaders, going by what ZooKeeper holds. Requests may be refused or lost. */
 public final class Reassigner {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     private final SimCluster cluster;
-    private int asked;
+    private final SortedSet<Integer> everDrained = new TreeSet<>();
+private int asked;
 
     public Reassigner(SimCluster cluster) {
         this.cluster = cluster;
     }
 
-    /** Asks for a move from where the partition is now. */
+    /** Asks for a move of {@link SimCluster#PARTITION} from where it is now. */
     public void reassign(List<Integer> to, long bytesPerSecond) {
-        PartitionState state = recorded();
-        PartitionMove move =
-                new PartitionMove(state.topicId(), state.partition(), state.partitionEpoch(), state.replicas(), to);
-        ReassignmentSpec spec = new ReassignmentSpec("move-" + ++asked, "sim", bytesPerSecond, 1, List.of(move));
+        start(recorded().limit(1), to, bytesPerSecond);
+    }
+
+    /** Asks for moves of all partitions, one at a time. */
+    public void reassignAll(List<Integer> to, long bytesPerSecond) {
+        start(recorded(), to, bytesPerSecond);
+    }
+
+    private void start(Stream<PartitionState> states, List<Integer> to, long bytesPerSecond) {
+        List<PartitionMove> moves = states.map(state -> new PartitionMove(state.topicId(), state.partition(), state.partitionEpoch(), state.replicas(), to)).toList();
+        ReassignmentSpec spec = new ReassignmentSpec("move-" + ++asked, "sim", bytesPerSecond, 1, moves);
         long nowMs = cluster.world().clock().wallMs();
         cluster.ask(token -> new ClusterEvent.ReassignmentRequested(token, spec, nowMs, Effect.APPLIED));
     }
@@ -47,7 +61,32 @@ public final class Reassigner {
         }
     }
 
-    /** From now on resumes whatever is paused, and helps in no other way. */
+    /** Drains or undrains a broker. */
+    public void alterBroker(int brokerId, BrokerAction action) {
+        everDrained.add(brokerId);
+        cluster.ask(token -> new ClusterEvent.BrokerAltered(token, brokerId, action, Effect.APPLIED));
+    }
+
+    /** Asks for one more partition. No client writes to it. */
+    public void addPartition() {
+        int total = (int) recorded().count() + 1;
+        cluster.ask(token -> new ClusterEvent.PartitionsRequested(token, SimCluster.PARTITION.topic(), total, List.of(), Effect.APPLIED));
+    }
+
+    /** Asks for preferred leaders everywhere. */
+    public void electPreferred() {
+        SortedSet<TopicPartition> all = new TreeSet<>(recorded().map(PartitionState::partition).toList());
+        cluster.ask(token -> new ClusterEvent.ElectionRequested(token, ElectionType.PREFERRED, all, Effect.APPLIED));
+    }
+
+    /** Ends the latest term that a broker has heard of. */
+    public void resignController() {
+        cluster.hosts().values().stream().map(SimHost::process).filter(Objects::nonNull)
+                .mapToInt(process -> process.metadata().view().controllerEpoch()).max()
+                .ifPresent(epoch -> cluster.ask(token -> new ClusterEvent.ResignationRequested(token, epoch)));
+    }
+
+    /** From now on resumes whatever is paused, ends the drains that moves may wait for, and helps in no other way. */
     public void keepResuming() {
         if (asked == 0) {
             return;
@@ -55,14 +94,13 @@ public final class Reassigner {
         if (underWay().containsValue(State.PAUSED) || underWay().containsValue(State.HARD_PAUSED)) {
             alter(new ReassignmentAction.Resume());
         }
-        var unused = cluster.world().scheduler().schedule(LOOK_AGAIN, this::keepResuming);
+        if (!underWay().isEmpty()) { List.copyOf(everDrained).forEach(id -> alterBroker(id, BrokerAction.UNDRAIN)); }
+var unused = cluster.world().scheduler().schedule(LOOK_AGAIN, this::keepResuming);
     }
 
     /** Whether all reassignments have ended, and no running broker has a throttle or a copy that was taken away from it. */
     public boolean isDone() {
-        PartitionState state = recorded();
-        return state.movement().equals(Movement.NONE)
-                && cluster.hosts().values().stream().noneMatch(host -> hasLeftovers(host, state))
+        return recorded().allMatch(state -> state.movement().equals(Movement.NONE) && cluster.hosts().values().stream().noneMatch(host -> hasLeftovers(host, state)))
                 && underWay().isEmpty();
     }
 
@@ -76,8 +114,8 @@ public final class Reassigner {
                 || (!state.isReplica(host.id()) && logs.find(state.partition()).isPresent());
     }
 
-    private PartitionState recorded() {
-        return Objects.requireNonNull(cluster.checks().recorded(SimCluster.PARTITION));
+    private Stream<PartitionState> recorded() {
+        return Stream.iterate(0, number -> number + 1).map(number -> cluster.checks().recorded(new TopicPartition(SimCluster.PARTITION.topic(), number))).takeWhile(Objects::nonNull);
     }
 
     private SortedMap<String, State> underWay() {

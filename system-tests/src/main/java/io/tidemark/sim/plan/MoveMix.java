@@ -1,5 +1,6 @@
 package io.tidemark.sim.plan;
 
+import io.tidemark.model.BrokerAction;
 import io.tidemark.core.testkit.SeededRandomness;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import java.util.List;
  */
 final class MoveMix {
     private static final int PLANS_ONE_IN = 5;
+private static final int OTHERS_ONE_IN = 10;
     private static final int LONGEST_PAUSE_MS = 500;
     private static final int SOON_MS = 12;
     private static final int LEAST_RATE = 2_000;
@@ -32,8 +34,25 @@ final class MoveMix {
                 add(all, Math.max(0, fault.atMs() - chance.nextInt(SOON_MS)), plan, chance);
             }
         }
-        all.sort(Comparator.comparingLong(TimedFault::atMs));
+        if (chance.oneIn(2)) { widen(all, plan, chance); }
+all.sort(Comparator.comparingLong(TimedFault::atMs));
         return new SimPlan(plan.seed(), plan.shape(), plan.rules(), all, plan.clients(), plan.lengthMs());
+    }
+
+    /** Half of the reassignments take all partitions, and an operator's other requests come just before faults and moves. */
+    private static void widen(List<TimedFault> all, SimPlan plan, SeededRandomness chance) {
+        all.replaceAll(timed -> timed.fault() instanceof MoveRequest.Reassign one && chance.oneIn(2) ? new TimedFault(timed.atMs(), new MoveRequest.ReassignAll(one)) : timed);
+        for (TimedFault timed : List.copyOf(all)) {
+            long atMs = Math.max(0, timed.atMs() - chance.nextInt(SOON_MS));
+            if (chance.oneIn(OTHERS_ONE_IN)) {
+                all.add(new TimedFault(atMs, chance.pick(List.of(MoveRequest.Plain.values()))));
+            } else if (chance.oneIn(OTHERS_ONE_IN)) {
+                int broker = 1 + chance.nextInt(plan.shape().brokers());
+                long untilMs = Math.min(atMs + chance.nextInt(LONGEST_PAUSE_MS), plan.lengthMs());
+                all.add(new TimedFault(atMs, new MoveRequest.AlterBroker(BrokerAction.DRAIN, broker)));
+                all.add(new TimedFault(untilMs, new MoveRequest.AlterBroker(BrokerAction.UNDRAIN, broker)));
+            }
+        }
     }
 
     private static void add(List<TimedFault> all, long atMs, SimPlan plan, SeededRandomness chance) {

@@ -1,12 +1,13 @@
 package io.tidemark.sim.plan;
 
+import io.tidemark.model.BrokerAction;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What an operator asks about the replicas of the partition that faults aim at. */
+/** What an operator asks about where replicas and leaders are. */
 public sealed interface MoveRequest extends SimFault {
     @Override
     default FaultFamily family() {
@@ -26,6 +27,34 @@ public sealed interface MoveRequest extends SimFault {
         public String text() {
             return "reassign " + to.stream().map(Object::toString).collect(Collectors.joining(" ")) + " throttle "
                     + bytesPerSecond;
+        }
+    }
+
+    /** As {@code each}, but for all partitions, one after the other, and not only the one that faults aim at. */
+    record ReassignAll(Reassign each) implements MoveRequest {
+        @Override
+        public String text() {
+            return each.text().replace("reassign", "reassign-all");
+        }
+    }
+
+    /** Drains or undrains a broker. */
+    record AlterBroker(BrokerAction action, int brokerId) implements MoveRequest {
+        @Override
+        public String text() {
+            return action.name().toLowerCase(Locale.ROOT) + " " + brokerId;
+        }
+    }
+
+    /** Requests without an argument. */
+    enum Plain implements MoveRequest {
+        ADD_PARTITION,
+        ELECT_PREFERRED,
+        RESIGN;
+
+        @Override
+        public String text() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 

@@ -97,11 +97,25 @@ final class FaultStriker {
             onClock(clock);
         } else if (fault instanceof OperatorRequest request) {
             onRequest(request);
-        } else if (fault instanceof MoveRequest.Reassign reassign) {
+        } else if (fault instanceof MoveRequest request) { onMove(request); } }
+
+    private void onMove(MoveRequest request) {
+        if (request instanceof MoveRequest.Reassign reassign) {
             others++;
             reassigner.reassign(reassign.to(), reassign.bytesPerSecond());
-        } else if (fault instanceof MoveRequest.Alter alter) {
+        } else if (request instanceof MoveRequest.ReassignAll all) {
+            others++;
+            reassigner.reassignAll(all.each().to(), all.each().bytesPerSecond());
+        } else if (request instanceof MoveRequest.Alter alter) {
             reassigner.alter(alter.action());
+        } else if (request instanceof MoveRequest.AlterBroker alter) {
+            reassigner.alterBroker(alter.brokerId(), alter.action());
+        } else if (request == MoveRequest.Plain.ADD_PARTITION) {
+            reassigner.addPartition();
+        } else if (request == MoveRequest.Plain.ELECT_PREFERRED) {
+            reassigner.electPreferred();
+        } else if (request == MoveRequest.Plain.RESIGN) {
+            reassigner.resignController();
         }
     }
 
