@@ -1,5 +1,6 @@
 package io.tidemark.client.reassign;
 
+import java.util.function.ToLongFunction;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,8 +20,7 @@ import java.util.stream.Stream;
 /** A placement while it is worked on, with each broker's load kept up to date. It holds only targets that the rules allow. Not thread-safe. */
 final class Draft {
     /** Among equal sizes topics take turns, so that no broker gets one topic whole. */
-    private static final Comparator<Entry> SMALLEST_FIRST = Comparator.<Entry>comparingLong(entry -> entry.sizeBytes)
-            .thenComparingInt(entry -> entry.partition.name().partition())
+    private static final Comparator<Entry> SMALLEST_FIRST = Comparator.<Entry>comparingLong(entry -> entry.weight).thenComparingLong(entry -> entry.sizeBytes).thenComparingInt(entry -> entry.partition.name().partition())
             .thenComparing(entry -> entry.partition.name());
 
     private final ClusterLayout layout;
@@ -34,11 +34,13 @@ final class Draft {
         final ClusterLayout.Partition partition;
         final List<Integer> origin;
         final long sizeBytes;
+/** What balancing evens out: its size, or the bytes per second that it takes in. */
+final long weight;
+
         List<Integer> target;
         private String reason = "";
 
-        private Entry(ClusterLayout.Partition partition, long sizeBytes) {
-            this.partition = partition;
+        private Entry(ClusterLayout.Partition partition, long sizeBytes, long weight) { this.partition = partition; this.weight = weight;
             this.sizeBytes = sizeBytes;
             this.origin = partition.state().replicas();
             this.target = origin;
@@ -54,22 +56,22 @@ final class Draft {
         final int broker;
         final NavigableSet<Entry> replicas = new TreeSet<>(SMALLEST_FIRST);
         int leaders;
-        long bytes;
+        long weight;
         private long incomingBytes;
 
         private Load(int broker) {
             this.broker = broker;
         }
 
-        /** Of the replicas that pass the test, the one whose size is nearest to the wanted. */
-        Optional<Entry> nearest(long wantedBytes, Predicate<Entry> test) {
+        /** Of the replicas that pass the test, the one whose weight is nearest to the wanted. */
+        Optional<Entry> nearest(long wanted, Predicate<Entry> test) {
             if (replicas.isEmpty()) {
                 return Optional.empty();
             }
-            Entry probe = new Entry(replicas.first().partition, wantedBytes);
+            Entry probe = new Entry(replicas.first().partition, wanted, wanted);
             return Stream.of(replicas.headSet(probe, false).descendingSet(), replicas.tailSet(probe, true))
                     .flatMap(side -> first(side, test).stream())
-                    .min(Comparator.comparingLong(entry -> Math.abs(entry.sizeBytes - wantedBytes)));
+                    .min(Comparator.comparingLong(entry -> Math.abs(entry.weight - wanted)));
         }
 
         // A stream of a subset may count its elements first.
@@ -83,12 +85,12 @@ final class Draft {
         }
     }
 
-    Draft(ClusterLayout layout, PlacementRules rules, Predicate<String> topics) {
+    Draft(ClusterLayout layout, PlacementRules rules, Predicate<String> topics, ToLongFunction<ClusterLayout.Partition> weight) {
         this.layout = layout;
         this.rules = rules;
         this.entries = layout.partitions().values().stream()
                 .filter(partition -> topics.test(partition.name().topic()))
-                .map(partition -> new Entry(partition, partition.sizeBytes()))
+                .map(partition -> new Entry(partition, partition.sizeBytes(), weight.applyAsLong(partition)))
                 .sorted(SMALLEST_FIRST.reversed())
                 .toList();
         entries.forEach(this::book);
@@ -191,7 +193,7 @@ final class Draft {
     private void count(Entry entry, int sign) {
         load(entry.target.get(0)).leaders += sign;
         for (int broker : entry.target) {
-            load(broker).bytes += sign * entry.sizeBytes;
+            load(broker).weight += sign * entry.weight;
             load(broker).incomingBytes += entry.origin.contains(broker) ? 0 : sign * entry.sizeBytes;
         }
     }

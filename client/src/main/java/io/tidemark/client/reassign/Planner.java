@@ -1,5 +1,6 @@
 package io.tidemark.client.reassign;
 
+import java.util.function.ToLongFunction;
 import io.tidemark.client.reassign.Draft.Entry;
 import io.tidemark.client.reassign.Draft.Load;
 import io.tidemark.model.TopicPartition;
@@ -22,26 +23,33 @@ public final class Planner {
     private final ClusterLayout layout;
     private final PlacementRules rules;
     private final Predicate<String> topics;
+private final ToLongFunction<ClusterLayout.Partition> inflow;
 
     /** What balancing evens out, beside preferred leaders. */
     public enum Objective {
         /** Replicas per broker, by moving the smallest. */
         COUNT,
         /** Replicas per broker, then bytes. */
-        BYTES
-    }
+        BYTES,
+/** Replicas per broker, then the bytes per second that producers write to them: see {@link Planner#withInflowSince}. */
+LOAD }
 
     /** @param topics which topics may move; only these count for the balance */
-    public Planner(ClusterLayout layout, PlacementRules rules, Predicate<String> topics) {
-        this.layout = layout;
-        this.rules = rules;
-        this.topics = topics;
+    public Planner(ClusterLayout layout, PlacementRules rules, Predicate<String> topics) { this(layout, rules, topics, partition -> 0); }
+
+    private Planner(ClusterLayout layout, PlacementRules rules, Predicate<String> topics, ToLongFunction<ClusterLayout.Partition> inflow) {
+        this.layout = layout; this.rules = rules; this.topics = topics; this.inflow = inflow;
+    }
+
+    /** One that knows each partition's load, from a layout that was read so many seconds earlier; without it all count as idle. */
+    public Planner withInflowSince(ClusterLayout earlier, double seconds) {
+        return new Planner(layout, rules, topics, partition -> Math.round(partition.appendedSince(earlier) / seconds));
     }
 
     /** Gives the brokers their share of replicas and leaders; no other broker receives a copy. */
     public Plan addBrokers(Set<Integer> added, Objective objective) {
         added.forEach(this::requireReady);
-        Draft draft = draft();
+        Draft draft = draft(objective);
         new ReplicaBalance(draft, objective).evenCounts(added::contains);
         new LeaderBalance(draft).even();
         return draft.plan();
@@ -49,12 +57,12 @@ public final class Planner {
 
     /** Repairs racks, then evens out replicas, bytes and leaders over the brokers that are ready. */
     public Plan rebalance(Objective objective) {
-        Draft draft = draft();
+        Draft draft = draft(objective);
         draft.entries().forEach(entry -> spread(draft, entry));
         ReplicaBalance balance = new ReplicaBalance(draft, objective);
         do {
             balance.evenCounts(broker -> true);
-        } while (balance.evenBytes());
+        } while (balance.evenWeights());
         new LeaderBalance(draft).even();
         return draft.plan();
     }
@@ -181,7 +189,7 @@ public final class Planner {
                 .min(Comparator.<Load, Boolean>comparing(load -> taken.contains(layout.rackOf(load.broker)))
                         .thenComparing(load -> !draft.hasRoom(entry, load.broker))
                         .thenComparingInt(load -> load.replicas.size())
-                        .thenComparingLong(load -> load.bytes))
+                        .thenComparingLong(load -> load.weight))
                 .map(load -> load.broker);
     }
 
@@ -205,8 +213,9 @@ public final class Planner {
     }
 
     private Draft draft() {
-        return new Draft(layout, rules, topics);
-    }
+        return draft(Objective.BYTES); }
+
+private Draft draft(Objective objective) { return new Draft(layout, rules, topics, objective == Objective.LOAD ? inflow : ClusterLayout.Partition::sizeBytes); }
 
     private boolean isSelected(TopicPartition name) {
         return layout.partitions().containsKey(name) && topics.test(name.topic());

@@ -10,51 +10,56 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/** Evens out replicas and bytes, greedily from the fullest broker to the emptiest. Each step lowers a sum of squares, so it ends. */
+/** Evens out replicas and their weights, greedily from the fullest broker to the emptiest. Each step lowers a sum of squares, so it ends. */
 final class ReplicaBalance {
-    /** Brokers whose bytes differ by less than this share of the mean are even. */
+    /** Brokers whose weights differ by less than this share of the mean are even. */
     private static final double TOLERANCE = 0.1;
 
     /** Nor is a smaller difference than this worth a move. */
     private static final long MIN_TOLERANCE_BYTES = 100_000_000;
 
+private static final long MIN_TOLERANCE_BYTES_PER_SECOND = 100_000;
+
     /** Replicas whose sizes differ by this share cost the same. */
     private static final double SAME_SIZE = 0.01;
 
     private final Draft draft;
-    private final long toleranceBytes;
+private final String reason;
+    private final long tolerance;
 
     ReplicaBalance(Draft draft, Planner.Objective objective) {
         this.draft = draft;
-        double meanBytes =
-                draft.ready().stream().mapToLong(load -> load.bytes).average().orElse(0);
-        this.toleranceBytes = objective == Planner.Objective.COUNT
-                ? Long.MAX_VALUE
-                : Math.max(MIN_TOLERANCE_BYTES, (long) (meanBytes * TOLERANCE));
+        double mean =
+                draft.ready().stream().mapToLong(load -> load.weight).average().orElse(0);
+        this.tolerance = switch (objective) {
+ case COUNT -> Long.MAX_VALUE;
+ case BYTES -> Math.max(MIN_TOLERANCE_BYTES, (long) (mean * TOLERANCE));
+ case LOAD -> Math.max(MIN_TOLERANCE_BYTES_PER_SECOND, (long) (mean * TOLERANCE));
+ };
+ this.reason = objective == Planner.Objective.LOAD ? "balance load" : "balance bytes";
     }
 
     /** Gives replicas to the receivers while another broker has two more than they. */
     void evenCounts(Predicate<Integer> receivers) {
         repeat(
-                Comparator.<Load>comparingInt(load -> load.replicas.size()).thenComparingLong(load -> load.bytes),
+                Comparator.<Load>comparingInt(load -> load.replicas.size()).thenComparingLong(load -> load.weight),
                 (from, to) -> receivers.test(to.broker) && from.replicas.size() - to.replicas.size() > 1,
                 this::give);
     }
 
     /** Exchanges large replicas for small ones, which keeps the counts; answers whether there was any to exchange. */
-    boolean evenBytes() {
+    boolean evenWeights() {
         return repeat(
-                Comparator.comparingLong(load -> load.bytes),
-                (from, to) -> from.bytes - to.bytes > toleranceBytes,
+                Comparator.comparingLong(load -> load.weight),
+                (from, to) -> from.weight - to.weight > tolerance,
                 this::exchange);
     }
 
     private boolean give(Load from, Load to) {
-        long gapBytes = from.bytes - to.bytes;
-        // Replicas of this size close the gap in bytes together with the gap in numbers; without one, the smallest cost
-        // least.
-        long wantedBytes = gapBytes > toleranceBytes ? gapBytes / (from.replicas.size() - to.replicas.size()) : 0;
-        Entry nearest = from.nearest(wantedBytes, entry -> draft.mayShift(entry, from, to))
+        long gap = from.weight - to.weight;
+        // Replicas of this weight close its gap together with that in numbers; without a gap the smallest cost least.
+        long wanted = gap > tolerance ? gap / (from.replicas.size() - to.replicas.size()) : 0;
+        Entry nearest = from.nearest(wanted, entry -> draft.mayShift(entry, from, to))
                 .orElse(null);
         if (nearest == null) {
             return false;
@@ -62,29 +67,29 @@ final class ReplicaBalance {
         // One of the same size whose position also suits the balance of leaders saves a reordering.
         boolean leader = from.leaders - to.leaders > 1;
         Entry given = from.nearest(
-                        wantedBytes,
+                        wanted,
                         entry -> (entry.target.get(0) == from.broker) == leader && draft.mayShift(entry, from, to))
-                .filter(entry -> Math.abs(entry.sizeBytes - nearest.sizeBytes) <= nearest.sizeBytes * SAME_SIZE)
+                .filter(entry -> Math.abs(entry.weight - nearest.weight) <= nearest.weight * SAME_SIZE)
                 .orElse(nearest);
         draft.shift(given, from, to, "balance replicas");
         return true;
     }
 
     private boolean exchange(Load from, Load to) {
-        long gapBytes = from.bytes - to.bytes;
+        long gap = from.weight - to.weight;
         Entry small = to.nearest(0, entry -> draft.mayShift(entry, to, from)).orElse(null);
         if (small == null) {
             return false;
         }
-        Optional<Entry> large = from.nearest(small.sizeBytes + gapBytes / 2, entry -> {
-            long netBytes = entry.sizeBytes - small.sizeBytes;
+        Optional<Entry> large = from.nearest(small.weight + gap / 2, entry -> {
+            long net = entry.weight - small.weight;
             // Much copying for a gap that hardly narrows is not worth it.
-            return Math.min(netBytes, gapBytes - netBytes) > entry.sizeBytes * TOLERANCE
+            return Math.min(net, gap - net) > entry.weight * TOLERANCE
                     && draft.mayShift(entry, from, to);
         });
         large.ifPresent(entry -> {
-            draft.shift(entry, from, to, "balance bytes");
-            draft.shift(small, to, from, "balance bytes");
+            draft.shift(entry, from, to, reason);
+            draft.shift(small, to, from, reason);
         });
         return large.isPresent();
     }
