@@ -20,11 +20,6 @@ import picocli.CommandLine.Mixin;
 
 /** What {@code config set} and {@code config unset} share: check, confirm, change, report. */
 abstract class ConfigEdit implements Callable<Integer> {
-    private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
-
-    /** Keys whose change can delete records, under a broker's or a topic's name. */
-    private static final Pattern DELETING = Pattern.compile("(log\\.)?(retention\\.(ms|bytes)|cleanup\\.policy)");
-
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -52,7 +47,7 @@ abstract class ConfigEdit implements Callable<Integer> {
             if (dryRun.isAsked()) {
                 return checked;
             }
-            confirm(set, unset, checked);
+            new ConfigConsent(cluster, admin, target.kind(), target.name()).require(confirmation, set, unset, checked);
             return alter(admin, set, unset, Wire.Effect.APPLIED);
         });
         JsonObject overrides = new JsonObject();
@@ -70,19 +65,6 @@ abstract class ConfigEdit implements Callable<Integer> {
                                 + (dryRun.isAsked() ? " would have " : " has ")
                                 + (configs.isEmpty() ? "no overrides" : configs));
         return ExitCode.OK;
-    }
-
-    private void confirm(SortedMap<String, String> set, SortedSet<String> unset, SortedMap<String, String> after) {
-        String effect = "The overrides of " + target.label() + " will be " + after + ". ";
-        String refusal = target.label() + " is not changed";
-        if ("true".equals(set.get(UNCLEAN_ELECTION))) {
-            confirmation.require(
-                    target.name().isEmpty() ? target.label() : target.name(),
-                    effect + "A replica that lacks acknowledged records may lead then, and they are gone.",
-                    refusal);
-        } else if (Stream.concat(set.keySet().stream(), unset.stream()).anyMatch(DELETING.asMatchPredicate())) {
-            confirmation.require(effect + "Records that these settings do not keep will be deleted.", refusal);
-        }
     }
 
     private SortedMap<String, String> alter(

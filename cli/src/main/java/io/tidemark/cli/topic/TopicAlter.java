@@ -1,5 +1,7 @@
 package io.tidemark.cli.topic;
 
+import java.util.function.Function;
+import io.tidemark.cli.config.ConfigConsent;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "alter",
         description = {
             "Change settings of a topic; brokers apply them at once. Settings that are not named stay.",
-            "To allow unclean elections asks on a terminal; elsewhere it needs --yes."
+            "What can cost records asks on a terminal; elsewhere it needs --yes."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -36,8 +38,6 @@ import picocli.CommandLine.Parameters;
             "  tidemark topic alter orders -c min.insync.replicas=2 -o json"
         })
 final class TopicAlter implements Callable<Integer> {
-    private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
-
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -89,14 +89,8 @@ final class TopicAlter implements Callable<Integer> {
 
     private SortedMap<String, String> alter(Admin admin, String what) {
         var unused = new TopicLookup(cluster, what).find(admin, name);
-        if (!dryRun.isAsked()
-                && "true".equals(set.getOrDefault(UNCLEAN_ELECTION, "").strip())) {
-            confirmation.require(
-                    name,
-                    "A replica that lacks acknowledged records of " + name + " may lead then, and they are gone.",
-                    "topic " + name + " is not changed");
-        }
-        return cluster.answer(
-                what, admin.alterTopic(new Wire.TopicAlteration(name, new TreeMap<>(set), unset, dryRun.effect())));
+        Function<Wire.Effect, SortedMap<String, String>> alter = effect -> cluster.answer(what, admin.alterTopic(new Wire.TopicAlteration(name, new TreeMap<>(set), unset, effect)));
+if (!dryRun.isAsked()) { ConfigConsent.ofTopic(cluster, admin, name).require(confirmation, set, unset, alter.apply(Wire.Effect.SAID)); }
+return alter.apply(dryRun.effect());
     }
 }

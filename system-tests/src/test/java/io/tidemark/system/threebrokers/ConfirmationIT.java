@@ -28,7 +28,9 @@ import picocli.CommandLine;
 final class ConfirmationIT extends CommandsIT {
     private static final String STUCK = "decommission-3-stuck";
 
-    private Path plan;
+    private static final String UNCLEAN = "unclean.leader.election.enable";
+
+private Path plan;
 
     /** @param arrange brings about a state in which the command would do its work */
     private record Row(String command, Executable arrange) {
@@ -42,7 +44,7 @@ final class ConfirmationIT extends CommandsIT {
                 new Row("topic delete kept"),
                 new Row("topic trim kept --to latest"),
                 new Row("topic alter kept -c unclean.leader.election.enable=true"),
-                new Row("config set cluster log.retention.ms=1"),
+                new Row("topic alter kept -c retention.bytes=1"), new Row("topic alter kept --unset retention.ms"), new Row("topic alter kept --unset " + UNCLEAN, this::allowUncleanElectionsElsewhere), new Row("config set cluster log.retention.ms=1"),
                 new Row("config unset topic kept retention.ms"),
                 new Row(
                         "reassign apply --disk-limit 100 -f " + plan,
@@ -112,7 +114,13 @@ final class ConfirmationIT extends CommandsIT {
                 : Stream.of(command.getCommandSpec().qualifiedName());
     }
 
-    private void stopEmptyBroker() {
+    private void allowUncleanElectionsElsewhere() {
+ ok("topic alter kept -c " + UNCLEAN + "=false");
+ ok("config set cluster --yes " + UNCLEAN + "=true");
+ awaitOutput("config get cluster " + UNCLEAN, "true\n");
+ }
+
+ private void stopEmptyBroker() {
         brokers.stop(3);
         awaitLive(1, 2);
     }
@@ -120,7 +128,7 @@ final class ConfirmationIT extends CommandsIT {
     private void loseLastInSync() throws Exception {
         brokers.start(3);
         awaitLive(1, 2, 3);
-        ok("topic create offline --replica-assignment 3:2 -c min.insync.replicas=1");
+        ok("topic create offline --replica-assignment 3:2 -c min.insync.replicas=1 -c " + UNCLEAN + "=false");
         brokers.stop(2);
         brokers.stop(3);
         brokers.start(2);
