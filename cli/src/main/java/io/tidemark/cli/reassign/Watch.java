@@ -1,5 +1,6 @@
 package io.tidemark.cli.reassign;
 
+import java.util.concurrent.TimeUnit;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Output;
@@ -102,7 +103,8 @@ final class Watch {
             while (!reading.hasEnded() && Session.CLOCK.monotonicNs() - startNs < limitNs) {
                 tellNews(reading.report().status(), told, progress);
                 output.event(reading.report()::json);
-                Pause.rest(Duration.ofSeconds(Math.max(1, intervalSeconds)));
+                long leftSeconds = TimeUnit.NANOSECONDS.toSeconds(limitNs - (Session.CLOCK.monotonicNs() - startNs));
+Pause.rest(Duration.ofSeconds(Math.max(1, Math.min(intervalSeconds, leftSeconds))));
                 try {
                     reading = reading.next(session);
                 } catch (CommandFailure failure) {

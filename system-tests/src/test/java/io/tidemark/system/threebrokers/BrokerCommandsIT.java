@@ -1,5 +1,6 @@
 package io.tidemark.system.threebrokers;
 
+import java.util.concurrent.FutureTask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -120,6 +121,7 @@ final class BrokerCommandsIT {
                 "broker rolling-restart --checks 1 --interval 0 -o name --journal " + directory.resolve("journal");
         String ask = "touch " + directory + "/restart-{id}";
         expect(4, restart + " --exec", ask);
+assertThat(expect(4, restart + " -y --exec", "false {host}")).contains("share a host");
         String controller = expect(0, "cluster controller show -o name");
         assertThat(expect(0, restart + " --controller-last --dry-run --exec", ask))
                 .hasLineCount(3)
@@ -144,6 +146,36 @@ final class BrokerCommandsIT {
     }
 
     @Test
+    void shouldNotEndADrainThatBeginsDuringARollingRestart() throws Exception {
+        var rolling = CompletableFuture.supplyAsync(() -> expect(4, "broker rolling-restart -y --checks 1 --interval 0 --step-timeout 30 --journal " + directory.resolve("other") + " --exec", "touch " + directory + "/restart-{id}"));
+        patiently().until(() -> Files.deleteIfExists(directory.resolve("restart-1")));
+        expect(0, "broker drain 2");
+        cluster.stop(1);
+        cluster.start(1);
+
+        assertThat(rolling.get()).contains("stopped at broker 2: broker 2 is drained");
+        assertThat(expect(0, "broker describe 2")).contains("live,drained");
+        expect(0, "broker undrain 2");
+    }
+
+    @Test
+    void shouldPrintTheHealthWheneverItChangesUntilInterrupted() throws Exception {
+        StringWriter out = new StringWriter();
+        FutureTask<Integer> watch = new FutureTask<>(() -> io.tidemark.cli.Tidemark.commandLine().setOut(new PrintWriter(out)).execute("cluster", "health", "--watch", "-b", cluster.listenerOf(1).toString()));
+        Thread watcher = new Thread(watch, "health-watch");
+        watcher.start();
+        try {
+            patiently().until(() -> out.toString().contains("healthy"));
+            expect(0, "broker drain 3");
+            patiently().until(() -> out.toString().contains("drained: broker 3"));
+        } finally {
+            watcher.interrupt();
+            expect(0, "broker undrain 3");
+        }
+        assertThat(watch.get(30, TimeUnit.SECONDS)).isEqualTo(130);
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void shouldKeepARemovedBrokerOut() throws Exception {
         assertThat(expect(4, "broker remove 3 -y")).contains("still holds 3 replicas");
@@ -151,7 +183,8 @@ final class BrokerCommandsIT {
         cluster.stop(3);
         eventually("broker can-stop 1", "broker 3 is down");
         assertThat(expect(4, "broker remove 3")).contains("not confirmed");
-        expect(0, "broker remove 3 --dry-run");
+        assertThat(expect(0, "broker decommission 3 -y --wait")).contains("holds no replicas");
+expect(0, "broker remove 3 --dry-run");
         expect(2, "broker can-stop 1");
 
         expect(0, "broker remove 3 -y");
