@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import java.util.Locale;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
@@ -44,6 +45,11 @@ public final class Output {
         this.headers = headers;
         this.out = out;
         this.err = err;
+    }
+
+    /** A constant as it is printed in every format: {@code HARD_PAUSED} as {@code hard-paused}. */
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Whether a program reads what is printed: then nothing else is said unless something is wrong. */

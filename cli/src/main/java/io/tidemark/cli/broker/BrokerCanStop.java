@@ -1,5 +1,6 @@
 package io.tidemark.cli.broker;
 
+import io.tidemark.cli.Output;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
 public final class BrokerCanStop implements Callable<Integer> {
     private static final Listing<StopObstacle> LISTING = Listing.<StopObstacle>of(
                     BrokerCanStop::json, StopObstacle::subject)
-            .text("OBSTACLE", obstacle -> BrokerReport.word(obstacle.kind()))
+            .text("OBSTACLE", obstacle -> Output.word(obstacle.kind()))
             .text("DETAIL", StopObstacle::text);
 
     @Mixin
@@ -56,7 +57,7 @@ public final class BrokerCanStop implements Callable<Integer> {
 
     private static JsonObject json(StopObstacle obstacle) {
         JsonObject json = new JsonObject();
-        json.addProperty("kind", BrokerReport.word(obstacle.kind()));
+        json.addProperty("kind", Output.word(obstacle.kind()));
         json.addProperty("subject", obstacle.subject());
         json.addProperty("text", obstacle.text());
         return json;

@@ -31,7 +31,7 @@ public final class BrokerReport {
         json.addProperty("id", broker.id());
         json.addProperty("address", broker.client().toString());
         json.addProperty("rack", broker.rack());
-        json.addProperty("state", word(broker.state()));
+        json.addProperty("state", Output.word(broker.state()));
         json.addProperty("drained", broker.drained());
         json.addProperty("brokerEpoch", broker.brokerEpoch());
         json.addProperty("replicas", broker.replicas());
@@ -56,7 +56,7 @@ public final class BrokerReport {
     }
 
     static String state(BrokerStatus broker) {
-        return word(broker.state()) + (broker.drained() ? ",drained" : "");
+        return Output.word(broker.state()) + (broker.drained() ? ",drained" : "");
     }
 
     static String pinned(BrokerStatus broker) {
@@ -64,9 +64,7 @@ public final class BrokerReport {
                 + (broker.pinned().size() == BrokerStatus.MAX_PINNED ? " ..." : "");
     }
 
-    static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+    
 
     private static List<String> pinnedNames(BrokerStatus broker) {
         return broker.pinned().stream().map(PartitionName::of).toList();

@@ -69,7 +69,7 @@ final class BrokerSession {
     }
 
     BrokerStatus alter(int brokerId, BrokerAction action, Wire.Effect effect) {
-        String what = "cannot " + BrokerReport.word(action) + " broker " + brokerId;
+        String what = "cannot " + Output.word(action) + " broker " + brokerId;
         try {
             return admin.alterBroker(brokerId, action, effect).join();
         } catch (CompletionException e) {

@@ -1,5 +1,6 @@
 package io.tidemark.cli.broker;
 
+import io.tidemark.cli.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,6 @@ final class RestartJournal {
     }
 
     private String line(int brokerId, Mark mark) {
-        return clusterId + " " + brokerId + " " + BrokerReport.word(mark);
+        return clusterId + " " + brokerId + " " + Output.word(mark);
     }
 }

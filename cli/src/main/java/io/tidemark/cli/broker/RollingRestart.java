@@ -124,7 +124,7 @@ execute(step.command());
 
     private static Optional<String> notReady(BrokerStatus broker) {
         if (broker.state() != BrokerStatus.State.LIVE) {
-            return Optional.of("broker " + broker.id() + " is " + BrokerReport.word(broker.state()));
+            return Optional.of("broker " + broker.id() + " is " + Output.word(broker.state()));
         }
         return broker.outOfSync() == 0
                 ? Optional.empty()

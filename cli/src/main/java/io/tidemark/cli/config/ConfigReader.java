@@ -1,5 +1,6 @@
 package io.tidemark.cli.config;
 
+import io.tidemark.cli.Output;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 final class ConfigReader {
     static final Listing<ConfigEntry> LISTING = Listing.<ConfigEntry>of(ConfigReader::json, ConfigEntry::key)
             .text("KEY", ConfigEntry::key)
-            .text("SOURCE", entry -> word(entry.source()))
+            .text("SOURCE", entry -> Output.word(entry.source()))
             .text("CHANGE", entry -> entry.scope() == Source.FILE ? "restart" : "live")
             .text("VALUE", ConfigEntry::value);
 
@@ -76,12 +77,12 @@ final class ConfigReader {
 
     static JsonObject json(ConfigEntry entry) {
         JsonObject values = new JsonObject();
-        entry.values().forEach((source, value) -> values.addProperty(word(source), value));
+        entry.values().forEach((source, value) -> values.addProperty(Output.word(source), value));
         JsonObject json = new JsonObject();
         json.addProperty("key", entry.key());
         json.addProperty("value", entry.value());
-        json.addProperty("source", word(entry.source()));
-        json.addProperty("scope", word(entry.scope()));
+        json.addProperty("source", Output.word(entry.source()));
+        json.addProperty("scope", Output.word(entry.scope()));
         json.add("values", values);
         json.addProperty("doc", entry.doc());
         return json;
@@ -100,7 +101,5 @@ final class ConfigReader {
         return shared;
     }
 
-    private static String word(Source source) {
-        return source.name().toLowerCase(Locale.ROOT);
-    }
+    
 }

@@ -41,7 +41,7 @@ final class HealthReport {
         List<Problem> problems = health.problems();
         problems.stream()
                 .limit(SHOWN_PROBLEMS)
-                .forEach(problem -> output.remark(word(problem) + ": " + problem.text()));
+                .forEach(problem -> output.remark(Output.word(problem.kind()) + ": " + problem.text()));
         if (problems.size() > SHOWN_PROBLEMS) {
             output.remark("and " + (problems.size() - SHOWN_PROBLEMS)
                     + " more: tidemark partition list --offline --under-replicated shows the partitions");
@@ -61,7 +61,7 @@ final class HealthReport {
         JsonArray problems = new JsonArray();
         for (Problem problem : health.problems()) {
             JsonObject json = new JsonObject();
-            json.addProperty("kind", word(problem));
+            json.addProperty("kind", Output.word(problem.kind()));
             json.addProperty("subject", problem.subject());
             json.addProperty("text", problem.text());
             problems.add(json);
@@ -91,7 +91,5 @@ final class HealthReport {
                 : "broker " + member.controllerId() + " (epoch " + member.controllerEpoch() + ")";
     }
 
-    private static String word(Problem problem) {
-        return problem.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+    
 }

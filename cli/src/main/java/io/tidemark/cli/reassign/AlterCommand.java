@@ -1,5 +1,6 @@
 package io.tidemark.cli.reassign;
 
+import io.tidemark.cli.Output;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.Confirmation;
@@ -38,7 +39,7 @@ abstract class AlterCommand extends SessionCommand {
                         status.id(),
                         (dryRun.isAsked()
                                         ? "dry run, nothing is changed; otherwise "
-                                        : status.id() + " is " + Notation.word(status.state()) + ": ")
+                                        : status.id() + " is " + Output.word(status.state()) + ": ")
                                 + effect);
         return ExitCode.OK;
     }

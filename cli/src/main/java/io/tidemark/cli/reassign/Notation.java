@@ -41,10 +41,7 @@ final class Notation {
         return bytesPerSecond == ReassignmentSpec.UNTHROTTLED ? "none" : Units.bytes(bytesPerSecond) + "/s";
     }
 
-    /** {@code HARD_PAUSED} as {@code hard-paused}. */
-    static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+    
 
     /** A clause to append; empty for the whole day. */
     static String window(DailyWindow window) {

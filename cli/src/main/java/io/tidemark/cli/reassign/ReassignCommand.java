@@ -1,5 +1,6 @@
 package io.tidemark.cli.reassign;
 
+import io.tidemark.cli.Output;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
@@ -262,7 +263,7 @@ public final class ReassignCommand {
                     .sentence(
                             json,
                             status.id(),
-                            status.id() + " is " + Notation.word(status.state())
+                            status.id() + " is " + Output.word(status.state())
                                     + (verified
                                             ? ": targets reached and in sync, preferred leaders, no throttle, no old copies"
                                             : ": not verified"));

@@ -18,7 +18,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
     static final Listing<ReassignmentStatus> REASSIGNMENTS = Listing.<ReassignmentStatus>of(
                     StatusReport::header, ReassignmentStatus::id)
             .text("ID", ReassignmentStatus::id)
-            .text("STATE", each -> Notation.word(each.state()))
+            .text("STATE", each -> Output.word(each.state()))
             .amount("DONE", each -> done(each) + "/" + each.moves().size())
             .amount("THROTTLE", each -> Notation.throttle(each.throttleBytesPerSecond()))
             .text("OWNER", ReassignmentStatus::owner)
@@ -76,7 +76,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
 
     /** Short enough for one line of a terminal. */
     String line() {
-        String moves = Notation.word(status().state()) + ": " + done(status()) + "/"
+        String moves = Output.word(status().state()) + ": " + done(status()) + "/"
                 + status().moves().size() + " done" + blockage();
         if (status().state().hasEnded()) {
             return moves;
@@ -102,7 +102,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
     }
 
     static String step(ReassignmentStatus.Move move) {
-        return Notation.word(move.step()) + (move.reason().isEmpty() ? "" : ": " + move.reason());
+        return Output.word(move.step()) + (move.reason().isEmpty() ? "" : ": " + move.reason());
     }
 
     JsonObject json() {
@@ -122,7 +122,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
     static JsonObject header(ReassignmentStatus status) {
         JsonObject json = new JsonObject();
         json.addProperty("id", status.id());
-        json.addProperty("state", Notation.word(status.state()));
+        json.addProperty("state", Output.word(status.state()));
         json.addProperty("owner", status.owner());
         json.addProperty("acceptedAtMs", status.acceptedAtMs());
         json.addProperty("throttleBytesPerSecond", status.throttleBytesPerSecond());
@@ -157,7 +157,7 @@ json.addProperty("movesDone", done(status));
 
     private static JsonObject move(CopyProgress.Move move) {
         JsonObject json = Notation.move(move.status().move());
-        json.addProperty("step", Notation.word(move.status().step()));
+        json.addProperty("step", Output.word(move.status().step()));
         json.addProperty("reason", move.status().reason());
         json.addProperty("totalBytes", move.totalBytes());
         json.addProperty("bytesLeft", move.isKnown() ? move.bytesLeft() : null);

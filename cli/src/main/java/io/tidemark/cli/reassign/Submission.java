@@ -1,5 +1,6 @@
 package io.tidemark.cli.reassign;
 
+import io.tidemark.cli.Output;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.Confirmation;
@@ -104,7 +105,7 @@ if (dryRun.isAsked() || !session.output().isForPrograms()) {
 
     /** Tells of a reassignment that was accepted, and waits for it if that is wanted; answers the exit code. */
     static int announce(Session session, ReassignmentStatus status, Watch watch) {
-        String sentence = "reassignment " + status.id() + " is " + Notation.word(status.state()) + Notation.window(status.window());
+        String sentence = "reassignment " + status.id() + " is " + Output.word(status.state()) + Notation.window(status.window());
         if (watch.isWanted()) {
             session.output().progress(sentence);
             return watch.await(session, status, ReassignmentStatus.State.COMPLETED);
