@@ -29,6 +29,7 @@ public final class Load implements AutoCloseable {
     private final long[] answeredTo;
     private final List<String> failures = new ArrayList<>();
     private volatile boolean over;
+private String padding = "";
 
     /** @param ahead records of one producer that wait for an answer */
     public Load(ProducerConfig config, int producers, int ahead, String topic, int partitions) {
@@ -44,7 +45,10 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    public void begin() {
+    /** Before {@link #begin}: numbers get so many leading zeros, which makes records larger. */
+public Load padded(int bytes) { padding = "0".repeat(bytes); return this; }
+
+public void begin() {
         for (int number = 0; number < producers.size(); number++) {
             int producer = number;
             Thread thread = new Thread(() -> write(producer), "load-" + producer);
@@ -58,7 +62,7 @@ public final class Load implements AutoCloseable {
         Semaphore room = new Semaphore(ahead);
         for (long number = 0; !over; number++) {
             int partition = (int) (number % partitions);
-            String value = producer + "/" + partition + "/" + number / partitions;
+            String value = producer + "/" + partition + "/" + padding + number / partitions;
             try {
                 room.acquire();
                 producers.get(producer).send(record(partition, value), (written, offset, failure) -> {

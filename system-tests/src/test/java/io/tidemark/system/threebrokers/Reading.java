@@ -1,5 +1,6 @@
 package io.tidemark.system.threebrokers;
 
+import java.util.function.IntToLongFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.Tidemark;
@@ -27,15 +28,17 @@ public final class Reading {
     private Reading() {}
 
     /** @param atLeastTo offsets by partition that are in it at the least: a new leader's high watermark may lag at first */
-    public static Reading of(List<Endpoint> bootstrap, String topic, SortedMap<Integer, Long> atLeastTo) {
-        Reading reading = new Reading();
+    public static Reading of(List<Endpoint> bootstrap, String topic, SortedMap<Integer, Long> atLeastTo) { return of(bootstrap, topic, partition -> 0, atLeastTo); }
+
+/** The same from an offset of each partition on. */
+public static Reading of(List<Endpoint> bootstrap, String topic, IntToLongFunction from, SortedMap<Integer, Long> atLeastTo) { Reading reading = new Reading();
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap))) {
             SortedMap<TopicPartition, Long> begin = new TreeMap<>();
             SortedMap<TopicPartition, Long> ends = new TreeMap<>();
             atLeastTo.forEach((partition, offset) -> {
                 TopicPartition each = new TopicPartition(topic, partition);
                 reading.found.put(partition, new TreeMap<>());
-                begin.put(each, 0L);
+                begin.put(each, from.applyAsLong(partition));
                 ends.put(each, Math.max(offset + 1, consumer.endOf(each, Wire.LogPosition.LATEST, PATIENCE)));
             });
             consumer.assign(begin);
