@@ -22,7 +22,8 @@ public final class ReassignmentMapper {
                 .setId(spec.id())
                 .setOwner(spec.owner())
                 .setThrottleBytesPerSecond(spec.throttleBytesPerSecond())
-                .setBatchSize(spec.batchSize()).setWindow(spec.window().text())
+                .setBatchSize(spec.batchSize())
+                .setWindow(spec.window().text())
                 .addAllMoves(
                         spec.moves().stream().map(ReassignmentMapper::planned).toList());
     }
@@ -54,7 +55,9 @@ public final class ReassignmentMapper {
                     .setOwner(each.owner())
                     .setState(ReassignmentsResponse.State.valueOf("STATE_" + each.state()))
                     .setThrottleBytesPerSecond(each.throttleBytesPerSecond())
-                    .setBatchSize(each.batchSize()).setWindow(each.window().text()).setBlockedSinceMs(each.blockedSinceMs())
+                    .setBatchSize(each.batchSize())
+                    .setWindow(each.window().text())
+                    .setBlockedSinceMs(each.blockedSinceMs())
                     .setAcceptedAtMs(each.acceptedAtMs());
             for (ReassignmentStatus.Move move : each.moves()) {
                 status.addMovesBuilder()
@@ -72,7 +75,8 @@ public final class ReassignmentMapper {
                 wire.getId(),
                 wire.getOwner(),
                 wire.getThrottleBytesPerSecond(),
-                wire.getBatchSize(), DailyWindow.parse(wire.getWindow()),
+                wire.getBatchSize(),
+                DailyWindow.parse(wire.getWindow()),
                 wire.getMovesList().stream().map(ReassignmentMapper::move).toList());
     }
 
@@ -102,8 +106,10 @@ public final class ReassignmentMapper {
                 wire.getOwner(),
                 AdminMapper.constant(ReassignmentStatus.State.class, wire.getState()),
                 wire.getThrottleBytesPerSecond(),
-                wire.getBatchSize(), DailyWindow.parse(wire.getWindow()),
-                wire.getAcceptedAtMs(), wire.getBlockedSinceMs(),
+                wire.getBatchSize(),
+                DailyWindow.parse(wire.getWindow()),
+                wire.getAcceptedAtMs(),
+                wire.getBlockedSinceMs(),
                 wire.getMovesList().stream()
                         .map(each -> new ReassignmentStatus.Move(
                                 move(each.getMove()),

@@ -13,7 +13,12 @@ import java.util.List;
  * @param moves in the order in which they begin
  */
 public record ReassignmentSpec(
-        String id, String owner, long throttleBytesPerSecond, int batchSize, DailyWindow window, List<PartitionMove> moves) {
+        String id,
+        String owner,
+        long throttleBytesPerSecond,
+        int batchSize,
+        DailyWindow window,
+        List<PartitionMove> moves) {
     /** The throttle of copies that go as fast as they can. */
     public static final long UNTHROTTLED = 0;
 
@@ -25,7 +30,8 @@ public record ReassignmentSpec(
     }
 
     /** One that runs at any time of day. */
-    public ReassignmentSpec(String id, String owner, long throttleBytesPerSecond, int batchSize, List<PartitionMove> moves) {
+    public ReassignmentSpec(
+            String id, String owner, long throttleBytesPerSecond, int batchSize, List<PartitionMove> moves) {
         this(id, owner, throttleBytesPerSecond, batchSize, DailyWindow.ALWAYS, moves);
     }
 }

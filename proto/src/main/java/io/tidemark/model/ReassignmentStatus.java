@@ -16,7 +16,9 @@ public record ReassignmentStatus(
         State state,
         long throttleBytesPerSecond,
         int batchSize,
-        DailyWindow window, long acceptedAtMs, long blockedSinceMs,
+        DailyWindow window,
+        long acceptedAtMs,
+        long blockedSinceMs,
         List<Move> moves) {
     public ReassignmentStatus {
         moves = List.copyOf(moves);
@@ -27,8 +29,8 @@ public record ReassignmentStatus(
         RUNNING,
         PAUSED,
         HARD_PAUSED,
-/** Outside its window: as a hard pause, which ends when the window opens. */
-WAITING,
+        /** Outside its window: as a hard pause, which ends when the window opens. */
+        WAITING,
         /** Running, and nothing that is left can go on. */
         BLOCKED,
         CANCELLING,

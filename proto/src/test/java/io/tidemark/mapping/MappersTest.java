@@ -1,11 +1,11 @@
 package io.tidemark.mapping;
 
-import io.tidemark.model.DailyWindow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.ElectionResult;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.ErrorCode;
@@ -50,7 +50,8 @@ final class MappersTest {
 
     @Test
     void shouldCarryRequestsOfReassignments() {
-        ReassignmentSpec spec = new ReassignmentSpec("id", "owner", 8, 9, DailyWindow.parse("22:00-06:00"), List.of(MOVE));
+        ReassignmentSpec spec =
+                new ReassignmentSpec("id", "owner", 8, 9, DailyWindow.parse("22:00-06:00"), List.of(MOVE));
         assertThat(ReassignmentMapper.fromWire(ReassignmentMapper.toWire(spec).build()))
                 .isEqualTo(spec);
         for (ReassignmentAction action : List.of(
@@ -72,7 +73,8 @@ final class MappersTest {
                 .map(step -> new ReassignmentStatus.Move(MOVE, step, "why"))
                 .toList();
         List<ReassignmentStatus> all = Arrays.stream(ReassignmentStatus.State.values())
-                .map(state -> new ReassignmentStatus("id", "owner", state, 1, 2, DailyWindow.parse("01:00-02:30"), 3, 4, moves))
+                .map(state -> new ReassignmentStatus(
+                        "id", "owner", state, 1, 2, DailyWindow.parse("01:00-02:30"), 3, 4, moves))
                 .toList();
         assertThat(ReassignmentMapper.fromWire(ReassignmentMapper.toWire(all))).isEqualTo(all);
     }

@@ -1,6 +1,5 @@
 package io.tidemark.replication;
 
-import io.tidemark.replication.partition.Follower;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogEnd;
@@ -17,6 +16,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.replication.partition.Advance;
 import io.tidemark.replication.partition.Became;
+import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.replication.throttle.PushedThrottle;
@@ -228,7 +228,9 @@ public final class ReplicaManager {
     /** Leaders hear of each registration that has ended since the last update. */
     private void releaseGone(ClusterUpdate update) {
         List<Follower> gone = new ArrayList<>(registered);
-        registered = update.brokers().values().stream().map(broker -> new Follower(broker.id(), broker.brokerEpoch())).toList();
+        registered = update.brokers().values().stream()
+                .map(broker -> new Follower(broker.id(), broker.brokerEpoch()))
+                .toList();
         gone.removeAll(registered);
         for (Follower follower : gone) {
             partitions().forEach(each -> signal(each, each.onFollowerGone(follower, clock.monotonicNs())));

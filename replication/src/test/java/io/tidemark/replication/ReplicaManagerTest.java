@@ -486,7 +486,8 @@ final class ReplicaManagerTest {
         Partition partition = broker.replica(T0);
         for (int offset = 0; offset < 2; offset++) {
             append(partition);
-            partition.countFollowerFetch(new FetchEntry(States.TOPIC_ID, T0, 0, offset, offset - 1, 0, 1_000), new Follower(2, 102), 0);
+            partition.countFollowerFetch(
+                    new FetchEntry(States.TOPIC_ID, T0, 0, offset, offset - 1, 0, 1_000), new Follower(2, 102), 0);
         }
         append(partition);
         assertThat(partition.view().highWatermark()).isEqualTo(2);

@@ -1,11 +1,5 @@
 package io.tidemark.sim;
 
-import java.util.stream.Stream;
-import java.util.TreeSet;
-import java.util.SortedSet;
-import io.tidemark.model.TopicPartition;
-import io.tidemark.model.ElectionType;
-import io.tidemark.model.BrokerAction;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.zookeeper.ZkCodec;
@@ -13,17 +7,23 @@ import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.log.LogDirectories;
+import io.tidemark.model.BrokerAction;
+import io.tidemark.model.ElectionType;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus.State;
+import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The operator who moves replicas and leaders, going by what ZooKeeper holds. Requests may be refused or lost. */
 public final class Reassigner {
@@ -31,7 +31,7 @@ public final class Reassigner {
 
     private final SimCluster cluster;
     private final SortedSet<Integer> everDrained = new TreeSet<>();
-private int asked;
+    private int asked;
 
     public Reassigner(SimCluster cluster) {
         this.cluster = cluster;
@@ -48,7 +48,9 @@ private int asked;
     }
 
     private void start(Stream<PartitionState> states, List<Integer> to, long bytesPerSecond) {
-        List<PartitionMove> moves = states.map(state -> new PartitionMove(state.topicId(), state.partition(), state.partitionEpoch(), state.replicas(), to)).toList();
+        List<PartitionMove> moves = states.map(state -> new PartitionMove(
+                        state.topicId(), state.partition(), state.partitionEpoch(), state.replicas(), to))
+                .toList();
         ReassignmentSpec spec = new ReassignmentSpec("move-" + ++asked, "sim", bytesPerSecond, 1, moves);
         long nowMs = cluster.world().clock().wallMs();
         cluster.ask(token -> new ClusterEvent.ReassignmentRequested(token, spec, nowMs, Effect.APPLIED));
@@ -70,19 +72,24 @@ private int asked;
     /** Asks for one more partition. No client writes to it. */
     public void addPartition() {
         int total = (int) recorded().count() + 1;
-        cluster.ask(token -> new ClusterEvent.PartitionsRequested(token, SimCluster.PARTITION.topic(), total, List.of(), Effect.APPLIED));
+        cluster.ask(token -> new ClusterEvent.PartitionsRequested(
+                token, SimCluster.PARTITION.topic(), total, List.of(), Effect.APPLIED));
     }
 
     /** Asks for preferred leaders everywhere. */
     public void electPreferred() {
-        SortedSet<TopicPartition> all = new TreeSet<>(recorded().map(PartitionState::partition).toList());
+        SortedSet<TopicPartition> all =
+                new TreeSet<>(recorded().map(PartitionState::partition).toList());
         cluster.ask(token -> new ClusterEvent.ElectionRequested(token, ElectionType.PREFERRED, all, Effect.APPLIED));
     }
 
     /** Ends the latest term that a broker has heard of. */
     public void resignController() {
-        cluster.hosts().values().stream().map(SimHost::process).filter(Objects::nonNull)
-                .mapToInt(process -> process.metadata().view().controllerEpoch()).max()
+        cluster.hosts().values().stream()
+                .map(SimHost::process)
+                .filter(Objects::nonNull)
+                .mapToInt(process -> process.metadata().view().controllerEpoch())
+                .max()
                 .ifPresent(epoch -> cluster.ask(token -> new ClusterEvent.ResignationRequested(token, epoch)));
     }
 
@@ -94,13 +101,17 @@ private int asked;
         if (underWay().containsValue(State.PAUSED) || underWay().containsValue(State.HARD_PAUSED)) {
             alter(new ReassignmentAction.Resume());
         }
-        if (!underWay().isEmpty()) { List.copyOf(everDrained).forEach(id -> alterBroker(id, BrokerAction.UNDRAIN)); }
-var unused = cluster.world().scheduler().schedule(LOOK_AGAIN, this::keepResuming);
+        if (!underWay().isEmpty()) {
+            List.copyOf(everDrained).forEach(id -> alterBroker(id, BrokerAction.UNDRAIN));
+        }
+        var unused = cluster.world().scheduler().schedule(LOOK_AGAIN, this::keepResuming);
     }
 
     /** Whether all reassignments have ended, and no running broker has a throttle or a copy that was taken away from it. */
     public boolean isDone() {
-        return recorded().allMatch(state -> state.movement().equals(Movement.NONE) && cluster.hosts().values().stream().noneMatch(host -> hasLeftovers(host, state)))
+        return recorded()
+                        .allMatch(state -> state.movement().equals(Movement.NONE)
+                                && cluster.hosts().values().stream().noneMatch(host -> hasLeftovers(host, state)))
                 && underWay().isEmpty();
     }
 
@@ -115,7 +126,9 @@ var unused = cluster.world().scheduler().schedule(LOOK_AGAIN, this::keepResuming
     }
 
     private Stream<PartitionState> recorded() {
-        return Stream.iterate(0, number -> number + 1).map(number -> cluster.checks().recorded(new TopicPartition(SimCluster.PARTITION.topic(), number))).takeWhile(Objects::nonNull);
+        return Stream.iterate(0, number -> number + 1)
+                .map(number -> cluster.checks().recorded(new TopicPartition(SimCluster.PARTITION.topic(), number)))
+                .takeWhile(Objects::nonNull);
     }
 
     private SortedMap<String, State> underWay() {

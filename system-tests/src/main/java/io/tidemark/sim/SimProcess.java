@@ -152,7 +152,8 @@ public final class SimProcess {
                 metadata,
                 replication.replicas(),
                 replication.fetchers(),
-                storageFailures, new Unobserved());
+                storageFailures,
+                new Unobserved());
         replication.replicas().startup();
         rooms = rooms(clusterId, logs, replication, pushes);
         listening = true;

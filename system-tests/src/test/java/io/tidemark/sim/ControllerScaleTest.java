@@ -139,7 +139,8 @@ final class ControllerScaleTest {
                 new ControllerPorts(
                         id,
                         new Endpoint("broker", id),
-                        loop, scheduler.clock(),
+                        loop,
+                        scheduler.clock(),
                         zooKeeper.connect(loop, SESSION),
                         others,
                         "cluster",

@@ -1,11 +1,11 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.Output;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
+import io.tidemark.cli.Output;
 import io.tidemark.cli.OutputOption;
 import io.tidemark.model.StopObstacle;
 import java.util.ArrayList;

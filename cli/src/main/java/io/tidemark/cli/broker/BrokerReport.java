@@ -8,7 +8,6 @@ import io.tidemark.cli.Output;
 import io.tidemark.cli.PartitionName;
 import io.tidemark.model.BrokerStatus;
 import java.util.List;
-import java.util.Locale;
 
 /** How commands show a broker as the controller knows it. */
 public final class BrokerReport {
@@ -63,8 +62,6 @@ public final class BrokerReport {
         return String.join(" ", pinnedNames(broker))
                 + (broker.pinned().size() == BrokerStatus.MAX_PINNED ? " ..." : "");
     }
-
-    
 
     private static List<String> pinnedNames(BrokerStatus broker) {
         return broker.pinned().stream().map(PartitionName::of).toList();

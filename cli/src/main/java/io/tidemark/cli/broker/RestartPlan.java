@@ -27,9 +27,12 @@ final class RestartPlan {
     static List<Step> of(List<BrokerStatus> members, RestartJournal journal, int last, String template) {
         members.forEach(broker -> requireNoForeignDrain(broker, journal));
         if (members.stream().map(broker -> command(template, broker)).distinct().count() < members.size()) {
- throw new CommandFailure(ExitCode.REFUSED, "brokers share a host, so the same command would restart several of them", "use {id} in --exec");
-}
-return members.stream()
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "brokers share a host, so the same command would restart several of them",
+                    "use {id} in --exec");
+        }
+        return members.stream()
                 .filter(broker -> !journal.has(broker.id(), Mark.DONE))
                 .sorted(Comparator.comparing((BrokerStatus broker) -> !journal.has(broker.id(), Mark.BEGUN))
                         .thenComparing(broker -> broker.id() == last)
@@ -39,13 +42,16 @@ return members.stream()
     }
 
     /** The broker's turn would end it. */
-static void requireNoForeignDrain(BrokerStatus broker, RestartJournal journal) {
- if (broker.drained() && !journal.has(broker.id(), Mark.BEGUN)) {
-  throw new CommandFailure(ExitCode.REFUSED, "broker " + broker.id() + " is drained", "resume an unfinished run with --skip-done, or: tidemark broker undrain " + broker.id());
- }
-}
+    static void requireNoForeignDrain(BrokerStatus broker, RestartJournal journal) {
+        if (broker.drained() && !journal.has(broker.id(), Mark.BEGUN)) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "broker " + broker.id() + " is drained",
+                    "resume an unfinished run with --skip-done, or: tidemark broker undrain " + broker.id());
+        }
+    }
 
-private static String command(String template, BrokerStatus broker) {
+    private static String command(String template, BrokerStatus broker) {
         String host = broker.client().host();
         if (!PLAIN_HOST.matcher(host).matches()) {
             throw new CommandFailure(

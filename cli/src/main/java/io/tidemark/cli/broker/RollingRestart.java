@@ -53,17 +53,17 @@ final class RollingRestart {
         int brokerId = step.brokerId();
         session.await(pace.limit(), () -> obstacle(session, brokerId));
         BrokerStatus found = session.broker(brokerId);
-RestartPlan.requireNoForeignDrain(found, journal);
-journal.record(brokerId, Mark.BEGUN);
-if (found.state() == BrokerStatus.State.LIVE) {
+        RestartPlan.requireNoForeignDrain(found, journal);
+        journal.record(brokerId, Mark.BEGUN);
+        if (found.state() == BrokerStatus.State.LIVE) {
             relieve(brokerId);
         }
         // Asked again, since time has passed; and of two runs that began at once, each now sees the other's drain.
         session.await(pace.limit(), () -> obstacle(session, brokerId));
         output.progress("broker " + brokerId + ": " + step.command());
         // Read last: a process that came during the waits must not pass for the one that the command starts.
-BrokerStatus before = session.broker(brokerId);
-execute(step.command());
+        BrokerStatus before = session.broker(brokerId);
+        execute(step.command());
         output.progress("broker " + brokerId + ": waiting until it is in sync");
         session.await(pace.limit(), () -> notBack(before, session.broker(brokerId)));
         var unused = session.alter(brokerId, BrokerAction.UNDRAIN, Wire.Effect.APPLIED);

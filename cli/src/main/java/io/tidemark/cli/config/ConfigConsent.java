@@ -35,13 +35,19 @@ public final class ConfigConsent {
     }
 
     /** Fails the command unless the change, which leaves the overrides {@code after}, is harmless or confirmed. */
-    public void require(Confirmation confirmation, Map<String, String> set, Collection<String> unset, Map<String, String> after) {
+    public void require(
+            Confirmation confirmation, Map<String, String> set, Collection<String> unset, Map<String, String> after) {
         String label = (kind + " " + name).strip();
         String refusal = label + " is not changed";
         boolean deletes = Stream.concat(set.keySet().stream(), unset.stream()).anyMatch(DELETING.asMatchPredicate());
-        String effect = "The overrides of " + label + " will be " + after + "." + (deletes ? " Records that these settings do not keep will be deleted." : "");
-        if (set.getOrDefault(UNCLEAN_ELECTION, "").trim().equals("true") || (unset.contains(UNCLEAN_ELECTION) && inheritsUncleanElections())) {
-            confirmation.require(name.isEmpty() ? label : name, effect + " A replica that lacks acknowledged records may lead then, and they are gone.", refusal);
+        String effect = "The overrides of " + label + " will be " + after + "."
+                + (deletes ? " Records that these settings do not keep will be deleted." : "");
+        if (set.getOrDefault(UNCLEAN_ELECTION, "").trim().equals("true")
+                || (unset.contains(UNCLEAN_ELECTION) && inheritsUncleanElections())) {
+            confirmation.require(
+                    name.isEmpty() ? label : name,
+                    effect + " A replica that lacks acknowledged records may lead then, and they are gone.",
+                    refusal);
         } else if (deletes) {
             confirmation.require(effect, refusal);
         }
@@ -49,7 +55,9 @@ public final class ConfigConsent {
 
     /** Whether the value beneath the one in force allows them. */
     private boolean inheritsUncleanElections() {
-        ConfigEntry entry = ConfigReader.select(new ConfigReader(cluster, admin).read(kind, name), List.of(UNCLEAN_ELECTION)).get(0);
+        ConfigEntry entry = ConfigReader.select(
+                        new ConfigReader(cluster, admin).read(kind, name), List.of(UNCLEAN_ELECTION))
+                .get(0);
         return entry.values().values().stream().skip(1).limit(1).anyMatch("true"::equals);
     }
 }

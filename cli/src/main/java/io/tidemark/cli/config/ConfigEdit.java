@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 
 /** What {@code config set} and {@code config unset} share: check, confirm, change, report. */

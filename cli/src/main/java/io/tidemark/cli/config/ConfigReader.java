@@ -1,11 +1,11 @@
 package io.tidemark.cli.config;
 
-import io.tidemark.cli.Output;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
+import io.tidemark.cli.Output;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.ClosestName;
@@ -13,7 +13,6 @@ import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -100,6 +99,4 @@ final class ConfigReader {
         }
         return shared;
     }
-
-    
 }

@@ -10,7 +10,6 @@ import io.tidemark.client.admin.ClusterHealth.Problem;
 import io.tidemark.client.admin.ClusterHealth.Statement;
 import io.tidemark.client.net.Metadata;
 import java.util.List;
-import java.util.Locale;
 
 /** Prints how a cluster is: for people the members and the first problems, for programs everything. */
 final class HealthReport {
@@ -90,6 +89,4 @@ final class HealthReport {
                 ? "-"
                 : "broker " + member.controllerId() + " (epoch " + member.controllerEpoch() + ")";
     }
-
-    
 }

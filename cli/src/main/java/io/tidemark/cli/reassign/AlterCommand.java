@@ -1,11 +1,11 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.cli.Output;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.Confirmation;
 import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Output;
 import io.tidemark.cli.PartitionName;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.model.ReassignmentAction;
@@ -90,7 +90,13 @@ abstract class AlterCommand extends SessionCommand {
         @Override
         int run(Session session) {
             ReassignmentStatus status = session.status(id);
-return hard || !status.window().isAlways() ? alter(session, status, new ReassignmentAction.HardPause(), "copying stops") : alter(session, status, new ReassignmentAction.Pause(), "moves under way finish, and no others begin");
+            return hard || !status.window().isAlways()
+                    ? alter(session, status, new ReassignmentAction.HardPause(), "copying stops")
+                    : alter(
+                            session,
+                            status,
+                            new ReassignmentAction.Pause(),
+                            "moves under way finish, and no others begin");
         }
     }
 
@@ -103,7 +109,11 @@ return hard || !status.window().isAlways() ? alter(session, status, new Reassign
         @Override
         int run(Session session) {
             ReassignmentStatus status = session.status(id);
-return alter(session, status, new ReassignmentAction.Resume(), "its moves go on" + Notation.window(status.window()));
+            return alter(
+                    session,
+                    status,
+                    new ReassignmentAction.Resume(),
+                    "its moves go on" + Notation.window(status.window()));
         }
     }
 

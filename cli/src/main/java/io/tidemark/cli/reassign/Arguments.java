@@ -1,8 +1,8 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.model.DailyWindow;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.ReassignmentSpec;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

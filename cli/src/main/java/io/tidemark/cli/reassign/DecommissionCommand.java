@@ -91,8 +91,10 @@ public abstract class DecommissionCommand extends SessionCommand {
             }
             requireNoneIncoming(session);
             ClusterLayout layout = session.layout();
-            if (!layout.brokers().containsKey(broker) && replicasLeft(session) == 0) { return reportEmpty(session); }
-Plan plan = rules.plan(layout, topic -> true, planner -> planner.decommission(Set.of(broker)))
+            if (!layout.brokers().containsKey(broker) && replicasLeft(session) == 0) {
+                return reportEmpty(session);
+            }
+            Plan plan = rules.plan(layout, topic -> true, planner -> planner.decommission(Set.of(broker)))
                     .limitedTo(ReassignmentSpec.MAX_MOVES, Long.MAX_VALUE);
             PlanCheck check = PlanCheck.of(plan, layout, rules.rules());
             if (!plan.unsatisfiable().isEmpty()) {
@@ -121,9 +123,12 @@ Plan plan = rules.plan(layout, topic -> true, planner -> planner.decommission(Se
             return follow(session, submission.start(session, plan, rules.rules(), idPrefix()));
         }
 
-        private int reportEmpty(Session session) { session.output().sentence(json(0), String.valueOf(broker), standing(0)); return ExitCode.OK; }
+        private int reportEmpty(Session session) {
+            session.output().sentence(json(0), String.valueOf(broker), standing(0));
+            return ExitCode.OK;
+        }
 
-/** A queued move is in no replica list yet, so the plan would miss it. */
+        /** A queued move is in no replica list yet, so the plan would miss it. */
         private void requireNoneIncoming(Session session) {
             for (ReassignmentStatus other : session.active()) {
                 if (ClusterLayout.unfinished(other).anyMatch(move -> move.to().contains(broker))) {

@@ -1,6 +1,5 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.model.DailyWindow;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -9,6 +8,7 @@ import io.tidemark.cli.Listing;
 import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Units;
 import io.tidemark.client.reassign.Plan;
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicPartition;
@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -40,8 +39,6 @@ final class Notation {
     static String throttle(long bytesPerSecond) {
         return bytesPerSecond == ReassignmentSpec.UNTHROTTLED ? "none" : Units.bytes(bytesPerSecond) + "/s";
     }
-
-    
 
     /** A clause to append; empty for the whole day. */
     static String window(DailyWindow window) {

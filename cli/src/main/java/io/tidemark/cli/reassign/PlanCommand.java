@@ -1,14 +1,14 @@
 package io.tidemark.cli.reassign;
 
+import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Units;
 import io.tidemark.cli.dev.Pause;
-import java.time.Duration;
-import io.tidemark.cli.PartitionName;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.client.reassign.Planner;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicPartition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "  tidemark reassign plan move orders/0=1,2,3 -f plan.json"
         })
 final class PlanCommand extends SessionCommand {
-private static final Duration LOAD_SAMPLE = Duration.ofSeconds(10);
+    private static final Duration LOAD_SAMPLE = Duration.ofSeconds(10);
 
     @Parameters(index = "0", paramLabel = "GOAL", description = "one of the goals above")
     private String goal = "";
@@ -84,7 +84,8 @@ private static final Duration LOAD_SAMPLE = Duration.ofSeconds(10);
     @Option(
             names = "--objective",
             paramLabel = "WHAT",
-            description = "count evens out replicas by moving the smallest, bytes also their sizes," + " load what producers write to them in 10 s; default bytes")
+            description = "count evens out replicas by moving the smallest, bytes also their sizes,"
+                    + " load what producers write to them in 10 s; default bytes")
     private Planner.Objective objective = Planner.Objective.BYTES;
 
     @Mixin
@@ -101,13 +102,13 @@ private static final Duration LOAD_SAMPLE = Duration.ofSeconds(10);
             throw Arguments.expected("--max-moves from 1 to " + ReassignmentSpec.MAX_MOVES, String.valueOf(maxMoves));
         }
         if (objective == Planner.Objective.LOAD) {
- ClusterLayout earlier = session.layout();
- long startNs = Session.CLOCK.monotonicNs();
- session.output().progress("measuring the load for " + Units.seconds(LOAD_SAMPLE.toSeconds()));
- Pause.rest(LOAD_SAMPLE);
- wanted = wanted.compose(planner -> planner.withInflowSince(earlier, Session.secondsSince(startNs)));
-}
-ClusterLayout layout = session.layout();
+            ClusterLayout earlier = session.layout();
+            long startNs = Session.CLOCK.monotonicNs();
+            session.output().progress("measuring the load for " + Units.seconds(LOAD_SAMPLE.toSeconds()));
+            Pause.rest(LOAD_SAMPLE);
+            wanted = wanted.compose(planner -> planner.withInflowSince(earlier, Session.secondsSince(startNs)));
+        }
+        ClusterLayout layout = session.layout();
         Predicate<String> selected =
                 topics.asMatchPredicate().and(excluded.asMatchPredicate().negate());
         if (layout.partitions().keySet().stream().map(TopicPartition::topic).noneMatch(selected)) {

@@ -1,9 +1,9 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.cli.Output;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Output;
 import io.tidemark.cli.dev.Pause;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;

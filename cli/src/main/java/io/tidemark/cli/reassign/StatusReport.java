@@ -69,7 +69,8 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
         String pace = status().state().hasEnded()
                 ? ""
                 : "\nthrottle " + Notation.throttle(status().throttleBytesPerSecond()) + ", inflow "
-                        + Units.bytes(rate.inflowBytesPerSecond()) + "/s, batch " + status().batchSize() + Notation.window(status().window()) + ", owner "
+                        + Units.bytes(rate.inflowBytesPerSecond()) + "/s, batch " + status().batchSize()
+                        + Notation.window(status().window()) + ", owner "
                         + status().owner() + ", accepted " + Notation.time(status().acceptedAtMs());
         output.sentence(json(), status().id(), status().id() + " " + line() + pace);
     }
@@ -98,7 +99,9 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
 
     private String blockage() {
         long forMs = Math.max(0, Session.CLOCK.wallMs() - status().blockedSinceMs());
-        return status().blockedSinceMs() == 0 ? "" : ", moves blocked for " + Units.seconds(TimeUnit.MILLISECONDS.toSeconds(forMs));
+        return status().blockedSinceMs() == 0
+                ? ""
+                : ", moves blocked for " + Units.seconds(TimeUnit.MILLISECONDS.toSeconds(forMs));
     }
 
     static String step(ReassignmentStatus.Move move) {
@@ -127,9 +130,10 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
         json.addProperty("acceptedAtMs", status.acceptedAtMs());
         json.addProperty("throttleBytesPerSecond", status.throttleBytesPerSecond());
         json.addProperty("batchSize", status.batchSize());
-        json.addProperty("window", status.window().isAlways() ? null : status.window().text());
-json.addProperty("blockedSinceMs", status.blockedSinceMs() == 0 ? null : status.blockedSinceMs());
-json.addProperty("movesDone", done(status));
+        json.addProperty(
+                "window", status.window().isAlways() ? null : status.window().text());
+        json.addProperty("blockedSinceMs", status.blockedSinceMs() == 0 ? null : status.blockedSinceMs());
+        json.addProperty("movesDone", done(status));
         json.addProperty("movesTotal", status.moves().size());
         return json;
     }

@@ -1,11 +1,11 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.cli.Output;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.Confirmation;
 import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Output;
 import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.dev.Pause;
 import io.tidemark.client.TidemarkException;
@@ -42,7 +42,10 @@ final class Submission {
             description = "partitions that move at once; default ${DEFAULT-VALUE}")
     private int batchSize;
 
-    @Option(names = "--window", paramLabel = "FROM-TO", description = "copy only in this part of each day, in UTC, such as 22:00-06:00; default: always")
+    @Option(
+            names = "--window",
+            paramLabel = "FROM-TO",
+            description = "copy only in this part of each day, in UTC, such as 22:00-06:00; default: always")
     private String window = "";
 
     @Option(
@@ -67,7 +70,7 @@ final class Submission {
             throw Arguments.expected("a --batch from 1", String.valueOf(batchSize));
         }
         String when = Notation.window(Arguments.window(window));
-if (dryRun.isAsked() || !session.output().isForPrograms()) {
+        if (dryRun.isAsked() || !session.output().isForPrograms()) {
             report(check, layout).print(session.output());
         }
         List<PartitionMove> moves = moves(check);
@@ -105,7 +108,8 @@ if (dryRun.isAsked() || !session.output().isForPrograms()) {
 
     /** Tells of a reassignment that was accepted, and waits for it if that is wanted; answers the exit code. */
     static int announce(Session session, ReassignmentStatus status, Watch watch) {
-        String sentence = "reassignment " + status.id() + " is " + Output.word(status.state()) + Notation.window(status.window());
+        String sentence =
+                "reassignment " + status.id() + " is " + Output.word(status.state()) + Notation.window(status.window());
         if (watch.isWanted()) {
             session.output().progress(sentence);
             return watch.await(session, status, ReassignmentStatus.State.COMPLETED);
@@ -136,5 +140,11 @@ if (dryRun.isAsked() || !session.output().isForPrograms()) {
 
     private ReassignmentSpec spec(String id, List<PartitionMove> moves) {
         return new ReassignmentSpec(
-                id, System.getProperty("user.name", "unknown"), throttle.bytesPerSecond(), batchSize, Arguments.window(window), moves); }
+                id,
+                System.getProperty("user.name", "unknown"),
+                throttle.bytesPerSecond(),
+                batchSize,
+                Arguments.window(window),
+                moves);
+    }
 }

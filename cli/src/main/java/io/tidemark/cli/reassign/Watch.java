@@ -1,6 +1,5 @@
 package io.tidemark.cli.reassign;
 
-import java.util.concurrent.TimeUnit;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Output;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -104,7 +104,7 @@ final class Watch {
                 tellNews(reading.report().status(), told, progress);
                 output.event(reading.report()::json);
                 long leftSeconds = TimeUnit.NANOSECONDS.toSeconds(limitNs - (Session.CLOCK.monotonicNs() - startNs));
-Pause.rest(Duration.ofSeconds(Math.max(1, Math.min(intervalSeconds, leftSeconds))));
+                Pause.rest(Duration.ofSeconds(Math.max(1, Math.min(intervalSeconds, leftSeconds))));
                 try {
                     reading = reading.next(session);
                 } catch (CommandFailure failure) {

@@ -1,7 +1,5 @@
 package io.tidemark.cli.topic;
 
-import java.util.function.Function;
-import io.tidemark.cli.config.ConfigConsent;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
@@ -10,6 +8,7 @@ import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.OutputOption;
 import io.tidemark.cli.TopicLookup;
+import io.tidemark.cli.config.ConfigConsent;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Wire;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -89,8 +89,12 @@ final class TopicAlter implements Callable<Integer> {
 
     private SortedMap<String, String> alter(Admin admin, String what) {
         var unused = new TopicLookup(cluster, what).find(admin, name);
-        Function<Wire.Effect, SortedMap<String, String>> alter = effect -> cluster.answer(what, admin.alterTopic(new Wire.TopicAlteration(name, new TreeMap<>(set), unset, effect)));
-if (!dryRun.isAsked()) { ConfigConsent.ofTopic(cluster, admin, name).require(confirmation, set, unset, alter.apply(Wire.Effect.SAID)); }
-return alter.apply(dryRun.effect());
+        Function<Wire.Effect, SortedMap<String, String>> alter = effect -> cluster.answer(
+                what, admin.alterTopic(new Wire.TopicAlteration(name, new TreeMap<>(set), unset, effect)));
+        if (!dryRun.isAsked()) {
+            ConfigConsent.ofTopic(cluster, admin, name)
+                    .require(confirmation, set, unset, alter.apply(Wire.Effect.SAID));
+        }
+        return alter.apply(dryRun.effect());
     }
 }

@@ -62,6 +62,8 @@ final class ArgumentsTest {
     @ParameterizedTest
     @ValueSource(strings = {"22:00", "22-06", "24:00-06:00", "06:00-06:00", "22:00-06:60"})
     void shouldRefuseWhatIsNoWindow(String text) {
-        assertThatThrownBy(() -> Arguments.window(text)).isInstanceOf(CommandFailure.class).hasMessageContaining(text);
+        assertThatThrownBy(() -> Arguments.window(text))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining(text);
     }
 }

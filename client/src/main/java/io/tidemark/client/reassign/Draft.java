@@ -1,6 +1,5 @@
 package io.tidemark.client.reassign;
 
-import java.util.function.ToLongFunction;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,12 +14,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** A placement while it is worked on, with each broker's load kept up to date. It holds only targets that the rules allow. Not thread-safe. */
 final class Draft {
     /** Among equal sizes topics take turns, so that no broker gets one topic whole. */
-    private static final Comparator<Entry> SMALLEST_FIRST = Comparator.<Entry>comparingLong(entry -> entry.weight).thenComparingLong(entry -> entry.sizeBytes).thenComparingInt(entry -> entry.partition.name().partition())
+    private static final Comparator<Entry> SMALLEST_FIRST = Comparator.<Entry>comparingLong(entry -> entry.weight)
+            .thenComparingLong(entry -> entry.sizeBytes)
+            .thenComparingInt(entry -> entry.partition.name().partition())
             .thenComparing(entry -> entry.partition.name());
 
     private final ClusterLayout layout;
@@ -34,13 +36,15 @@ final class Draft {
         final ClusterLayout.Partition partition;
         final List<Integer> origin;
         final long sizeBytes;
-/** What balancing evens out: its size, or the bytes per second that it takes in. */
-final long weight;
+        /** What balancing evens out: its size, or the bytes per second that it takes in. */
+        final long weight;
 
         List<Integer> target;
         private String reason = "";
 
-        private Entry(ClusterLayout.Partition partition, long sizeBytes, long weight) { this.partition = partition; this.weight = weight;
+        private Entry(ClusterLayout.Partition partition, long sizeBytes, long weight) {
+            this.partition = partition;
+            this.weight = weight;
             this.sizeBytes = sizeBytes;
             this.origin = partition.state().replicas();
             this.target = origin;
@@ -85,7 +89,11 @@ final long weight;
         }
     }
 
-    Draft(ClusterLayout layout, PlacementRules rules, Predicate<String> topics, ToLongFunction<ClusterLayout.Partition> weight) {
+    Draft(
+            ClusterLayout layout,
+            PlacementRules rules,
+            Predicate<String> topics,
+            ToLongFunction<ClusterLayout.Partition> weight) {
         this.layout = layout;
         this.rules = rules;
         this.entries = layout.partitions().values().stream()

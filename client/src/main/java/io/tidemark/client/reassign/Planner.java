@@ -1,6 +1,5 @@
 package io.tidemark.client.reassign;
 
-import java.util.function.ToLongFunction;
 import io.tidemark.client.reassign.Draft.Entry;
 import io.tidemark.client.reassign.Draft.Load;
 import io.tidemark.model.TopicPartition;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Makes plans (OPERATIONS 1.3). The same layout gives the same plan, and one that meets the goal an empty plan. A replica that may stay stays, and at
@@ -23,7 +23,7 @@ public final class Planner {
     private final ClusterLayout layout;
     private final PlacementRules rules;
     private final Predicate<String> topics;
-private final ToLongFunction<ClusterLayout.Partition> inflow;
+    private final ToLongFunction<ClusterLayout.Partition> inflow;
 
     /** What balancing evens out, beside preferred leaders. */
     public enum Objective {
@@ -31,14 +31,24 @@ private final ToLongFunction<ClusterLayout.Partition> inflow;
         COUNT,
         /** Replicas per broker, then bytes. */
         BYTES,
-/** Replicas per broker, then the bytes per second that producers write to them: see {@link Planner#withInflowSince}. */
-LOAD }
+        /** Replicas per broker, then the bytes per second that producers write to them: see {@link Planner#withInflowSince}. */
+        LOAD
+    }
 
     /** @param topics which topics may move; only these count for the balance */
-    public Planner(ClusterLayout layout, PlacementRules rules, Predicate<String> topics) { this(layout, rules, topics, partition -> 0); }
+    public Planner(ClusterLayout layout, PlacementRules rules, Predicate<String> topics) {
+        this(layout, rules, topics, partition -> 0);
+    }
 
-    private Planner(ClusterLayout layout, PlacementRules rules, Predicate<String> topics, ToLongFunction<ClusterLayout.Partition> inflow) {
-        this.layout = layout; this.rules = rules; this.topics = topics; this.inflow = inflow;
+    private Planner(
+            ClusterLayout layout,
+            PlacementRules rules,
+            Predicate<String> topics,
+            ToLongFunction<ClusterLayout.Partition> inflow) {
+        this.layout = layout;
+        this.rules = rules;
+        this.topics = topics;
+        this.inflow = inflow;
     }
 
     /** One that knows each partition's load, from a layout that was read so many seconds earlier; without it all count as idle. */
@@ -213,9 +223,13 @@ LOAD }
     }
 
     private Draft draft() {
-        return draft(Objective.BYTES); }
+        return draft(Objective.BYTES);
+    }
 
-private Draft draft(Objective objective) { return new Draft(layout, rules, topics, objective == Objective.LOAD ? inflow : ClusterLayout.Partition::sizeBytes); }
+    private Draft draft(Objective objective) {
+        return new Draft(
+                layout, rules, topics, objective == Objective.LOAD ? inflow : ClusterLayout.Partition::sizeBytes);
+    }
 
     private boolean isSelected(TopicPartition name) {
         return layout.partitions().containsKey(name) && topics.test(name.topic());

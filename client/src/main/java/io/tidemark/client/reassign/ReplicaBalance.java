@@ -18,13 +18,13 @@ final class ReplicaBalance {
     /** Nor is a smaller difference than this worth a move. */
     private static final long MIN_TOLERANCE_BYTES = 100_000_000;
 
-private static final long MIN_TOLERANCE_BYTES_PER_SECOND = 100_000;
+    private static final long MIN_TOLERANCE_BYTES_PER_SECOND = 100_000;
 
     /** Replicas whose sizes differ by this share cost the same. */
     private static final double SAME_SIZE = 0.01;
 
     private final Draft draft;
-private final String reason;
+    private final String reason;
     private final long tolerance;
 
     ReplicaBalance(Draft draft, Planner.Objective objective) {
@@ -32,11 +32,11 @@ private final String reason;
         double mean =
                 draft.ready().stream().mapToLong(load -> load.weight).average().orElse(0);
         this.tolerance = switch (objective) {
- case COUNT -> Long.MAX_VALUE;
- case BYTES -> Math.max(MIN_TOLERANCE_BYTES, (long) (mean * TOLERANCE));
- case LOAD -> Math.max(MIN_TOLERANCE_BYTES_PER_SECOND, (long) (mean * TOLERANCE));
- };
- this.reason = objective == Planner.Objective.LOAD ? "balance load" : "balance bytes";
+            case COUNT -> Long.MAX_VALUE;
+            case BYTES -> Math.max(MIN_TOLERANCE_BYTES, (long) (mean * TOLERANCE));
+            case LOAD -> Math.max(MIN_TOLERANCE_BYTES_PER_SECOND, (long) (mean * TOLERANCE));
+        };
+        this.reason = objective == Planner.Objective.LOAD ? "balance load" : "balance bytes";
     }
 
     /** Gives replicas to the receivers while another broker has two more than they. */
@@ -59,8 +59,8 @@ private final String reason;
         long gap = from.weight - to.weight;
         // Replicas of this weight close its gap together with that in numbers; without a gap the smallest cost least.
         long wanted = gap > tolerance ? gap / (from.replicas.size() - to.replicas.size()) : 0;
-        Entry nearest = from.nearest(wanted, entry -> draft.mayShift(entry, from, to))
-                .orElse(null);
+        Entry nearest =
+                from.nearest(wanted, entry -> draft.mayShift(entry, from, to)).orElse(null);
         if (nearest == null) {
             return false;
         }
@@ -84,8 +84,7 @@ private final String reason;
         Optional<Entry> large = from.nearest(small.weight + gap / 2, entry -> {
             long net = entry.weight - small.weight;
             // Much copying for a gap that hardly narrows is not worth it.
-            return Math.min(net, gap - net) > entry.weight * TOLERANCE
-                    && draft.mayShift(entry, from, to);
+            return Math.min(net, gap - net) > entry.weight * TOLERANCE && draft.mayShift(entry, from, to);
         });
         large.ifPresent(entry -> {
             draft.shift(entry, from, to, reason);

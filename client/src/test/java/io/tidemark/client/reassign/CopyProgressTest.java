@@ -1,6 +1,5 @@
 package io.tidemark.client.reassign;
 
-import io.tidemark.model.DailyWindow;
 import static io.tidemark.client.reassign.Layouts.GB;
 import static io.tidemark.client.reassign.Layouts.lines;
 import static io.tidemark.client.reassign.Layouts.state;
@@ -8,6 +7,7 @@ import static io.tidemark.client.reassign.Layouts.t;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicId;
@@ -26,7 +26,9 @@ final class CopyProgressTest {
                 ReassignmentStatus.State.RUNNING,
                 0,
                 1,
-                DailyWindow.ALWAYS, 0, 0,
+                DailyWindow.ALWAYS,
+                0,
+                0,
                 List.of(new ReassignmentStatus.Move(MOVE, step, "")));
     }
 

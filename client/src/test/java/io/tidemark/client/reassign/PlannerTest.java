@@ -188,8 +188,14 @@ final class PlannerTest {
 
     @Test
     void shouldExchangeABusyReplicaForTheSmallestIdleOneByLoad() {
-        ClusterLayout earlier = new Layouts("--").add(GB, 1).add(GB, 1).add(3 * GB, 2).add(GB, 2).layout();
-        Layouts cluster = new Layouts("--").add(2 * GB, 1).add(2 * GB, 1).add(3 * GB, 2).add(GB, 2);
+        ClusterLayout earlier = new Layouts("--")
+                .add(GB, 1)
+                .add(GB, 1)
+                .add(3 * GB, 2)
+                .add(GB, 2)
+                .layout();
+        Layouts cluster =
+                new Layouts("--").add(2 * GB, 1).add(2 * GB, 1).add(3 * GB, 2).add(GB, 2);
         Planner planner = cluster.planner().withInflowSince(earlier, 1_000);
 
         Plan plan = planner.rebalance(Planner.Objective.LOAD);
@@ -197,6 +203,11 @@ final class PlannerTest {
         assertThat(planner.rebalance(Planner.Objective.BYTES).moves()).isEmpty();
         assertThat(lines(plan)).containsExactly("t-0 [2]", "t-3 [1]");
         assertThat(plan.copyBytes()).isEqualTo(3 * GB);
-        assertThat(cluster.apply(plan).planner().withInflowSince(earlier, 1_000).rebalance(Planner.Objective.LOAD).moves()).isEmpty();
+        assertThat(cluster.apply(plan)
+                        .planner()
+                        .withInflowSince(earlier, 1_000)
+                        .rebalance(Planner.Objective.LOAD)
+                        .moves())
+                .isEmpty();
     }
 }

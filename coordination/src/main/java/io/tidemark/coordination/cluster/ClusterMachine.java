@@ -86,7 +86,8 @@ public final class ClusterMachine {
             TopicDeletion.onApplied(draft, applied);
         } else if (event instanceof ClusterEvent.CopiesDeleted deleted) {
             ReplicaChange.onDeleted(draft, deleted);
-        } else if (event instanceof ClusterEvent.ReassignmentsDue due) { reassignments.advance(draft, due.nowMs());
+        } else if (event instanceof ClusterEvent.ReassignmentsDue due) {
+            reassignments.advance(draft, due.nowMs());
         } else if (event instanceof ClusterEvent.PreferredElectionDue) {
             PreferredLeaders.elect(draft);
         }

@@ -23,7 +23,8 @@ import java.util.stream.IntStream;
  */
 public record Reassignment(
         ReassignmentSpec spec,
-        long acceptedAtMs, long blockedSinceMs,
+        long acceptedAtMs,
+        long blockedSinceMs,
         State state,
         List<Mark> marks,
         long endNumber,
@@ -56,7 +57,15 @@ public record Reassignment(
     static Reassignment accepted(ReassignmentSpec spec, long nowMs) {
         List<Mark> marks = Collections.nCopies(spec.moves().size(), Mark.OPEN);
         return new Reassignment(
-                spec, nowMs, 0, State.RUNNING, marks, 0, chunked(spec.moves()).size(), StateWrite.NO_NODE).at(nowMs);
+                        spec,
+                        nowMs,
+                        0,
+                        State.RUNNING,
+                        marks,
+                        0,
+                        chunked(spec.moves()).size(),
+                        StateWrite.NO_NODE)
+                .at(nowMs);
     }
 
     /** The moves in their order, in parts of which each fits a node of 64 KiB. */
@@ -116,7 +125,9 @@ public record Reassignment(
     Reassignment ended(long number) {
         boolean cancelled = !marks.contains(Mark.DONE) || (state == State.CANCELLING && marks.contains(Mark.CANCELLED));
         return new Reassignment(
-                        spec, acceptedAtMs, blockedSinceMs,
+                        spec,
+                        acceptedAtMs,
+                        blockedSinceMs,
                         cancelled ? State.CANCELLED : State.COMPLETED,
                         marks,
                         number,

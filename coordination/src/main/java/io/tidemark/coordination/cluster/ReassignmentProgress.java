@@ -24,9 +24,9 @@ final class ReassignmentProgress {
     private static final int HISTORY_MOVES = 10_000;
 
     /** Windows are looked at each full minute, so a jump of the clock is followed within one. */
-private static final long MINUTE_MS = 60_000;
+    private static final long MINUTE_MS = 60_000;
 
-private final ReplicaChange replicas;
+    private final ReplicaChange replicas;
 
     ReassignmentProgress(TopicRules rules) {
         replicas = new ReplicaChange(rules);
@@ -41,14 +41,17 @@ private final ReplicaChange replicas;
     }
 
     private static void dueIn(ClusterDraft draft, Duration delay) {
-        draft.command(new Command.StartTimer(Command.TimerKey.reassignments(), delay, new ClusterEvent.ReassignmentsDue(0)));
+        draft.command(
+                new Command.StartTimer(Command.TimerKey.reassignments(), delay, new ClusterEvent.ReassignmentsDue(0)));
     }
 
     void advance(ClusterDraft draft, long nowMs) {
         for (Reassignment each : List.copyOf(draft.reassignments.now().values())) {
             if (!each.state().hasEnded()) {
                 record(draft, each, stepAll(draft, each.at(nowMs), nowMs));
-if (!each.spec().window().isAlways()) { dueIn(draft, Duration.ofMillis(MINUTE_MS - Math.floorMod(nowMs, MINUTE_MS))); }
+                if (!each.spec().window().isAlways()) {
+                    dueIn(draft, Duration.ofMillis(MINUTE_MS - Math.floorMod(nowMs, MINUTE_MS)));
+                }
             }
         }
         forgetOldest(draft);
@@ -59,7 +62,7 @@ if (!each.spec().window().isAlways()) { dueIn(draft, Duration.ofMillis(MINUTE_MS
         List<Mark> marks = new ArrayList<>(reassignment.marks());
         List<PartitionMove> ready = new ArrayList<>();
         long blockedSinceMs = 0;
-int room = reassignment.state() == State.RUNNING ? reassignment.spec().batchSize() : 0;
+        int room = reassignment.state() == State.RUNNING ? reassignment.spec().batchSize() : 0;
         for (int index = 0; index < marks.size(); index++) {
             if (marks.get(index).hasEnded()) {
                 continue;
@@ -71,8 +74,10 @@ int room = reassignment.state() == State.RUNNING ? reassignment.spec().batchSize
             } else if (next.action() == MoveSteps.Action.BEGIN && !next.isBlocked()) {
                 ready.add(move);
             }
-            if (next.isBlocked()) { blockedSinceMs = reassignment.blockedSinceMs() == 0 ? nowMs : reassignment.blockedSinceMs(); }
-step(draft, move, next.action(), reassignment.rate());
+            if (next.isBlocked()) {
+                blockedSinceMs = reassignment.blockedSinceMs() == 0 ? nowMs : reassignment.blockedSinceMs();
+            }
+            step(draft, move, next.action(), reassignment.rate());
             marks.set(index, marked(next.action(), marks.get(index)));
         }
         ready.stream()
@@ -110,7 +115,9 @@ step(draft, move, next.action(), reassignment.rate());
         return Objects.requireNonNull(draft.partition(move.partition()));
     }
 
-    private static void record(ClusterDraft draft, Reassignment before, Reassignment stepped) { Reassignment next = stepped; if (next.marks().stream().allMatch(Mark::hasEnded)) {
+    private static void record(ClusterDraft draft, Reassignment before, Reassignment stepped) {
+        Reassignment next = stepped;
+        if (next.marks().stream().allMatch(Mark::hasEnded)) {
             long last = draft.reassignments.now().values().stream()
                     .mapToLong(Reassignment::endNumber)
                     .max()

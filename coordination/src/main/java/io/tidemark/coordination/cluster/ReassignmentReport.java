@@ -58,7 +58,9 @@ public final class ReassignmentReport {
                 blocked ? State.BLOCKED : reassignment.state(),
                 spec.throttleBytesPerSecond(),
                 spec.batchSize(),
-                spec.window(), reassignment.acceptedAtMs(), reassignment.blockedSinceMs(),
+                spec.window(),
+                reassignment.acceptedAtMs(),
+                reassignment.blockedSinceMs(),
                 moves);
     }
 

@@ -98,8 +98,9 @@ final class ReassignmentRequests {
             return known.state() == State.WAITING ? known : known.with(State.RUNNING, known.marks());
         }
         // Under a soft pause moves would go on copying outside their window.
-boolean hard = action instanceof ReassignmentAction.HardPause || !known.spec().window().isAlways();
-return known.with(hard ? State.HARD_PAUSED : State.PAUSED, known.marks());
+        boolean hard = action instanceof ReassignmentAction.HardPause
+                || !known.spec().window().isAlways();
+        return known.with(hard ? State.HARD_PAUSED : State.PAUSED, known.marks());
     }
 
     private static void cancelMove(

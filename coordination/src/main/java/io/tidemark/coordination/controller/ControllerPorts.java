@@ -1,8 +1,8 @@
 package io.tidemark.coordination.controller;
 
-import io.tidemark.runtime.Clock;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.Endpoint;
+import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoop;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record ControllerPorts(
         int brokerId,
         Endpoint peer,
-        EventLoop loop, Clock clock,
+        EventLoop loop,
+        Clock clock,
         ZkSession session,
         BrokerCommands commands,
         String clusterId,

@@ -62,10 +62,17 @@ final class ReassignmentNodes {
         if (marks.size() != moves.size() || header.marks().length() != moves.size()) {
             return Optional.empty();
         }
-        ReassignmentSpec spec =
-                new ReassignmentSpec(id, header.owner(), header.throttleBytesPerSecond(), header.batchSize(), header.window(), moves);
+        ReassignmentSpec spec = new ReassignmentSpec(
+                id, header.owner(), header.throttleBytesPerSecond(), header.batchSize(), header.window(), moves);
         return Optional.of(new Reassignment(
-                spec, header.acceptedAtMs(), header.blockedSinceMs(), header.state(), marks, header.endNumber(), header.chunks(), version));
+                spec,
+                header.acceptedAtMs(),
+                header.blockedSinceMs(),
+                header.state(),
+                marks,
+                header.endNumber(),
+                header.chunks(),
+                version));
     }
 
     private static ZkContent.Reassignment header(Reassignment reassignment) {
@@ -77,7 +84,9 @@ final class ReassignmentNodes {
                 reassignment.state(),
                 spec.throttleBytesPerSecond(),
                 spec.batchSize(),
-                spec.window(), reassignment.acceptedAtMs(), reassignment.blockedSinceMs(),
+                spec.window(),
+                reassignment.acceptedAtMs(),
+                reassignment.blockedSinceMs(),
                 reassignment.endNumber(),
                 reassignment.chunks(),
                 marks.toString());

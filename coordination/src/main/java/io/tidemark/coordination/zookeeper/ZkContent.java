@@ -1,7 +1,7 @@
 package io.tidemark.coordination.zookeeper;
 
-import io.tidemark.model.DailyWindow;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicId;
@@ -59,7 +59,9 @@ public final class ZkContent {
             ReassignmentStatus.State state,
             long throttleBytesPerSecond,
             int batchSize,
-            DailyWindow window, long acceptedAtMs, long blockedSinceMs,
+            DailyWindow window,
+            long acceptedAtMs,
+            long blockedSinceMs,
             long endNumber,
             int chunks,
             String marks) {}

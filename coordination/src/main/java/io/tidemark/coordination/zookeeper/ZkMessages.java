@@ -1,11 +1,11 @@
 package io.tidemark.coordination.zookeeper;
 
-import io.tidemark.model.DailyWindow;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.tidemark.coordination.zookeeper.ZkContent.ProducerIdBlock;
 import io.tidemark.coordination.zookeeper.ZkContent.Topic;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
@@ -162,7 +162,9 @@ final class ZkMessages {
                 .setState(header.state().name())
                 .setThrottleBytesPerSecond(header.throttleBytesPerSecond())
                 .setBatchSize(header.batchSize())
-                .setWindow(header.window().text()).setAcceptedAtMs(header.acceptedAtMs()).setBlockedSinceMs(header.blockedSinceMs())
+                .setWindow(header.window().text())
+                .setAcceptedAtMs(header.acceptedAtMs())
+                .setBlockedSinceMs(header.blockedSinceMs())
                 .setEndNumber(header.endNumber())
                 .setChunks(header.chunks())
                 .setMarks(header.marks())
@@ -178,7 +180,9 @@ final class ZkMessages {
                 ReassignmentStatus.State.valueOf(node.getState()),
                 node.getThrottleBytesPerSecond(),
                 node.getBatchSize(),
-                DailyWindow.parse(node.getWindow()), node.getAcceptedAtMs(), node.getBlockedSinceMs(),
+                DailyWindow.parse(node.getWindow()),
+                node.getAcceptedAtMs(),
+                node.getBlockedSinceMs(),
                 node.getEndNumber(),
                 node.getChunks(),
                 node.getMarks());

@@ -1,6 +1,5 @@
 package io.tidemark.coordination.cluster;
 
-import java.time.Duration;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOKEN;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOPIC_ID;
 
@@ -12,6 +11,7 @@ import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.ReassignmentStatus.Step;
 import io.tidemark.model.TopicPartition;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,8 +23,8 @@ final class MoveFixture {
     static final long RATE = 1_000;
 
     final ClusterFixture cluster = ClusterFixture.ofBrokers(5);
-private long nowMs;
-private long dueMs = Long.MAX_VALUE;
+    private long nowMs;
+    private long dueMs = Long.MAX_VALUE;
 
     MoveFixture(int replicas, int minIsr) {
         SortedMap<String, String> configs = new TreeMap<>(Map.of("min.insync.replicas", Integer.toString(minIsr)));

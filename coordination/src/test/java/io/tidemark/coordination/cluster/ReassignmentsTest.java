@@ -1,9 +1,5 @@
 package io.tidemark.coordination.cluster;
 
-import java.util.TreeMap;
-import java.util.Map;
-import java.time.Duration;
-import io.tidemark.model.DailyWindow;
 import static io.tidemark.coordination.cluster.ClusterFixture.PARTITION;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOKEN;
 import static io.tidemark.coordination.cluster.ClusterFixture.TOPIC_ID;
@@ -12,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.model.BrokerAction;
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionMove;
@@ -23,7 +20,10 @@ import io.tidemark.model.ReassignmentStatus.State;
 import io.tidemark.model.ReassignmentStatus.Step;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -242,7 +242,8 @@ class ReassignmentsTest {
     }
 
     private void startWithin(String window) {
-        ReassignmentSpec spec = new ReassignmentSpec("r", "ann", 7, 1, DailyWindow.parse(window), List.of(moves.move(0, "13")));
+        ReassignmentSpec spec =
+                new ReassignmentSpec("r", "ann", 7, 1, DailyWindow.parse(window), List.of(moves.move(0, "13")));
         moves.ask(new ClusterEvent.ReassignmentRequested(TOKEN, spec, 0, Effect.APPLIED));
     }
 
@@ -303,7 +304,8 @@ class ReassignmentsTest {
         moves.alter(new ReassignmentAction.Cancel());
         assertThat(moves.steps()).containsExactly(Step.BLOCKED);
 
-        moves.ask(new ClusterEvent.TopicConfigsRequested(TOKEN, "t", new TreeMap<>(Map.of("min.insync.replicas", "1"))));
+        moves.ask(
+                new ClusterEvent.TopicConfigsRequested(TOKEN, "t", new TreeMap<>(Map.of("min.insync.replicas", "1"))));
         moves.delete(0);
         assertThat(moves.status().state()).isEqualTo(State.CANCELLED);
     }

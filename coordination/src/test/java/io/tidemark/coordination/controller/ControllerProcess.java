@@ -43,7 +43,9 @@ abstract class ControllerProcess implements ControllerLoop.Listener, BrokerComma
         ClusterSettings settings = new ClusterSettings(
                 Duration.ofSeconds(6), Duration.ofSeconds(1), 100, new TopicDefaults(1, 1, 1, false));
         controller = new ControllerLoop(
-                new ControllerPorts(id, address(id), loop, scheduler.clock(), session, this, "cluster", detection), settings, this);
+                new ControllerPorts(id, address(id), loop, scheduler.clock(), session, this, "cluster", detection),
+                settings,
+                this);
     }
 
     static Endpoint address(int id) {

@@ -1,6 +1,5 @@
 package io.tidemark.coordination.controller;
 
-import io.tidemark.model.DailyWindow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.cluster.Reassignment;
@@ -12,6 +11,7 @@ import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.model.DailyWindow;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
@@ -42,7 +42,9 @@ final class ReassignmentNodesTest {
                 .mapToObj(number -> Mark.values()[number % Mark.values().length])
                 .toList();
         Reassignment reassignment = new Reassignment(
-                new ReassignmentSpec("r", "ann", 7, 3, DailyWindow.parse("22:00-06:00"), moves), 99, 100,
+                new ReassignmentSpec("r", "ann", 7, 3, DailyWindow.parse("22:00-06:00"), moves),
+                99,
+                100,
                 ReassignmentStatus.State.HARD_PAUSED,
                 marks,
                 0,

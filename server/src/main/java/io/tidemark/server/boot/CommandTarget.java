@@ -1,8 +1,8 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.broker.PushReceiver;
+import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.replication.ReplicaManager;
 import io.tidemark.replication.follower.FetcherPool;
@@ -39,7 +39,11 @@ final class CommandTarget implements PushTarget {
             MetadataCache metadata,
             ReplicaManager replicas,
             FetcherPool fetchers,
-            PeerConnections peers, StorageLatch storageFailures, Observer observer) { pushes = new PushApplication(new PushReceiver(), metadata, replicas, fetchers, storageFailures, new Told(peers, observer));
+            PeerConnections peers,
+            StorageLatch storageFailures,
+            Observer observer) {
+        pushes = new PushApplication(
+                new PushReceiver(), metadata, replicas, fetchers, storageFailures, new Told(peers, observer));
     }
 
     /** The broker has a registration: pushes for it are taken from now on. */

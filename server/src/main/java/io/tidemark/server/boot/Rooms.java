@@ -171,8 +171,8 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                 observation.leaders(new GrpcLeaderChannels(peers, settings, foundation.scheduler())),
                 observation.proposals(channel),
                 channel));
-        CommandTarget target =
-                new CommandTarget(metadata, replicas.replicas(), replicas.fetchers(), peers, foundation.storageFailures(), this::applied);
+        CommandTarget target = new CommandTarget(
+                metadata, replicas.replicas(), replicas.fetchers(), peers, foundation.storageFailures(), this::applied);
         EventLoops.Loop commandLoop = foundation.loops().open("tidemark-commands");
         StreamContext peerContext = Doors.peerContext(config, foundation);
         BrokerCommandService commandService = new BrokerCommandService(

@@ -1,8 +1,8 @@
 package io.tidemark.server.metadata;
 
-import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.broker.PushReceiver;
+import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.replication.ReplicaManager;
@@ -23,7 +23,7 @@ public final class PushApplication {
     private final ReplicaManager replicas;
     private final FetcherPool fetchers;
     private final StorageLatch storageFailures;
-private final Observer observer;
+    private final Observer observer;
     private SortedMap<Integer, BrokerRegistration> known = new TreeMap<>();
 
     /** Hears of each update, on the loop. */
@@ -41,13 +41,14 @@ private final Observer observer;
             MetadataCache metadata,
             ReplicaManager replicas,
             FetcherPool fetchers,
-            StorageLatch storageFailures, Observer observer) {
+            StorageLatch storageFailures,
+            Observer observer) {
         this.receiver = receiver;
         this.metadata = metadata;
         this.replicas = replicas;
         this.fetchers = fetchers;
         this.storageFailures = storageFailures;
-this.observer = observer;
+        this.observer = observer;
     }
 
     /** The broker has a registration: pushes for it are taken from now on. */

@@ -1,6 +1,5 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.core.runtime.KafkaStorageException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogFlushers;
+import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
@@ -54,7 +54,7 @@ final class CommandTargetTest {
     private final MetadataCache metadata = new MetadataCache();
     private final List<ClusterUpdate> observed = new ArrayList<>();
     private final StorageLatch storageFailures = new StorageLatch(failure -> {});
-private boolean broken;
+    private boolean broken;
     private PeerConnections peers;
     private ReplicationAssembly replicas;
     private CommandTarget target;
@@ -66,7 +66,7 @@ private boolean broken;
         ManualScheduler scheduler = new ManualScheduler(new ManualClock());
         SeededRandomness randomness = new SeededRandomness(1);
         ManualEventLoops loops = new ManualEventLoops(scheduler);
-        
+
         LogFlushers flushers = LogFlushers.onLoops(List.of(LOGS), loops, storageFailures);
         LogDirectories logs = LogDirectories.load(
                 new LogDirectories.World(disk, scheduler, new SeededRandomness(1), flushers),
@@ -103,9 +103,18 @@ private boolean broken;
                         FetcherConfig.DEFAULTS,
                         FetchSettings.DEFAULTS));
         replicas.replicas().startup();
+        connect(scheduler, randomness);
+    }
+
+    private void connect(ManualScheduler scheduler, SeededRandomness randomness) {
         peers = new PeerConnections(PeerSettings.of(MessageLimits.fitting(1 << 20, 1 << 20)), scheduler, randomness);
         target = new CommandTarget(
-                metadata, replicas.replicas(), replicas.fetchers(), peers, storageFailures, (before, update) -> observed.add(update));
+                metadata,
+                replicas.replicas(),
+                replicas.fetchers(),
+                peers,
+                storageFailures,
+                (before, update) -> observed.add(update));
         target.registered(BROKER_EPOCH);
     }
 
@@ -174,6 +183,8 @@ private boolean broken;
         storageFailures.onStorageFailure(new KafkaStorageException("on another thread"));
 
         assertThat(push(1, true, States.partition(0, 1, 1, 1)).result()).isEqualTo(Push.Result.RETRY);
-        assertThat(push(1, true, States.partition(0, 1, 1, 1)).result()).as("its repetition").isEqualTo(Push.Result.RETRY);
+        assertThat(push(1, true, States.partition(0, 1, 1, 1)).result())
+                .as("its repetition")
+                .isEqualTo(Push.Result.RETRY);
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.sim.plan;
 
-import io.tidemark.model.BrokerAction;
 import io.tidemark.core.io.FileOperation;
+import io.tidemark.model.BrokerAction;
 import io.tidemark.sim.MessageKind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,10 +54,10 @@ public final class FaultText {
         readers.put("min-isr", w -> new OperatorRequest.MinIsr(w.number(1, MOST_BROKERS)));
         readers.put("reassign", FaultText::reassign);
         readers.put("reassign-all", w -> new MoveRequest.ReassignAll(reassign(w)));
-readers.put("drain", w -> new MoveRequest.AlterBroker(BrokerAction.DRAIN, w.number(1, MOST_BROKERS)));
-readers.put("undrain", w -> new MoveRequest.AlterBroker(BrokerAction.UNDRAIN, w.number(1, MOST_BROKERS)));
-List.of(MoveRequest.Plain.values()).forEach(plain -> readers.put(plain.text(), w -> plain));
-readers.put("reassignment", w -> w.oneOf(MoveRequest.Alter.values(), MoveRequest.Alter::word));
+        readers.put("drain", w -> new MoveRequest.AlterBroker(BrokerAction.DRAIN, w.number(1, MOST_BROKERS)));
+        readers.put("undrain", w -> new MoveRequest.AlterBroker(BrokerAction.UNDRAIN, w.number(1, MOST_BROKERS)));
+        List.of(MoveRequest.Plain.values()).forEach(plain -> readers.put(plain.text(), w -> plain));
+        readers.put("reassignment", w -> w.oneOf(MoveRequest.Alter.values(), MoveRequest.Alter::word));
         return Collections.unmodifiableSortedMap(readers);
     }
 

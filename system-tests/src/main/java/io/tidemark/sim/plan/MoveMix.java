@@ -1,7 +1,7 @@
 package io.tidemark.sim.plan;
 
-import io.tidemark.model.BrokerAction;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.model.BrokerAction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class MoveMix {
     private static final int PLANS_ONE_IN = 5;
-private static final int OTHERS_ONE_IN = 10;
+    private static final int OTHERS_ONE_IN = 10;
     private static final int LONGEST_PAUSE_MS = 500;
     private static final int SOON_MS = 12;
     private static final int LEAST_RATE = 2_000;
@@ -34,14 +34,18 @@ private static final int OTHERS_ONE_IN = 10;
                 add(all, Math.max(0, fault.atMs() - chance.nextInt(SOON_MS)), plan, chance);
             }
         }
-        if (chance.oneIn(2)) { widen(all, plan, chance); }
-all.sort(Comparator.comparingLong(TimedFault::atMs));
+        if (chance.oneIn(2)) {
+            widen(all, plan, chance);
+        }
+        all.sort(Comparator.comparingLong(TimedFault::atMs));
         return new SimPlan(plan.seed(), plan.shape(), plan.rules(), all, plan.clients(), plan.lengthMs());
     }
 
     /** Half of the reassignments take all partitions, and an operator's other requests come just before faults and moves. */
     private static void widen(List<TimedFault> all, SimPlan plan, SeededRandomness chance) {
-        all.replaceAll(timed -> timed.fault() instanceof MoveRequest.Reassign one && chance.oneIn(2) ? new TimedFault(timed.atMs(), new MoveRequest.ReassignAll(one)) : timed);
+        all.replaceAll(timed -> timed.fault() instanceof MoveRequest.Reassign one && chance.oneIn(2)
+                ? new TimedFault(timed.atMs(), new MoveRequest.ReassignAll(one))
+                : timed);
         for (TimedFault timed : List.copyOf(all)) {
             long atMs = Math.max(0, timed.atMs() - chance.nextInt(SOON_MS));
             if (chance.oneIn(OTHERS_ONE_IN)) {

@@ -97,7 +97,10 @@ final class FaultStriker {
             onClock(clock);
         } else if (fault instanceof OperatorRequest request) {
             onRequest(request);
-        } else if (fault instanceof MoveRequest request) { onMove(request); } }
+        } else if (fault instanceof MoveRequest request) {
+            onMove(request);
+        }
+    }
 
     private void onMove(MoveRequest request) {
         if (request instanceof MoveRequest.Reassign reassign) {

@@ -1,6 +1,5 @@
 package io.tidemark.sim.plan;
 
-import io.tidemark.model.BrokerAction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.producer.ProducerConfig.Idempotence;
@@ -9,6 +8,7 @@ import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.model.Acks;
+import io.tidemark.model.BrokerAction;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.sim.MessageKind;
@@ -54,7 +54,13 @@ final class PlanTextTest {
             new OperatorRequest.Transfer(TWO),
             new OperatorRequest.MinIsr(1),
             new MoveRequest.Reassign(List.of(3, 1), 2_000),
-            new MoveRequest.ReassignAll(new MoveRequest.Reassign(List.of(2), 0)), new MoveRequest.AlterBroker(BrokerAction.DRAIN, 2), new MoveRequest.AlterBroker(BrokerAction.UNDRAIN, 2), MoveRequest.Plain.ADD_PARTITION, MoveRequest.Plain.ELECT_PREFERRED, MoveRequest.Plain.RESIGN, MoveRequest.Alter.HARD_PAUSE);
+            new MoveRequest.ReassignAll(new MoveRequest.Reassign(List.of(2), 0)),
+            new MoveRequest.AlterBroker(BrokerAction.DRAIN, 2),
+            new MoveRequest.AlterBroker(BrokerAction.UNDRAIN, 2),
+            MoveRequest.Plain.ADD_PARTITION,
+            MoveRequest.Plain.ELECT_PREFERRED,
+            MoveRequest.Plain.RESIGN,
+            MoveRequest.Alter.HARD_PAUSE);
 
     // Issue 5 (failing seeds are kept): a plan outlives the draws only if its text is the whole of it.
     // Fails if: PlanText.write() leaves out the clients

@@ -1,6 +1,5 @@
 package io.tidemark.system.threebrokers;
 
-import java.util.concurrent.FutureTask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -121,7 +121,7 @@ final class BrokerCommandsIT {
                 "broker rolling-restart --checks 1 --interval 0 -o name --journal " + directory.resolve("journal");
         String ask = "touch " + directory + "/restart-{id}";
         expect(4, restart + " --exec", ask);
-assertThat(expect(4, restart + " -y --exec", "false {host}")).contains("share a host");
+        assertThat(expect(4, restart + " -y --exec", "false {host}")).contains("share a host");
         String controller = expect(0, "cluster controller show -o name");
         assertThat(expect(0, restart + " --controller-last --dry-run --exec", ask))
                 .hasLineCount(3)
@@ -147,7 +147,11 @@ assertThat(expect(4, restart + " -y --exec", "false {host}")).contains("share a 
 
     @Test
     void shouldNotEndADrainThatBeginsDuringARollingRestart() throws Exception {
-        var rolling = CompletableFuture.supplyAsync(() -> expect(4, "broker rolling-restart -y --checks 1 --interval 0 --step-timeout 30 --journal " + directory.resolve("other") + " --exec", "touch " + directory + "/restart-{id}"));
+        var rolling = CompletableFuture.supplyAsync(() -> expect(
+                4,
+                "broker rolling-restart -y --checks 1 --interval 0 --step-timeout 30 --journal "
+                        + directory.resolve("other") + " --exec",
+                "touch " + directory + "/restart-{id}"));
         patiently().until(() -> Files.deleteIfExists(directory.resolve("restart-1")));
         expect(0, "broker drain 2");
         cluster.stop(1);
@@ -161,7 +165,14 @@ assertThat(expect(4, restart + " -y --exec", "false {host}")).contains("share a 
     @Test
     void shouldPrintTheHealthWheneverItChangesUntilInterrupted() throws Exception {
         StringWriter out = new StringWriter();
-        FutureTask<Integer> watch = new FutureTask<>(() -> io.tidemark.cli.Tidemark.commandLine().setOut(new PrintWriter(out)).execute("cluster", "health", "--watch", "-b", cluster.listenerOf(1).toString()));
+        FutureTask<Integer> watch = new FutureTask<>(() -> io.tidemark.cli.Tidemark.commandLine()
+                .setOut(new PrintWriter(out))
+                .execute(
+                        "cluster",
+                        "health",
+                        "--watch",
+                        "-b",
+                        cluster.listenerOf(1).toString()));
         Thread watcher = new Thread(watch, "health-watch");
         watcher.start();
         try {
@@ -184,7 +195,7 @@ assertThat(expect(4, restart + " -y --exec", "false {host}")).contains("share a 
         eventually("broker can-stop 1", "broker 3 is down");
         assertThat(expect(4, "broker remove 3")).contains("not confirmed");
         assertThat(expect(0, "broker decommission 3 -y --wait")).contains("holds no replicas");
-expect(0, "broker remove 3 --dry-run");
+        expect(0, "broker remove 3 --dry-run");
         expect(2, "broker can-stop 1");
 
         expect(0, "broker remove 3 -y");

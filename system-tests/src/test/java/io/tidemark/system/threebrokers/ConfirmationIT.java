@@ -30,7 +30,7 @@ final class ConfirmationIT extends CommandsIT {
 
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
-private Path plan;
+    private Path plan;
 
     /** @param arrange brings about a state in which the command would do its work */
     private record Row(String command, Executable arrange) {
@@ -44,7 +44,10 @@ private Path plan;
                 new Row("topic delete kept"),
                 new Row("topic trim kept --to latest"),
                 new Row("topic alter kept -c unclean.leader.election.enable=true"),
-                new Row("topic alter kept -c retention.bytes=1"), new Row("topic alter kept --unset retention.ms"), new Row("topic alter kept --unset " + UNCLEAN, this::allowUncleanElectionsElsewhere), new Row("config set cluster log.retention.ms=1"),
+                new Row("topic alter kept -c retention.bytes=1"),
+                new Row("topic alter kept --unset retention.ms"),
+                new Row("topic alter kept --unset " + UNCLEAN, this::allowUncleanElectionsElsewhere),
+                new Row("config set cluster log.retention.ms=1"),
                 new Row("config unset topic kept retention.ms"),
                 new Row(
                         "reassign apply --disk-limit 100 -f " + plan,
@@ -115,12 +118,12 @@ private Path plan;
     }
 
     private void allowUncleanElectionsElsewhere() {
- ok("topic alter kept -c " + UNCLEAN + "=false");
- ok("config set cluster --yes " + UNCLEAN + "=true");
- awaitOutput("config get cluster " + UNCLEAN, "true\n");
- }
+        ok("topic alter kept -c " + UNCLEAN + "=false");
+        ok("config set cluster --yes " + UNCLEAN + "=true");
+        awaitOutput("config get cluster " + UNCLEAN, "true\n");
+    }
 
- private void stopEmptyBroker() {
+    private void stopEmptyBroker() {
         brokers.stop(3);
         awaitLive(1, 2);
     }

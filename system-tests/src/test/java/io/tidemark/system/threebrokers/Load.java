@@ -29,7 +29,7 @@ public final class Load implements AutoCloseable {
     private final long[] answeredTo;
     private final List<String> failures = new ArrayList<>();
     private volatile boolean over;
-private String padding = "";
+    private String padding = "";
 
     /** @param ahead records of one producer that wait for an answer */
     public Load(ProducerConfig config, int producers, int ahead, String topic, int partitions) {
@@ -46,9 +46,12 @@ private String padding = "";
     }
 
     /** Before {@link #begin}: numbers get so many leading zeros, which makes records larger. */
-public Load padded(int bytes) { padding = "0".repeat(bytes); return this; }
+    public Load padded(int bytes) {
+        padding = "0".repeat(bytes);
+        return this;
+    }
 
-public void begin() {
+    public void begin() {
         for (int number = 0; number < producers.size(); number++) {
             int producer = number;
             Thread thread = new Thread(() -> write(producer), "load-" + producer);

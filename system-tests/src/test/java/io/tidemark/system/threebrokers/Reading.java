@@ -1,6 +1,5 @@
 package io.tidemark.system.threebrokers;
 
-import java.util.function.IntToLongFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.Tidemark;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 
 /** What a consumer finds in a topic, from the beginning to the end, by partition and offset. */
 public final class Reading {
@@ -28,10 +28,14 @@ public final class Reading {
     private Reading() {}
 
     /** @param atLeastTo offsets by partition that are in it at the least: a new leader's high watermark may lag at first */
-    public static Reading of(List<Endpoint> bootstrap, String topic, SortedMap<Integer, Long> atLeastTo) { return of(bootstrap, topic, partition -> 0, atLeastTo); }
+    public static Reading of(List<Endpoint> bootstrap, String topic, SortedMap<Integer, Long> atLeastTo) {
+        return of(bootstrap, topic, partition -> 0, atLeastTo);
+    }
 
-/** The same from an offset of each partition on. */
-public static Reading of(List<Endpoint> bootstrap, String topic, IntToLongFunction from, SortedMap<Integer, Long> atLeastTo) { Reading reading = new Reading();
+    /** The same from an offset of each partition on. */
+    public static Reading of(
+            List<Endpoint> bootstrap, String topic, IntToLongFunction from, SortedMap<Integer, Long> atLeastTo) {
+        Reading reading = new Reading();
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap))) {
             SortedMap<TopicPartition, Long> begin = new TreeMap<>();
             SortedMap<TopicPartition, Long> ends = new TreeMap<>();
