@@ -96,5 +96,12 @@ final class HealthIT {
                 .isTrue();
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(list("--not-preferred")).isEmpty());
+
+        // when
+        tidemark.run("dev", "kill", "zookeeper", "--dir", cluster);
+
+        // then
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(problems()).containsExactly("no-controller"));
+        List.of("1", "2", "3").forEach(id -> tidemark.run("dev", "kill", id, "--dir", cluster));
     }
 }

@@ -129,7 +129,9 @@ final class ReassignmentIT {
                     .toList()
                     .forEach(CompletableFuture::join);
         }
-        run(ExitCode.OK, "topic trim orders --yes --to " + LOG_START);
+        IntStream.range(0, PARTITIONS)
+                .forEach(
+                        each -> run(ExitCode.OK, "topic trim orders --yes --to " + LOG_START + " --partition " + each));
         requireReplicasInBothRacks(2);
         run(ExitCode.OK, "broker recommission 4");
         load.begin();

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Asks every live broker for its view of the cluster, all at once. */
+/** Asks every live broker for its view of the cluster, and the controller for a sign of life, all at once. */
 final class HealthPoll {
     /** A broker that takes longer is not well, whatever its answer is. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -33,9 +33,18 @@ final class HealthPoll {
                         id,
                         admin.describeClusterAt(broker.client())
                                 .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)));
+        CompletableFuture<Boolean> controllerAnswers = admin.describeBrokers()
+                .handle((brokers, failure) -> failure == null || isRefusal(failure))
+                .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS);
         SortedMap<Integer, Statement> statements = new TreeMap<>();
         asked.forEach((id, answer) -> statements.put(id, statement(answer, patience)));
-        return ClusterHealth.of(any.brokers(), statements);
+        ClusterHealth health = ClusterHealth.of(any.brokers(), statements);
+        return controllerAnswers.join() ? health : health.withSilentController();
+    }
+
+    /** A caller who may not ask learns nothing against the controller. */
+    private static boolean isRefusal(Throwable failure) {
+        return failure instanceof TidemarkException refusal && !refusal.error().isRetriable();
     }
 
     private static Statement statement(CompletableFuture<Metadata> answer, Duration patience) {

@@ -62,6 +62,17 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
      */
     public record Problem(Kind kind, String subject, String text) {}
 
+    /** This, when no controller answers: brokers go on naming the last one, also while ZooKeeper is down. */
+    public ClusterHealth withSilentController() {
+        List<Problem> all = new ArrayList<>(problems);
+        all.removeIf(problem -> problem.kind() == Kind.NO_CONTROLLER);
+        all.add(
+                0,
+                new Problem(
+                        Kind.NO_CONTROLLER, "", "no controller answers, so no leader can be elected; check ZooKeeper"));
+        return new ClusterHealth(members, all);
+    }
+
     /** Whether nothing is wrong. */
     public boolean isHealthy() {
         return problems.isEmpty();
