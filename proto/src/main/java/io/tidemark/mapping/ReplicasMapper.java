@@ -15,7 +15,8 @@ public final class ReplicasMapper {
             wire.addDirectoriesBuilder()
                     .setPath(each.path())
                     .setTotalBytes(each.totalBytes())
-                    .setUsableBytes(each.usableBytes());
+                    .setUsableBytes(each.usableBytes())
+                    .setLow(each.low());
         }
         for (BrokerReplicas.Replica each : held.replicas()) {
             DescribeReplicasResponse.Replica.Builder replica = wire.addReplicasBuilder()
@@ -44,7 +45,7 @@ public final class ReplicasMapper {
                 wire.getBrokerId(),
                 wire.getDirectoriesList().stream()
                         .map(each -> new BrokerReplicas.Directory(
-                                each.getPath(), each.getTotalBytes(), each.getUsableBytes()))
+                                each.getPath(), each.getTotalBytes(), each.getUsableBytes(), each.getLow()))
                         .toList(),
                 wire.getReplicasList().stream().map(ReplicasMapper::replica).toList());
     }

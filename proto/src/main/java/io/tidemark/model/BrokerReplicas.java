@@ -9,8 +9,12 @@ public record BrokerReplicas(int brokerId, List<Directory> directories, List<Rep
         replicas = List.copyOf(replicas);
     }
 
-    /** A log directory, and the size and the free space of the file system that it is on; -1 if they cannot be told. */
-    public record Directory(String path, long totalBytes, long usableBytes) {}
+    /**
+     * A log directory, and the size and the free space of the file system that it is on; -1 if they cannot be told.
+     *
+     * @param low whether it is below its floor of free space
+     */
+    public record Directory(String path, long totalBytes, long usableBytes, boolean low) {}
 
     /** What a copy is to its partition. */
     public enum Role {

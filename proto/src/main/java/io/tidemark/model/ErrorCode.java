@@ -47,7 +47,8 @@ public enum ErrorCode {
     INVALID_REPLICA_ASSIGNMENT(Outcome.FAILED),
     REASSIGNMENT_IN_PROGRESS(Outcome.FAILED),
     NO_REASSIGNMENT_IN_PROGRESS(Outcome.FAILED),
-    UNKNOWN_REASSIGNMENT(Outcome.FAILED);
+    UNKNOWN_REASSIGNMENT(Outcome.FAILED),
+    DISK_LOW(Outcome.FAILED_RETRY);
 
     /** What an error says about the write that it answers. */
     public enum Outcome {

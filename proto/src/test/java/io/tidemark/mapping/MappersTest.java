@@ -84,7 +84,7 @@ final class MappersTest {
         List<BrokerReplicas.FollowerLag> lags = List.of(new BrokerReplicas.FollowerLag(8, 9, 10, 11));
         BrokerReplicas held = new BrokerReplicas(
                 1,
-                List.of(new BrokerReplicas.Directory("/d", 2, 3)),
+                List.of(new BrokerReplicas.Directory("/d", 2, 3, true)),
                 Arrays.stream(BrokerReplicas.Role.values())
                         .map(role -> new BrokerReplicas.Replica(PARTITION, "/d", role, 4, 5, 6, 7, true, lags))
                         .toList());

@@ -10,6 +10,8 @@ import io.tidemark.model.BrokerReplicas.Role;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.space.DiskLevel;
+import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.replication.throttle.ReplicationThrottle;
 import io.tidemark.runtime.Clock;
 import java.io.IOException;
@@ -25,14 +27,21 @@ public final class ReplicaInventory {
     private final LogRegistry logs;
     private final PartitionTable partitions;
     private final ReplicationThrottle throttle;
+    private final DiskLevels disks;
     private final Clock clock;
 
     ReplicaInventory(
-            int brokerId, LogRegistry logs, PartitionTable partitions, ReplicationThrottle throttle, Clock clock) {
+            int brokerId,
+            LogRegistry logs,
+            PartitionTable partitions,
+            ReplicationThrottle throttle,
+            DiskLevels disks,
+            Clock clock) {
         this.brokerId = brokerId;
         this.logs = logs;
         this.partitions = partitions;
         this.throttle = throttle;
+        this.disks = disks;
         this.clock = clock;
     }
 
@@ -44,12 +53,13 @@ public final class ReplicaInventory {
                 logs.logs().stream().map(this::replica).toList());
     }
 
-    private static BrokerReplicas.Directory directory(Files files, Path path) {
+    private BrokerReplicas.Directory directory(Files files, Path path) {
+        boolean low = disks.of(path) != DiskLevel.OK;
         try {
             return new BrokerReplicas.Directory(
-                    path.toString(), files.totalSpaceBytes(path), files.freeSpaceBytes(path));
+                    path.toString(), files.totalSpaceBytes(path), files.freeSpaceBytes(path), low);
         } catch (IOException e) {
-            return new BrokerReplicas.Directory(path.toString(), UNKNOWN, UNKNOWN);
+            return new BrokerReplicas.Directory(path.toString(), UNKNOWN, UNKNOWN, low);
         }
     }
 

@@ -27,6 +27,7 @@ import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.replication.produce.ProduceHandler;
+import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.replication.throttle.PushedThrottle;
 import io.tidemark.replication.throttle.ReplicationThrottle;
 import io.tidemark.replication.throttle.ThrottleMetrics;
@@ -55,6 +56,7 @@ public final class ReplicationAssembly {
     private final ReplicationThrottle throttle;
     private final DeleteRecordsHandler deletions;
     private final ReplicaInventory inventory;
+    private final DiskLevels disks = new DiskLevels();
 
     /**
      * Time, threads and chance, and who is told when something breaks.
@@ -120,8 +122,9 @@ public final class ReplicationAssembly {
                 data.topics(),
                 waitingProduces,
                 world.clock(),
-                settings.replica().rules());
-        inventory = new ReplicaInventory(self.brokerId(), data.logs(), table, throttle, world.clock());
+                settings.replica().rules(),
+                disks);
+        inventory = new ReplicaInventory(self.brokerId(), data.logs(), table, throttle, disks, world.clock());
         LiveBrokers live = liveBrokers(table, waitingDeletions);
         deletions = new DeleteRecordsHandler(
                 local, data.topics(), waitingDeletions, live, world.loops().open("delete-records"));
@@ -129,7 +132,7 @@ public final class ReplicationAssembly {
         fetches = new FetchHandler(local, waits, world.clock(), world.randomness(), coldReads, settings.fetch());
         boolean isForced = settings.replica().countsForcedEnds();
         FollowerFlush flush = isForced ? new ForcedEnds(data.flushers(), table, signals).listen() : FollowerFlush.NONE;
-        fetchers = new FetcherPool(settings.fetcher(), environment(self, world, flush, throttle));
+        fetchers = new FetcherPool(settings.fetcher(), environment(self, world, flush));
         replicas = new ReplicaManager(
                 new ReplicaManager.LocalBroker(self.brokerId(), self.brokerEpoch()),
                 settings.replica(),
@@ -194,8 +197,7 @@ public final class ReplicationAssembly {
                 new PurgatoryMetrics(world.registry(), name));
     }
 
-    private static FetcherEnvironment environment(
-            Self self, World world, FollowerFlush flush, ReplicationThrottle throttle) {
+    private FetcherEnvironment environment(Self self, World world, FollowerFlush flush) {
         return new FetcherEnvironment(
                 self.leaders(),
                 world.loops(),
@@ -205,7 +207,8 @@ public final class ReplicationAssembly {
                 flush,
                 world.storageFailures(),
                 throttle,
-                new ReplicationLagMetrics(world.registry()));
+                disks,
+                new ReplicationLagMetrics(world.registry(), world.clock()));
     }
 
     public ReplicaManager replicas() {
@@ -239,6 +242,11 @@ public final class ReplicationAssembly {
     /** Which replicas are copied at a limited rate, as pushes have set it. */
     public ReplicationThrottle throttle() {
         return throttle;
+    }
+
+    /** How full the log directories are; whoever measures them says it here. */
+    public DiskLevels disks() {
+        return disks;
     }
 
     public IsrProposals proposals() {

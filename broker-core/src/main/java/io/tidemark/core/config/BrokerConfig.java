@@ -195,6 +195,14 @@ public final class BrokerConfig {
                 config.value(BrokerKeys.HOLD_UNFORCED_WRITES));
     }
 
+    /** How much of each log directory's file system is kept free. */
+    public DiskSpaceConfig diskSpace() {
+        return new DiskSpaceConfig(
+                config.value(BrokerKeys.LOG_DIR_MIN_FREE_BYTES),
+                config.value(BrokerKeys.LOG_DIR_MIN_FREE_RATIO),
+                config.value(BrokerKeys.LOG_DIR_BALLAST_BYTES));
+    }
+
     /** What a log runs with whose topic sets nothing of its own. */
     public LogConfig log() {
         return new LogConfig(

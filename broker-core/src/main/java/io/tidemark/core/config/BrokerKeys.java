@@ -19,6 +19,18 @@ final class BrokerKeys {
     static final ConfigKey<List<String>> LOG_DIRS =
             ConfigKey.list("log.dirs").doc("Directories that hold the logs, separated by commas.");
 
+    static final ConfigKey<Long> LOG_DIR_BALLAST_BYTES = ConfigKey.longInteger(
+                    "log.dir.ballast.bytes", 0, Long.MAX_VALUE)
+            .withDefault("0")
+            .doc("Size of the file named ballast in each log directory, which an operator may delete to gain space.");
+    static final ConfigKey<Long> LOG_DIR_MIN_FREE_BYTES = ConfigKey.longInteger(
+                    "log.dir.min.free.bytes", 0, Long.MAX_VALUE)
+            .withDefault("536870912")
+            .doc(
+                    "Free space below which produces are refused; below half of it followers stop copying. 0 for no floors.");
+    static final ConfigKey<Double> LOG_DIR_MIN_FREE_RATIO = ConfigKey.ratio("log.dir.min.free.ratio")
+            .withDefault("0.05")
+            .doc("The same floor as a part of the file system; the lower of the two counts.");
     static final ConfigKey<String> ZOOKEEPER_CONNECT = ConfigKey.of(
                     "zookeeper.connect", "host:port,host:port/chroot", BrokerKeys::connectString)
             .doc("ZooKeeper ensemble, with an optional chroot at the end.");
@@ -244,6 +256,9 @@ final class BrokerKeys {
             BROKER_ID,
             BROKER_RACK,
             LOG_DIRS,
+            LOG_DIR_BALLAST_BYTES,
+            LOG_DIR_MIN_FREE_BYTES,
+            LOG_DIR_MIN_FREE_RATIO,
             ZOOKEEPER_CONNECT,
             ZOOKEEPER_SESSION_TIMEOUT,
             ZOOKEEPER_DIGEST_FILE,

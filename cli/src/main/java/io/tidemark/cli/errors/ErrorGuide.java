@@ -171,6 +171,10 @@ public final class ErrorGuide {
                     "no reassignment has this id",
                     "Check the id. Of the reassignments that have ended only the latest are kept."),
             entry(
+                    ErrorCode.DISK_LOW,
+                    "the leader's disk is nearly full",
+                    "See tidemark broker log-dirs, and free space: tidemark topic trim, or a shorter retention."),
+            entry(
                     ErrorCode.INVALID_REQUEST,
                     "the request is malformed, or contradicts itself",
                     "See that client and brokers are of the same version."),

@@ -82,6 +82,7 @@ final class BrokerLogDirs implements Callable<Integer> {
             json.addProperty("strays", strays());
             json.addProperty("sizeBytes", sizeBytes());
             json.addProperty("usableBytes", disk.usableBytes());
+            json.addProperty("low", disk.low());
             json.addProperty("totalBytes", disk.totalBytes());
             return json;
         }

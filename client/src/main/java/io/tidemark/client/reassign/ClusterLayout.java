@@ -44,8 +44,10 @@ public record ClusterLayout(
      * @param rack empty if it has none
      * @param diskBytes size of the file systems of its log directories; not positive if it is not known
      * @param usedBytes how much of that is taken, by whatever, or is promised to running reassignments
+     * @param diskLow whether one of its log directories is below its floor of free space
      */
-    public record Broker(int id, String rack, Availability availability, long diskBytes, long usedBytes) {
+    public record Broker(
+            int id, String rack, Availability availability, long diskBytes, long usedBytes, boolean diskLow) {
         /** How full the disk is with so many bytes more; 0 if its size is not known. */
         public double percentWith(long moreBytes) {
             return diskBytes <= 0 ? 0 : 100.0 * (usedBytes + moreBytes) / diskBytes;
@@ -136,7 +138,7 @@ public record ClusterLayout(
                                 .filter(report -> report.brokerId() == id)
                                 .findAny()
                                 .map(report -> broker(broker, report, promised.getOrDefault(id, 0L)))
-                                .orElseGet(() -> new Broker(id, broker.rack(), Availability.SILENT, 0, 0))));
+                                .orElseGet(() -> new Broker(id, broker.rack(), Availability.SILENT, 0, 0, false))));
         return new ClusterLayout(metadata.clusterId(), brokers, partitions);
     }
 
@@ -160,7 +162,8 @@ public record ClusterLayout(
                 broker.rack(),
                 broker.drained() ? Availability.DRAINED : Availability.READY,
                 total,
-                total - usable + promisedBytes);
+                total - usable + promisedBytes,
+                report.directories().stream().anyMatch(BrokerReplicas.Directory::low));
     }
 
     /** The partition of a move, unless its topic was deleted since. */

@@ -74,6 +74,9 @@ public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
         if (broker == null) {
             return Optional.of("broker " + id + " is down or unknown");
         }
+        if (broker.diskLow()) {
+            return Optional.of("broker " + id + " is below its floor of free disk space");
+        }
         return switch (broker.availability()) {
             case DRAINED -> Optional.of("broker " + id + " is drained");
             case SILENT -> Optional.of("broker " + id + " does not answer");

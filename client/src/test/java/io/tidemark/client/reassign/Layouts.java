@@ -25,7 +25,12 @@ final class Layouts {
             brokers.put(
                     id,
                     new ClusterLayout.Broker(
-                            id, racks.substring(id - 1, id).replace("-", ""), ClusterLayout.Availability.READY, 0, 0));
+                            id,
+                            racks.substring(id - 1, id).replace("-", ""),
+                            ClusterLayout.Availability.READY,
+                            0,
+                            0,
+                            false));
         }
     }
 
@@ -37,13 +42,16 @@ final class Layouts {
     Layouts used(int id, long gigabytes) {
         brokers.compute(
                 id,
-                (key, old) -> new ClusterLayout.Broker(id, old.rack(), old.availability(), 100 * GB, gigabytes * GB));
+                (key, old) ->
+                        new ClusterLayout.Broker(id, old.rack(), old.availability(), 100 * GB, gigabytes * GB, false));
         return this;
     }
 
     Layouts drained(int id) {
         brokers.compute(
-                id, (key, old) -> new ClusterLayout.Broker(id, old.rack(), ClusterLayout.Availability.DRAINED, 0, 0));
+                id,
+                (key, old) ->
+                        new ClusterLayout.Broker(id, old.rack(), ClusterLayout.Availability.DRAINED, 0, 0, false));
         return this;
     }
 

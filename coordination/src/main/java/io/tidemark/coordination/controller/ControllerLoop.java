@@ -64,6 +64,11 @@ public final class ControllerLoop implements ControllerElection.Listener {
 
         /** Something worth counting happened. */
         void noticed(Notice notice);
+
+        /** A decision changes leaders; the answer is run if and when it is committed. */
+        default Runnable electing() {
+            return () -> {};
+        }
     }
 
     public ControllerLoop(ControllerPorts ports, ClusterSettings settings, Listener listener) {
@@ -207,7 +212,8 @@ public final class ControllerLoop implements ControllerElection.Listener {
                 election.resign();
             }
         };
-        Term begun = new Term(ports, new Term.Office(mandate, machine, onOver, this::noticed), store, state);
+        Term begun = new Term(
+                ports, new Term.Office(mandate, machine, onOver, this::noticed, listener::electing), store, state);
         term = begun;
         FailureDetection detection = ports.detection();
         deadBrokers = detection == null ? null : new DeadBrokers(ports, detection, mandate, begun, pace);

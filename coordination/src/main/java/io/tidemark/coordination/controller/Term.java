@@ -8,6 +8,8 @@ import io.tidemark.coordination.cluster.ClusterUpdates;
 import io.tidemark.coordination.cluster.Command;
 import io.tidemark.coordination.cluster.Decision;
 import io.tidemark.coordination.cluster.Notice;
+import io.tidemark.coordination.cluster.StateWrite;
+import io.tidemark.coordination.cluster.VersionedState;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
@@ -23,6 +25,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +45,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
     private final CommandRunner runner;
     private final Runnable onOver;
     private final Consumer<Notice> onNotice;
+    private final Supplier<Runnable> electing;
 
     /** The latest decided state: what the next event is decided on. */
     private ClusterState decided;
@@ -63,7 +67,12 @@ final class Term implements UpdateSource, Pushes.Outcome {
     }
 
     /** What a term needs besides its ports. */
-    record Office(Mandate mandate, ClusterMachine machine, Runnable onOver, Consumer<Notice> onNotice) {}
+    record Office(
+            Mandate mandate,
+            ClusterMachine machine,
+            Runnable onOver,
+            Consumer<Notice> onNotice,
+            Supplier<Runnable> electing) {}
 
     Term(ControllerPorts ports, Office office, StateStore store, ClusterState loaded) {
         this.ports = ports;
@@ -71,6 +80,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
         this.machine = office.machine();
         this.onOver = office.onOver();
         this.onNotice = office.onNotice();
+        this.electing = office.electing();
         this.store = store;
         this.decided = loaded;
         this.committed = loaded;
@@ -102,12 +112,14 @@ final class Term implements UpdateSource, Pushes.Outcome {
             return;
         }
         Decision decision = machine.decide(decided, event);
+        Runnable onCommitted = changesLeaders(decision) ? electing.get() : () -> {};
         decided = decision.next();
         Pending entry = new Pending(decision);
         pending.add(entry);
         store.commit(decision.writes(), outcome -> {
             if (outcome == StateStore.Outcome.COMMITTED) {
                 entry.committed = true;
+                onCommitted.run();
                 adopt();
             } else if (!machine.rules().keeps(SafetyRule.DOUBT_ENDS_TERM)) {
                 pending.clear();
@@ -117,6 +129,18 @@ final class Term implements UpdateSource, Pushes.Outcome {
                 onOver.run();
             }
         });
+    }
+
+    private boolean changesLeaders(Decision decision) {
+        for (StateWrite write : decision.writes()) {
+            if (write instanceof StateWrite.PutPartitionState put) {
+                VersionedState before = decided.partition(put.state().partition());
+                if (before != null && before.state().leader() != put.state().leader()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Ends the term: timers stop, pushes stop, and who waits is told to ask again. */

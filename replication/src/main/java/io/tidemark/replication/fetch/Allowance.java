@@ -6,6 +6,6 @@ enum Allowance {
     FREE,
     /** There are tokens: what it gets is counted. */
     COUNTED,
-    /** There are none: it gets no data now. Errors, high watermark and log start are told as ever. */
+    /** There are none, or it wants no records: it gets no data now. Errors, high watermark and log start are told as ever. */
     HELD
 }

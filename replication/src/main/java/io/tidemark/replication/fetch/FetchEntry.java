@@ -9,6 +9,7 @@ import io.tidemark.model.TopicPartition;
  * @param currentLeaderEpoch of the follower's role
  * @param fetchOffset its log end offset: it proves that the follower has everything below
  * @param lastFetchedEpoch epoch of its last batch, or -1 when its log is empty
+ * @param maxBytes of records, but for a first batch that is larger; or {@link #NO_RECORDS}
  */
 public record FetchEntry(
         TopicId topicId,
@@ -17,4 +18,12 @@ public record FetchEntry(
         long fetchOffset,
         int lastFetchedEpoch,
         long followerLogStart,
-        int maxBytes) {}
+        int maxBytes) {
+    /** The limit of a follower whose disk is nearly full. */
+    public static final int NO_RECORDS = 0;
+
+    /** If not, the fetch only exchanges log starts, so that trimming frees the follower's disk; it does not keep it in sync. */
+    public boolean wantsRecords() {
+        return maxBytes != NO_RECORDS;
+    }
+}

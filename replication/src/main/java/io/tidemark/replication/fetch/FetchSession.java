@@ -167,7 +167,9 @@ final class FetchSession {
         for (Map.Entry<TopicPartition, Tracked> each : tracked.entrySet()) {
             Tracked at = each.getValue();
             if (at.partition != null && !changed.contains(each.getKey())) {
-                unchanged.add(at.partition);
+                if (at.entry.wantsRecords()) {
+                    unchanged.add(at.partition);
+                }
                 if (at.partition.log().startOffset() != at.toldLogStart) {
                     marked.add(each.getKey());
                 }

@@ -217,7 +217,9 @@ final class ReplicaFetches {
             pass.results.add(refused(entry, ErrorCode.THROTTLED, -1));
             return;
         }
-        Allowance allowance = throttle.allowance(partition, session.follower().brokerId(), pass.throttledBytes);
+        Allowance allowance = entry.wantsRecords()
+                ? throttle.allowance(partition, session.follower().brokerId(), pass.throttledBytes)
+                : Allowance.HELD;
         // Before the read: what is appended after it calls for another one, not for an empty answer.
         long endPosition = partition.log().end().position();
         FollowerRead outcome;
@@ -229,7 +231,7 @@ final class ReplicaFetches {
         }
         if (outcome instanceof FollowerRead.Data data) {
             if (allowance == Allowance.HELD) {
-                pass.held = true;
+                pass.held |= entry.wantsRecords();
             } else {
                 pass.throttledBytes +=
                         allowance == Allowance.COUNTED ? data.batches().remaining() : 0;

@@ -3,6 +3,7 @@ package io.tidemark.replication.follower;
 import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.replication.LeaderChannels;
 import io.tidemark.replication.partition.Follower;
+import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.replication.throttle.ReplicationThrottle;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
  * @param storageFailures told when a disk failed under a copied log; once set, by whomever, no fetcher asks for more: a
  *     fetch is a follower's acknowledgement
  * @param throttle of this broker
+ * @param disks no records are copied to a directory below its second floor
  */
 public record FetcherEnvironment(
         LeaderChannels channels,
@@ -26,4 +28,5 @@ public record FetcherEnvironment(
         FollowerFlush flush,
         StorageLatch storageFailures,
         ReplicationThrottle throttle,
+        DiskLevels disks,
         ReplicationLagMetrics metrics) {}

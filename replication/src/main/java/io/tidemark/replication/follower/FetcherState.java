@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,9 @@ final class FetcherState {
 
     /** Partitions that are not asked for because the throttle has no tokens; none of them is paused. */
     private TreeSet<TopicPartition> held = new TreeSet<>();
+
+    /** Partitions that ask for no records, because their disk is nearly full. */
+    private final TreeSet<TopicPartition> withoutRoom = new TreeSet<>();
 
     private @Nullable Follower sessionOwner;
     private long sessionId;
@@ -138,7 +142,26 @@ final class FetcherState {
             endPause(entry);
         }
         held.remove(partition);
+        withoutRoom.remove(partition);
         dirty.add(partition);
+    }
+
+    /** The records that were answered are not appended: the partition asks for none until {@link #resumeIf} finds room. */
+    void onNoRoom(TopicPartition partition) {
+        withoutRoom.add(partition);
+        failed.add(partition);
+        dirty.add(partition);
+    }
+
+    /** Asks for records again where there is room by now. */
+    void resumeIf(Predicate<TopicPartition> hasRoom) {
+        if (withoutRoom.isEmpty()) {
+            return;
+        }
+        for (TopicPartition partition : withoutRoom.stream().filter(hasRoom).toList()) {
+            withoutRoom.remove(partition);
+            dirty.add(partition);
+        }
     }
 
     /** Forgets every pause, that of the fetcher included: the leader is known to be there again. */
@@ -298,7 +321,7 @@ final class FetcherState {
                 at.fetchOffset(),
                 at.lastFetchedEpoch(),
                 at.logStartOffset(),
-                config.partitionMaxBytes());
+                withoutRoom.contains(partition) ? FetchEntry.NO_RECORDS : config.partitionMaxBytes());
     }
 
     /** What to do with an answer, in its order; the answered request is no longer outstanding. */

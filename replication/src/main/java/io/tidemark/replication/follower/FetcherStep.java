@@ -5,6 +5,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
+import java.nio.ByteBuffer;
 
 /** What a follower does about one partition's part of an answer. */
 sealed interface FetcherStep {
@@ -16,6 +17,19 @@ sealed interface FetcherStep {
      * @param asked the fetch that this answers; batches of an epoch above its {@code currentLeaderEpoch} are refused
      */
     record Append(FetchEntry asked, ReplicaFetch.Result result) implements FetcherStep {
+        /** Takes over high watermark and log start alone. */
+        Append withoutRecords() {
+            return new Append(
+                    asked,
+                    new ReplicaFetch.Result(
+                            result.partition(),
+                            result.error(),
+                            result.highWatermark(),
+                            result.logStartOffset(),
+                            ByteBuffer.allocate(0),
+                            null));
+        }
+
         @Override
         public TopicPartition partition() {
             return asked.partition();

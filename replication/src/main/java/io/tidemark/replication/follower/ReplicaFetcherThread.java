@@ -16,6 +16,7 @@ import io.tidemark.replication.partition.DamageStep;
 import io.tidemark.replication.partition.FollowerPosition;
 import io.tidemark.replication.partition.FollowerStep;
 import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.space.DiskLevel;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoops;
 import java.time.Duration;
@@ -213,6 +214,14 @@ final class ReplicaFetcherThread implements AutoCloseable {
                 && partition.state().filter(state -> state.inIsr(self)).isPresent();
     }
 
+    private boolean hasRoom(TopicPartition name) {
+        if (environment.disks().isWritable()) {
+            return true;
+        }
+        Partition partition = partitions.get(name);
+        return partition == null || environment.disks().of(partition.log().logDirectory()) != DiskLevel.CRITICAL;
+    }
+
     private void drop(TopicPartition partition) {
         state.remove(partition);
         if (partitions.remove(partition) != null) {
@@ -243,6 +252,9 @@ final class ReplicaFetcherThread implements AutoCloseable {
         }
         cancelTimer();
         long nowNs = environment.clock().monotonicNs();
+        if (!state.isOutstanding()) {
+            state.resumeIf(this::hasRoom);
+        }
         Optional<ReplicaFetch.Request> request =
                 state.nextRequest(environment.self().get(), nowNs);
         if (request.isPresent()) {
@@ -315,6 +327,10 @@ final class ReplicaFetcherThread implements AutoCloseable {
         Partition partition = partitions.get(step.partition());
         if (step instanceof Pause pause) {
             onPause(pause);
+        } else if (step instanceof Append append && !isEmptyAppend(step) && !hasRoom(step.partition())) {
+            // The leader tells a log start only once, so the rest of the answer counts.
+            carryOut(append.withoutRecords(), changed);
+            state.onNoRoom(step.partition());
         } else if (partition != null) {
             FollowerStep outcome = touchLog(step, partition);
             if (outcome instanceof FollowerStep.Done && !isEmptyAppend(step)) {
@@ -364,6 +380,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     private void settle(FetcherStep step, FollowerStep outcome) {
         if (outcome instanceof FollowerStep.Refused refused) {
             LOG.warn("{} from broker {}: {} {}", step.partition(), leaderId, refused.error(), refused.message());
+            environment.metrics().refused(refused.error());
         }
         Optional<Pause> pause = state.onStep(step, outcome, environment.clock().monotonicNs());
         if (pause.isPresent()) {

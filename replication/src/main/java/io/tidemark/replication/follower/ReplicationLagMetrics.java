@@ -1,8 +1,12 @@
 package io.tidemark.replication.follower;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.core.metrics.InvalidBatches;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.runtime.Clock;
 import java.util.TreeMap;
 
 /**
@@ -13,11 +17,22 @@ import java.util.TreeMap;
  * that are left out of fetches after an error. No series per partition.
  */
 public final class ReplicationLagMetrics {
+    private static final Standing CAUGHT_UP = new Standing(0, 0, false);
+
     private final TreeMap<TopicPartition, Standing> standings = new TreeMap<>();
 
-    private record Standing(long lagRecords, boolean failed) {}
+    private final Clock clock;
+    private final Counter corrupt;
 
-    public ReplicationLagMetrics(MeterRegistry registry) {
+    /** @param behindSinceNs since when it has lagged without a break; means nothing without a lag */
+    private record Standing(long lagRecords, long behindSinceNs, boolean failed) {}
+
+    public ReplicationLagMetrics(MeterRegistry registry, Clock clock) {
+        this.clock = clock;
+        this.corrupt = InvalidBatches.counter(registry, "replica", ErrorCode.CORRUPT_MESSAGE);
+        Gauge.builder("tidemark.replica.fetcher.lag.seconds.max", this, ReplicationLagMetrics::maxLagSeconds)
+                .description("longest time for which a follower has been behind its leader's high watermark")
+                .register(registry);
         Gauge.builder("tidemark.replica.fetcher.lag.records.max", this, ReplicationLagMetrics::maxLagRecords)
                 .description("largest distance of a follower behind its leader's high watermark, in offsets")
                 .register(registry);
@@ -28,13 +43,26 @@ public final class ReplicationLagMetrics {
 
     /** The partition was fetched without an error. */
     synchronized void fetched(TopicPartition partition, long lagRecords) {
-        standings.put(partition, new Standing(Math.max(0, lagRecords), false));
+        standings.put(
+                partition, lagRecords <= 0 ? CAUGHT_UP : new Standing(lagRecords, behindSinceNs(partition), false));
+    }
+
+    private long behindSinceNs(TopicPartition partition) {
+        Standing before = standings.getOrDefault(partition, CAUGHT_UP);
+        return before.lagRecords > 0 ? before.behindSinceNs : clock.monotonicNs();
+    }
+
+    /** A log did not take what its leader sent. */
+    void refused(ErrorCode error) {
+        if (error == ErrorCode.CORRUPT_MESSAGE) {
+            corrupt.increment();
+        }
     }
 
     /** The partition is left out for a while. */
     synchronized void failed(TopicPartition partition) {
-        Standing before = standings.get(partition);
-        standings.put(partition, new Standing(before == null ? 0 : before.lagRecords, true));
+        Standing before = standings.getOrDefault(partition, CAUGHT_UP);
+        standings.put(partition, new Standing(before.lagRecords, before.behindSinceNs, true));
     }
 
     /** The partition is not copied any more. */
@@ -44,6 +72,15 @@ public final class ReplicationLagMetrics {
 
     synchronized long maxLagRecords() {
         return standings.values().stream().mapToLong(Standing::lagRecords).max().orElse(0);
+    }
+
+    private synchronized double maxLagSeconds() {
+        long nowNs = clock.monotonicNs();
+        return standings.values().stream()
+                .filter(standing -> standing.lagRecords > 0)
+                .mapToDouble(standing -> (nowNs - standing.behindSinceNs) / 1e9)
+                .max()
+                .orElse(0);
     }
 
     synchronized long failedPartitions() {

@@ -144,7 +144,7 @@ final class Replica {
         if (offset < log.startOffset() || offset > now.end().offset()) {
             return new FollowerCount.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, log.startOffset());
         }
-        Advance advance = role.onFetch(from, located(offset, now.end()), now);
+        Advance advance = entry.wantsRecords() ? role.onFetch(from, located(offset, now.end()), now) : unmoved();
         role.onLogStart(from, entry.followerLogStart());
         return new FollowerCount.Counted(advance);
     }

@@ -15,6 +15,8 @@ import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.partition.LeaderAppend;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.replication.space.DiskLevel;
+import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
@@ -42,6 +44,7 @@ public final class ProduceHandler {
     private final Purgatory<TopicPartition, DelayedOperation> waiting;
     private final Clock clock;
     private final SafetyRules rules;
+    private final DiskLevels disks;
 
     /** What became of one part so far: its result, which stands if {@code pending} is null or ends well. */
     private record Written(Produce.Result result, DelayedProduce.@Nullable Wait pending) {}
@@ -51,18 +54,21 @@ public final class ProduceHandler {
      * @param waiting where acks=all waits, by partition
      * @param clock its wall clock judges timestamps, and is the append time
      * @param rules that are kept
+     * @param disks a leader whose directory is below its floor refuses with DISK_LOW
      */
     public ProduceHandler(
             LocalReplicas replicas,
             Function<TopicPartition, LogConfig> topics,
             Purgatory<TopicPartition, DelayedOperation> waiting,
             Clock clock,
-            SafetyRules rules) {
+            SafetyRules rules,
+            DiskLevels disks) {
         this.replicas = replicas;
         this.topics = topics;
         this.waiting = waiting;
         this.clock = clock;
         this.rules = rules;
+        this.disks = disks;
     }
 
     /**
@@ -126,6 +132,9 @@ public final class ProduceHandler {
         if (found.isEmpty()) {
             return refused(part, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "this broker has no such partition");
         }
+        if (leadsOnLowDisk(found.get())) {
+            return refused(part, ErrorCode.DISK_LOW, "the leader's disk is below its floor of free space");
+        }
         LogConfig topic = topics.apply(part.partition());
         TimestampRule timestamps = new TimestampRule(topic.messages(), clock.wallMs());
         BatchValidation validation = BatchValidator.validateProduced(part.batches(), timestamps.limits(keys(topic)));
@@ -155,6 +164,12 @@ public final class ProduceHandler {
                         refused.leader(),
                         refused.leaderEpoch()),
                 null);
+    }
+
+    /** A follower must say who leads instead: that one may have room. */
+    private boolean leadsOnLowDisk(Partition partition) {
+        return disks.of(partition.log().logDirectory()) != DiskLevel.OK
+                && partition.view().role() == PartitionView.Role.LEADER;
     }
 
     /** A compacted topic takes keyed records alone. */

@@ -29,6 +29,7 @@ import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.replication.produce.ProduceHandler;
+import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.replication.throttle.ReplicationThrottle;
 import io.tidemark.runtime.Cancellable;
 import java.nio.ByteBuffer;
@@ -60,6 +61,7 @@ public final class TestBroker {
     private final Purgatory<TopicPartition, DelayedOperation> deletions;
     private final LiveBrokers live = new LiveBrokers();
     private final PurgatorySignals signals;
+    private final DiskLevels disks = new DiskLevels();
     private final ProduceHandler produceHandler;
     private final FetchHandler fetchHandler;
     private final DeleteRecordsHandler deleteHandler;
@@ -86,7 +88,7 @@ public final class TestBroker {
         this.signals = new PurgatorySignals(waits, produces, deletions, proposals::add, wakeUps);
         LocalReplicas replicas = new LocalReplicas(this::find, signals, storageLatch);
         this.produceHandler = new ProduceHandler(
-                replicas, this::config, produces, loops.scheduler().clock(), SafetyRules.ALL);
+                replicas, this::config, produces, loops.scheduler().clock(), SafetyRules.ALL, disks);
         live.listen(() -> partitions.keySet().forEach(deletions::signal));
         this.deleteHandler =
                 new DeleteRecordsHandler(replicas, this::config, deletions, live, loops.open("delete-records"));
@@ -226,6 +228,10 @@ public final class TestBroker {
     }
 
     /** What every part of the broker reports a storage failure to. */
+    public DiskLevels disks() {
+        return disks;
+    }
+
     public StorageLatch storageLatch() {
         return storageLatch;
     }

@@ -89,7 +89,8 @@ final class TestCluster {
     void start(int id) {
         TestBroker broker =
                 new TestBroker(id, nextBrokerEpoch++, loops, FetchSettings.DEFAULTS, loops.open("wake-ups"));
-        ReplicationLagMetrics metrics = new ReplicationLagMetrics(new SimpleMeterRegistry());
+        ReplicationLagMetrics metrics = new ReplicationLagMetrics(
+                new SimpleMeterRegistry(), loops.scheduler().clock());
         FetcherEnvironment environment = new FetcherEnvironment(
                 (leaderId, peer) -> open(id, leaderId),
                 loops,
@@ -99,6 +100,7 @@ final class TestCluster {
                 flush,
                 broker.storageLatch(),
                 broker.throttle(),
+                broker.disks(),
                 metrics);
         LifeScheduler scheduler = new LifeScheduler(loops.scheduler());
         TestLogs logs = disks.get(id);

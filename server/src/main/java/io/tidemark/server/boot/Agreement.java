@@ -12,12 +12,16 @@ import io.tidemark.coordination.controller.ControllerLoop;
 import io.tidemark.coordination.controller.ControllerPorts;
 import io.tidemark.coordination.controller.FailureDetection;
 import io.tidemark.coordination.zookeeper.CuratorZkSession;
+import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSettings;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ZooKeeperConfig;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.runtime.EventLoops;
+import io.tidemark.server.metrics.ControllerMeters;
+import io.tidemark.server.metrics.MeteredZkSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,7 +42,8 @@ final class Agreement {
 
     private final BrokerConfig config;
     private final EventLoops.Loop loop;
-    private final CuratorZkSession session;
+    private final CuratorZkSession connection;
+    private final ZkSession session;
     private final Foundation foundation;
     private volatile ZkSession.State state = ZkSession.State.SUSPENDED;
 
@@ -46,7 +51,9 @@ final class Agreement {
         this.config = config;
         this.foundation = foundation;
         this.loop = foundation.loops().open("tidemark-agreement");
-        this.session = CuratorZkSession.open(sessionSettings(config.zooKeeper()), loop);
+        this.connection = CuratorZkSession.open(sessionSettings(config.zooKeeper()), loop);
+        this.session = new MeteredZkSession(connection, foundation.registry());
+        ControllerMeters.probeQueue(foundation.registry(), loop, foundation.scheduler());
         Counter expirations = Counter.builder("tidemark.zk.session.expirations")
                 .description("ZooKeeper sessions that ended while this broker lived")
                 .register(foundation.registry());
@@ -99,6 +106,27 @@ final class Agreement {
         }
     }
 
+    /** Whether a controller has ever recorded a broker of this id; waits for ZooKeeper. */
+    boolean knowsThisBroker() throws StartFailure, InterruptedException {
+        CompletableFuture<Boolean> known = new CompletableFuture<>();
+        askWhetherKnown(known);
+        try {
+            return known.get(IDENTITY_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new StartFailure(ExitStatus.FAILED, "ZooKeeper did not say whether this broker is new: " + e);
+        }
+    }
+
+    private void askWhetherKnown(CompletableFuture<Boolean> known) {
+        session.get(ZkPaths.incarnation(config.brokerId()), ZkSession.ZkWatch.NONE, read -> {
+            if (read.isOk() || read.kind() == ZkResult.Kind.NO_NODE) {
+                known.complete(read.isOk());
+            } else {
+                loop.schedule(RECOVERY_RETRY, () -> askWhetherKnown(known));
+            }
+        });
+    }
+
     /** The controller that this broker can be. */
     ControllerLoop controller(
             BrokerRegistration self,
@@ -133,7 +161,7 @@ final class Agreement {
     /** Ends the session: what is ephemeral goes at once. */
     void close() throws InterruptedException {
         session.close();
-        if (!session.awaitClosed(CLOSE_PATIENCE)) {
+        if (!connection.awaitClosed(CLOSE_PATIENCE)) {
             LOG.warn("ZooKeeper did not confirm the end of the session; it will time out");
         }
     }

@@ -10,6 +10,7 @@ import io.tidemark.server.http.JvmMeters;
 import io.tidemark.server.http.PageSource;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.TopicSettings;
+import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.metrics.TopicMeters;
 import io.tidemark.server.plain.PlainAccess;
 import io.tidemark.server.rpc.AdminRoute;
@@ -92,6 +93,13 @@ final class Doors {
         listeners.collectIn(foundation.passes());
         plainAccess.listening(config.clientListener().advertisedWith(listeners.clientPort()));
         jvmMeters = new JvmMeters(foundation.registry());
+        LoadMeters.sampleBackpressure(
+                foundation.registry(), foundation.scheduler(), "clients", clients.budget()::hasRoom);
+        LoadMeters.sampleBackpressure(
+                foundation.registry(),
+                foundation.scheduler(),
+                "peers",
+                inside.peers().budget()::hasRoom);
         http = HttpEndpoint.start(config.httpListener().bind(), inside.pages());
     }
 

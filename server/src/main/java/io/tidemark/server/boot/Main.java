@@ -2,6 +2,7 @@ package io.tidemark.server.boot;
 
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ConfigOutcome;
+import io.tidemark.core.io.DiskFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
@@ -14,14 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The broker process: {@code tidemark-server --config FILE [--check-config]}.
+ * The broker process: {@code tidemark-server --config FILE [--check-config | --accept-empty-log-dir]}.
  *
  * <p>Ends with 0 when it was asked to stop, 1 when it could not start, 3 after a storage failure, 64 for a wrong command
  * line, 78 for a wrong configuration or log directories of another cluster or broker.
  */
 public final class Main {
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
-    private static final String USAGE = "usage: tidemark-server --config FILE [--check-config]";
+    private static final String USAGE =
+            "usage: tidemark-server --config FILE [--check-config | --accept-empty-log-dir]";
 
     private Main() {}
 
@@ -45,7 +47,8 @@ public final class Main {
         }
         int at = arguments.indexOf("--config");
         boolean checkOnly = arguments.contains("--check-config");
-        int expected = checkOnly ? 3 : 2;
+        boolean acceptEmpty = arguments.contains("--accept-empty-log-dir");
+        int expected = checkOnly || acceptEmpty ? 3 : 2;
         if (at < 0 || at + 1 >= arguments.size() || arguments.size() != expected) {
             System.err.println("tidemark-server: " + describe(arguments));
             System.err.println(USAGE);
@@ -54,6 +57,9 @@ public final class Main {
         Path file = Path.of(arguments.get(at + 1));
         try {
             BrokerConfig config = read(file);
+            if (acceptEmpty) {
+                new NewDirectories(new DiskFiles()).accept(config.storage().logDirectories());
+            }
             if (checkOnly) {
                 System.out.println(file + " is valid for broker " + config.brokerId());
                 return ExitStatus.STOPPED;

@@ -6,6 +6,7 @@ import io.tidemark.core.checkpoint.CleanShutdownMarker;
 import io.tidemark.core.checkpoint.MetaPropertiesFile;
 import io.tidemark.core.checkpoint.OffsetCheckpointFile;
 import io.tidemark.core.io.Files;
+import io.tidemark.core.runtime.KafkaStorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +16,8 @@ import java.util.List;
 /**
  * Whether a log directory that no {@code meta.properties} says anything about is a new one.
  *
- * <p>All of a broker's directories may be new, or none: one that is empty while others are in use is a disk that is not mounted
+ * <p>All of a broker's directories may be new, or none: one that is empty while others are in use, or
+ * although the cluster knows the broker, is a disk that is not mounted
  * or was replaced, and starting on it would be to lose its replicas in silence. An operator who adds a directory says so by
  * an empty file {@value #PERMISSION} in it, which lies on the very disk that it is about and is gone as soon as it was
  * used. A directory that holds a broker's other files is never a new one.
@@ -43,16 +45,28 @@ final class NewDirectories {
         }
     }
 
-    /** Refuses a directory that is neither in use nor allowed to be new, beside one that is in use. */
-    void requirePermission(Path path, Path inUse) throws StartFailure {
+    /** Allows those directories to be new that are not in use: {@code --accept-empty-log-dir}. */
+    void accept(List<Path> all) throws StartFailure {
+        try {
+            begin(all.stream()
+                    .filter(path -> !files.exists(path.resolve(MetaPropertiesFile.FILE_NAME)))
+                    .toList());
+        } catch (KafkaStorageException e) {
+            throw new StartFailure(ExitStatus.STORAGE_FAILURE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Refuses a directory that is neither in use nor allowed to be new; {@code evidence} says why it should be in use. */
+    void requirePermission(Path path, String evidence) throws StartFailure {
         refuseUsed(path);
         Path permission = path.resolve(PERMISSION);
         if (!files.exists(permission)) {
             throw new StartFailure(
                     ExitStatus.CONFIGURATION,
-                    "log directory " + path + " is refused: it is empty although " + inUse
-                            + " is in use, so its disk is not mounted or has lost its content; to add it as a new"
-                            + " directory create the file " + permission);
+                    "log directory " + path + " is refused: it is empty although " + evidence
+                            + ", so its disk is not mounted or has lost its content; to add it as a new"
+                            + " directory create the file " + permission
+                            + ", or start once with --accept-empty-log-dir");
         }
     }
 

@@ -1,11 +1,16 @@
 package io.tidemark.server.boot;
 
+import io.micrometer.core.instrument.Counter;
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.ReassignmentReport;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.log.LogScrubber;
+import io.tidemark.core.metrics.InvalidBatches;
 import io.tidemark.model.ClusterUpdate;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
 import io.tidemark.replication.ReplicaManager;
@@ -16,6 +21,7 @@ import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metrics.BrokerMeters;
 import io.tidemark.server.metrics.ControllerMeters;
 import io.tidemark.server.metrics.IsrMeters;
+import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.metrics.PartitionDetail;
 import io.tidemark.server.metrics.ReassignmentMeters;
 import io.tidemark.server.metrics.TopicMeters;
@@ -26,6 +32,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** What is measured and shown of a broker: its meters, and the pages of its HTTP port. */
@@ -71,6 +78,18 @@ final class Observation {
         controller.noticed(notice);
     }
 
+    Runnable electing() {
+        return controller.electing();
+    }
+
+    LogScrubber.Listener damages(Consumer<TopicPartition> listener) {
+        Counter found = InvalidBatches.counter(foundation.registry(), "disk", ErrorCode.CORRUPT_MESSAGE);
+        return (partition, damage) -> {
+            found.increment();
+            listener.accept(partition);
+        };
+    }
+
     TopicMeters topics() {
         return topics;
     }
@@ -89,6 +108,8 @@ final class Observation {
         ReassignmentMeters.register(
                 foundation.registry(),
                 () -> seen.controller().get().map(ReassignmentReport::underWay).orElse(List.of()));
+        ReassignmentMeters.registerBytesLeft(foundation.registry(), seen.replicas()::partitions, foundation.clock());
+        LoadMeters.sampleThreads(foundation.registry(), foundation.scheduler(), foundation.clock());
         return Pages.of(new Pages.Sources(
                 status::report,
                 () -> scrape(meters),

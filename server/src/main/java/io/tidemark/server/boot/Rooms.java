@@ -11,10 +11,7 @@ import io.tidemark.coordination.controller.ControllerLoop;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.log.LogDirectories;
-import io.tidemark.core.log.LogHousekeeping;
-import io.tidemark.core.log.LogRetention;
 import io.tidemark.core.log.LogScrubber;
-import io.tidemark.core.metrics.HousekeepingMetrics;
 import io.tidemark.core.metrics.ScrubMetrics;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.BrokerRegistration;
@@ -77,7 +74,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     private @Nullable CleanerRoom cleaner;
     private @Nullable Wiring wiring;
     private @Nullable LogScrubber scrubber;
-    private @Nullable LogHousekeeping housekeeping;
+    private @Nullable SpaceRoom space;
     private @Nullable Doors doors;
     private @Nullable BrokerRegistrar registrar;
     private String clusterId = "";
@@ -125,8 +122,11 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         }
     }
 
-    void openStorage() throws StartFailure {
+    void openStorage() throws StartFailure, InterruptedException {
         Storage directories = opened(storage);
+        if (directories.clusterId().isEmpty() && opened(agreement).knowsThisBroker()) {
+            directories.requirePermissionToBeEmpty();
+        }
         directories.claim(clusterId);
         foundation.storageHalt().guard(directories.epochFiles());
         logs = directories.load();
@@ -257,7 +257,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                 config.maintenance().scrubBytesPerSecond(),
                 foundation.loops().open("tidemark-scrubber"),
                 new ScrubMetrics(foundation.registry()),
-                (partition, damage) -> opened(wiring).replicas().replicas().onDamage(partition));
+                observation.damages(opened(wiring).replicas().replicas()::onDamage));
         scrubber = made;
         made.start();
     }
@@ -267,17 +267,12 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     }
 
     void openHousekeeping() {
-        housekeeping = new LogHousekeeping(
-                opened(logs),
-                foundation.clock(),
-                new HousekeepingMetrics(foundation.registry(), LogRetention.Reason.labels()),
-                opened(wiring).replicas().local().signals()::startMoved,
-                foundation.scheduler(),
-                config.maintenance().retentionCheckInterval());
+        space = new SpaceRoom(config, foundation, opened(logs), opened(wiring).replicas(), health);
+        space.open();
     }
 
     void closeHousekeeping() {
-        opened(housekeeping).close();
+        opened(space).close();
     }
 
     void openDoors() throws StartFailure {
@@ -440,6 +435,11 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     @Override
     public void noticed(Notice notice) {
         observation.noticed(notice);
+    }
+
+    @Override
+    public Runnable electing() {
+        return observation.electing();
     }
 
     private static <T> T opened(@Nullable T room) {

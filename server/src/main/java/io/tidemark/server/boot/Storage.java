@@ -90,12 +90,21 @@ final class Storage {
             fresh.begin(unclaimed);
         } else {
             for (Path path : unclaimed) {
-                fresh.requirePermission(path, inUse.get(0));
+                fresh.requirePermission(path, inUse.get(0) + " is in use");
             }
         }
         for (Path path : paths) {
             directoryIds.add(directoryId(path, clusterId));
             fresh.claimed(path);
+        }
+    }
+
+    /** For a broker that the cluster knows, none of whose directories is in use: refuses each that is not allowed to be new. */
+    void requirePermissionToBeEmpty() throws StartFailure {
+        for (Path path : paths) {
+            new NewDirectories(files)
+                    .requirePermission(
+                            path, "a broker with broker.id " + config.brokerId() + " has joined this cluster before");
         }
     }
 

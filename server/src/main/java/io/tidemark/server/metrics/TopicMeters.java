@@ -2,6 +2,7 @@ package io.tidemark.server.metrics;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.core.metrics.InvalidBatches;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
@@ -49,13 +50,7 @@ public final class TopicMeters {
         this.other = new Meters(registry, OTHER);
         for (ErrorCode reason :
                 List.of(ErrorCode.CORRUPT_MESSAGE, ErrorCode.INVALID_RECORD, ErrorCode.INVALID_TIMESTAMP)) {
-            invalid.put(
-                    reason,
-                    Counter.builder("tidemark.log.invalid.batches")
-                            .description("parts of requests that were refused for their batches")
-                            .tag("origin", "produce")
-                            .tag("reason", reason.name())
-                            .register(registry));
+            invalid.put(reason, InvalidBatches.counter(registry, "produce", reason));
         }
     }
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *   _REQUIRED_ACKS                                      INVALID_ARGUMENT       debug, as all but the last
  *   UNKNOWN_TOPIC_OR_PARTITION                          NOT_FOUND
  *   OFFSET_OUT_OF_RANGE                                 OUT_OF_RANGE
- *   THROTTLED                                           RESOURCE_EXHAUSTED
+ *   THROTTLED, DISK_LOW                                 RESOURCE_EXHAUSTED
  *   MESSAGE_TOO_LARGE                                   FAILED_PRECONDITION
  *   REQUEST_TIMED_OUT, of a write that may be done      DEADLINE_EXCEEDED
  *   CORRUPT_MESSAGE, and a log that was cut             DATA_LOSS
@@ -141,7 +141,7 @@ final class Errors {
                 Code.INVALID_ARGUMENT;
             case UNKNOWN_TOPIC_OR_PARTITION -> Code.NOT_FOUND;
             case OFFSET_OUT_OF_RANGE -> Code.OUT_OF_RANGE;
-            case THROTTLED -> Code.RESOURCE_EXHAUSTED;
+            case THROTTLED, DISK_LOW -> Code.RESOURCE_EXHAUSTED;
             case MESSAGE_TOO_LARGE -> Code.FAILED_PRECONDITION;
             case REQUEST_TIMED_OUT -> mayBeDone ? Code.DEADLINE_EXCEEDED : Code.UNAVAILABLE;
             case CORRUPT_MESSAGE -> Code.DATA_LOSS;

@@ -21,7 +21,9 @@ public final class Health {
         /** Registered, recovered, and told the whole state by a controller. */
         READY("tidemark.ready"),
         /** Ready, and in the in-sync set of every partition that it holds. */
-        IN_SYNC("tidemark.in-sync");
+        IN_SYNC("tidemark.in-sync"),
+        /** Every log directory is above its floor of free space. */
+        WRITABLE("tidemark.writable");
 
         private final String service;
 

@@ -34,7 +34,8 @@ public final class InFlightBytes {
         return charged.get();
     }
 
-    boolean hasRoom() {
+    /** Whether a request would be let in now. */
+    public boolean hasRoom() {
         return charged.get() < budgetBytes;
     }
 

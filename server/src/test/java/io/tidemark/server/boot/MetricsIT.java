@@ -3,6 +3,11 @@ package io.tidemark.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ManagedChannel;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.tidemark.coordination.zookeeper.EmbeddedZooKeeper;
 import io.tidemark.coordination.zookeeper.EmbeddedZooKeeperConfig;
 import io.tidemark.core.config.BrokerConfig;
@@ -48,7 +53,10 @@ final class MetricsIT {
         // ZooKeeper's server sets the handler of the whole process.
         handlerBefore = Thread.getDefaultUncaughtExceptionHandler();
         zooKeeper = EmbeddedZooKeeper.start(EmbeddedZooKeeperConfig.onLoopback(dir.resolve("zookeeper"), 0), () -> {});
-        Properties properties = new Properties();
+        startBroker(new Properties());
+    }
+
+    private void startBroker(Properties properties) throws Exception {
         properties.setProperty("broker.id", "7");
         properties.setProperty("log.dirs", dir.resolve("data").toString());
         properties.setProperty("zookeeper.connect", "127.0.0.1:" + zooKeeper.port());
@@ -97,7 +105,7 @@ final class MetricsIT {
             String name = type.group(1);
             boolean ours = name.startsWith("tidemark_") || OF_THE_PROCESS.contains(name);
             // Beside each histogram the registry serves the largest recent value.
-            if (ours && !name.endsWith("_seconds_max")) {
+            if (ours && (documented.contains(name) || !name.endsWith("_seconds_max"))) {
                 served.add(name);
             }
         }
@@ -130,5 +138,35 @@ final class MetricsIT {
                 .contains("tidemark_controller_brokers_known 1.0")
                 .contains("tidemark_zk_state{state=\"CONNECTED\"} 1.0");
         assertThat(get("/readyz?verbose").body()).isEqualTo("{\"ready\":true,\"state\":\"RUNNING\",\"missing\":[]}\n");
+    }
+
+    @Test
+    void shouldBeReadyButNotWritableBelowTheFloor() throws Exception {
+        assertThat(writable()).isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
+        broker.stop();
+
+        Properties wholeDisk = new Properties();
+        wholeDisk.setProperty("log.dir.min.free.bytes", Long.toString(Long.MAX_VALUE));
+        wholeDisk.setProperty("log.dir.min.free.ratio", "1");
+        startBroker(wholeDisk);
+
+        awaitReady();
+        assertThat(writable()).isEqualTo(HealthCheckResponse.ServingStatus.NOT_SERVING);
+    }
+
+    private HealthCheckResponse.ServingStatus writable() {
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", broker.clientPort())
+                .usePlaintext()
+                .proxyDetector(address -> null)
+                .build();
+        try {
+            return HealthGrpc.newBlockingStub(channel)
+                    .check(HealthCheckRequest.newBuilder()
+                            .setService("tidemark.writable")
+                            .build())
+                    .getStatus();
+        } finally {
+            channel.shutdownNow();
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.checkpoint.BrokerEpochFile;
 import io.tidemark.core.checkpoint.BrokerEpochStamp;
+import io.tidemark.core.checkpoint.CleanShutdownMarker;
 import io.tidemark.core.checkpoint.MetaPropertiesFile;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ConfigOutcome;
@@ -70,6 +71,19 @@ final class StorageTest {
         assertThat(claim(1, CLUSTER, directory("a"), directory("b"))).isEqualTo(first);
         assertThat(directory("a").resolve(NewDirectories.PERMISSION)).doesNotExist();
         assertThat(directory("b").resolve(NewDirectories.PERMISSION)).doesNotExist();
+    }
+
+    @Test
+    void shouldAcceptEmptyDirectoriesButNoneThatLostItsIdentity() throws Exception {
+        NewDirectories fresh = new NewDirectories(new DiskFiles());
+        claim(1, CLUSTER, directory("a"));
+        Files.createFile(directory("a").resolve(CleanShutdownMarker.FILE_NAME));
+
+        fresh.accept(List.of(directory("a"), directory("b")));
+        assertThat(claim(1, CLUSTER, directory("a"), directory("b"))).hasSize(2);
+
+        Files.delete(directory("a").resolve(MetaPropertiesFile.FILE_NAME));
+        assertThatThrownBy(() -> fresh.accept(List.of(directory("a")))).hasMessageContaining("it was in use");
     }
 
     /** Fails if: claim writes into an empty directory although another one is in use. */

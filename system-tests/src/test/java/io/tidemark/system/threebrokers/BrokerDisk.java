@@ -7,11 +7,14 @@ import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.core.io.Files;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,6 +29,7 @@ final class BrokerDisk {
     private final Files files;
     private volatile CountDownLatch gate = new CountDownLatch(0);
     private volatile String unluckyThread = NOBODY;
+    private volatile long capacityBytes = Long.MAX_VALUE;
 
     BrokerDisk() {
         files = forcing(Files.class, new FaultFiles(new DiskFiles(), plan, delay -> hold()));
@@ -37,6 +41,18 @@ final class BrokerDisk {
 
     void fail(FaultRule rule) {
         plan.add(rule);
+    }
+
+    /** From now on the free space is told as if the log directory were alone on a file system of that size. */
+    void limit(long bytes) {
+        capacityBytes = bytes;
+    }
+
+    private static long usedBytes(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Arrays.stream(children).mapToLong(BrokerDisk::usedBytes).sum();
     }
 
     /** What failed so far, as {@code operation path}. */
@@ -97,6 +113,9 @@ final class BrokerDisk {
     }
 
     private Object through(Object target, Method method, Object[] arguments) throws Throwable {
+        if (capacityBytes != Long.MAX_VALUE && method.getName().equals("freeSpaceBytes")) {
+            return Math.max(0, capacityBytes - usedBytes(((Path) arguments[0]).toFile()));
+        }
         boolean forces = method.getName().equals("force") || method.getName().equals("forceDirectory");
         if (forces && Thread.currentThread().getName().equals(unluckyThread)) {
             failedForces.incrementAndGet();

@@ -37,9 +37,13 @@ abstract class CommandsIT {
 
     @BeforeAll
     final void start(@TempDir Path directory) throws Exception {
-        brokers = new ThreeBrokers(directory, Map.of());
+        brokers = newCluster(directory);
         admin = Tidemark.admin(new Admin.Settings(List.of(brokers.listenerOf(1)), ThreeBrokersIT.PATIENCE));
         awaitLive(1, 2, 3);
+    }
+
+    ThreeBrokers newCluster(Path directory) throws Exception {
+        return new ThreeBrokers(directory, Map.of());
     }
 
     @AfterAll

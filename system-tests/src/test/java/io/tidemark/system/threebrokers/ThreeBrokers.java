@@ -15,8 +15,12 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.server.boot.Broker;
 import io.tidemark.server.boot.Platform;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -102,7 +106,7 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     /** Below the range from which the system takes ports: nobody else gets it before the broker has it. */
-    private static int freePort() {
+    static int freePort() {
         for (int attempt = 0; attempt < PORTS; attempt++) {
             int port = FIRST_PORT + Math.floorMod(NEXT_PORT.getAndIncrement(), PORTS);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
@@ -156,6 +160,20 @@ final class ThreeBrokers implements AutoCloseable {
     /** The broker itself, without its cable. */
     Endpoint listenerOf(int id) {
         return new Endpoint(LOCALHOST, brokers.get(id).clientPort());
+    }
+
+    /** What the broker serves to Prometheus. */
+    String metrics(int id) throws IOException {
+        return scrape(brokers.get(id).httpPort());
+    }
+
+    static String scrape(int port) throws IOException {
+        try (InputStream page = URI.create("http://" + LOCALHOST + ":" + port + "/metrics")
+                .toURL()
+                .openConnection(Proxy.NO_PROXY)
+                .getInputStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     /** Fails until all brokers are registered. */

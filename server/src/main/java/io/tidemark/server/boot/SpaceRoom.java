@@ -1,0 +1,128 @@
+package io.tidemark.server.boot;
+
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.io.Files;
+import io.tidemark.core.log.LogHousekeeping;
+import io.tidemark.core.log.LogRegistry;
+import io.tidemark.core.log.LogRetention;
+import io.tidemark.core.metrics.HousekeepingMetrics;
+import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.replication.space.DiskLevel;
+import io.tidemark.replication.space.DiskLevels;
+import io.tidemark.runtime.EventLoops;
+import io.tidemark.server.metrics.DiskMeters;
+import io.tidemark.server.rpc.Health;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the log directories from filling up: runs retention, and measures free space against the floors (OPERATIONS 2). Below a
+ * floor retention runs every few seconds, because it is also what gives back the segments of trimmed records.
+ *
+ * <p>Measures on a loop of its own, which may wait for a disk. Thread-safe.
+ */
+final class SpaceRoom {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceRoom.class);
+    private static final Duration MEASURE_INTERVAL = Duration.ofMillis(250);
+    private static final Duration URGENT_RETENTION_INTERVAL = Duration.ofSeconds(2);
+
+    private final BrokerConfig config;
+    private final Foundation foundation;
+    private final List<Path> directories;
+    private final DiskLevels levels;
+    private final Health health;
+    private final EventLoops.Loop loop;
+    private final Function<Duration, LogHousekeeping> housekeepingEvery;
+
+    /** Guarded by this, as is {@code closed}. */
+    private LogHousekeeping housekeeping;
+
+    private boolean closed;
+
+    SpaceRoom(
+            BrokerConfig config, Foundation foundation, LogRegistry logs, ReplicationAssembly replicas, Health health) {
+        this.config = config;
+        this.foundation = foundation;
+        this.directories = logs.directories();
+        this.levels = replicas.disks();
+        this.health = health;
+        this.loop = foundation.loops().open("disk-space");
+        HousekeepingMetrics metrics = new HousekeepingMetrics(foundation.registry(), LogRetention.Reason.labels());
+        this.housekeepingEvery = interval -> new LogHousekeeping(
+                logs,
+                foundation.clock(),
+                metrics,
+                replicas.local().signals()::startMoved,
+                foundation.scheduler(),
+                interval);
+        this.housekeeping = housekeepingEvery.apply(config.maintenance().retentionCheckInterval());
+    }
+
+    /** The levels are known when this returns: a broker that starts on a nearly full disk writes no record to it. */
+    void open() {
+        Ballast ballast = new Ballast(foundation.files(), config.diskSpace(), foundation.randomness());
+        for (Path directory : directories) {
+            ballast.restore(directory);
+            DiskMeters.register(foundation.registry(), foundation.files(), levels, directory);
+        }
+        health.holds(Health.Condition.WRITABLE);
+        measureAll();
+    }
+
+    synchronized void close() {
+        closed = true;
+        loop.close();
+        housekeeping.close();
+    }
+
+    private void measureAll() {
+        boolean wasWritable = levels.isWritable();
+        directories.forEach(this::measure);
+        Duration usual = config.maintenance().retentionCheckInterval();
+        if (wasWritable && !levels.isWritable()) {
+            health.fails(Health.Condition.WRITABLE);
+            tendEvery(Collections.min(List.of(usual, URGENT_RETENTION_INTERVAL)));
+        } else if (!wasWritable && levels.isWritable()) {
+            health.holds(Health.Condition.WRITABLE);
+            tendEvery(usual);
+        }
+        loop.schedule(MEASURE_INTERVAL, this::measureAll);
+    }
+
+    private void measure(Path directory) {
+        Files files = foundation.files();
+        try {
+            long freeBytes = files.freeSpaceBytes(directory);
+            long floorBytes = config.diskSpace().floorBytes(files.totalSpaceBytes(directory));
+            DiskLevel level = levels.of(directory).next(freeBytes, floorBytes);
+            if (level != levels.of(directory)) {
+                levels.set(directory, level);
+                LOG.warn("{} has {} bytes free, its floor is {}: {}", directory, freeBytes, floorBytes, effect(level));
+            }
+        } catch (IOException e) {
+            // The level stands. If the disk has failed, the next write says so.
+            LOG.debug("cannot measure the free space of {}", directory, e);
+        }
+    }
+
+    private static String effect(DiskLevel level) {
+        return switch (level) {
+            case OK -> "it is writable again";
+            case LOW -> "produces are refused with DISK_LOW";
+            case CRITICAL -> "produces are refused with DISK_LOW, and followers stop copying";
+        };
+    }
+
+    private synchronized void tendEvery(Duration interval) {
+        if (!closed) {
+            housekeeping.close();
+            housekeeping = housekeepingEvery.apply(interval);
+        }
+    }
+}
