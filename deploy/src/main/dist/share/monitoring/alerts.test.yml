@@ -1,0 +1,390 @@
+---
+# promtool test rules alerts.test.yml
+# Series have a sample a minute, and go wrong at minute 60. Each alert is checked a minute before it is due, and when it is.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+
+  - name: TidemarkBrokerDown
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tidemark"}', values: 1x59 0x99}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkBrokerDown",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkBrokerDown",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkBrokerMissing
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_controller_brokers_alive', values: 3x59 2x99}
+      - {series: 'tidemark_controller_brokers_known', values: 3x159}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkControllerCount
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_controller_active', values: 1x59 0x99}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkControllerCount",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkControllerCount",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkOfflinePartitions
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_controller_offline_partitions', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkOfflinePartitions",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkOfflinePartitions",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkUnderMinIsr
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_replica_under_min_isr_partitions', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkUnderMinIsr",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkUnderMinIsr",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkUncleanElection
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_controller_notices_total{kind="UNCLEAN_ELECTION"}', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 59m, expr: 'count(ALERTS{alertname="TidemarkUncleanElection",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkUncleanElection",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkUnderReplicated
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_replica_under_replicated_partitions', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkUnderReplicated",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkUnderReplicated",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkUnderReplicatedLong
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_replica_under_replicated_partitions', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 89m, expr: 'count(ALERTS{alertname="TidemarkUnderReplicatedLong",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 90m, expr: 'count(ALERTS{alertname="TidemarkUnderReplicatedLong",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkAtMinIsr
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_replica_at_min_isr_partitions', values: 1x159}
+      - {series: 'tidemark_replica_under_replicated_partitions', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkAtMinIsr",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkAtMinIsr",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkIsrShrinking
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_replica_isr_shrinks_total', values: 0+0x59 1+1x99}
+      - {series: 'up{job="tidemark"}', values: 1x159}
+    promql_expr_test:
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkIsrShrinking",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 62m, expr: 'count(ALERTS{alertname="TidemarkIsrShrinking",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkFollowerLagging
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_replica_fetcher_lag_seconds_max', values: 60x59 61x99}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkFollowerLagging",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkFollowerLagging",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkFetchFailing
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_replica_fetcher_failed_partitions', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkFetchFailing",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkFetchFailing",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkLeaderImbalance
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_controller_preferred_imbalance', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 119m, expr: 'count(ALERTS{alertname="TidemarkLeaderImbalance",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 120m, expr: 'count(ALERTS{alertname="TidemarkLeaderImbalance",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkReassignmentBlocked
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_reassignment_blocked_partitions', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkReassignmentBlocked",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkReassignmentBlocked",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkDiskFilling
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_log_dir_free_bytes', values: 300001x59 299999x99}
+      - {series: 'tidemark_log_dir_capacity_bytes', values: 1000000x159}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkDiskFilling",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkDiskFilling",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkDiskAlmostFull
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_log_dir_free_bytes', values: 150001x59 149999x99}
+      - {series: 'tidemark_log_dir_capacity_bytes', values: 1000000x159}
+    promql_expr_test:
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkDiskAlmostFull",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 62m, expr: 'count(ALERTS{alertname="TidemarkDiskAlmostFull",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkDiskFullInADay
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_log_dir_free_bytes', values: 559500-1000x159}
+      - {series: 'tidemark_log_dir_capacity_bytes', values: 1000000x159}
+    promql_expr_test:
+      - {eval_time: 89m, expr: 'count(ALERTS{alertname="TidemarkDiskFullInADay",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 90m, expr: 'count(ALERTS{alertname="TidemarkDiskFullInADay",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkDiskLow
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_log_dir_state{state="LOW"}', values: 0x59 1x99}
+      - {series: 'tidemark_log_dir_state{state="OK"}', values: 1x59 0x99}
+    promql_expr_test:
+      - {eval_time: 59m, expr: 'count(ALERTS{alertname="TidemarkDiskLow",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkDiskLow",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkCorruptData
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_log_invalid_batches_total{origin="disk"}', values: 0x59 1x99}
+      - {series: 'tidemark_log_invalid_batches_total{origin="produce"}', values: 0+1x159}
+    promql_expr_test:
+      - {eval_time: 59m, expr: 'count(ALERTS{alertname="TidemarkCorruptData",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkCorruptData",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkSlowFlush
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_log_flush_seconds_bucket{le="2.0"}', values: 0+60x59 3540+0x99}
+      - {series: 'tidemark_log_flush_seconds_bucket{le="10.0"}', values: 0+60x159}
+      - {series: 'tidemark_log_flush_seconds_bucket{le="+Inf"}', values: 0+60x159}
+    promql_expr_test:
+      - {eval_time: 74m, expr: 'count(ALERTS{alertname="TidemarkSlowFlush",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 75m, expr: 'count(ALERTS{alertname="TidemarkSlowFlush",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkCleanerFailing
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_cleaner_uncleanable_partitions', values: 0x159}
+      - {series: 'tidemark_cleaner_dead_threads', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkCleanerFailing",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkCleanerFailing",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkSlowProduce
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_request_seconds_bucket{rpc="Produce",phase="total",le="0.5"}', values: 0+60x59 3540+0x99}
+      - {series: 'tidemark_request_seconds_bucket{rpc="Produce",phase="total",le="1.0"}', values: 0+60x159}
+      - {series: 'tidemark_request_seconds_bucket{rpc="Produce",phase="total",le="+Inf"}', values: 0+60x159}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkSlowProduce",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkSlowProduce",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkThreadsBusy
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_executor_busy_ratio', values: 0.79x59 1x99}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkThreadsBusy",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkThreadsBusy",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkSlowController
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_controller_event_queue_seconds_bucket{le="1.0"}', values: 0+60x59 3540+0x99}
+      - {series: 'tidemark_controller_event_queue_seconds_bucket{le="5.0"}', values: 0+60x159}
+      - {series: 'tidemark_controller_event_queue_seconds_bucket{le="+Inf"}', values: 0+60x159}
+    promql_expr_test:
+      - {eval_time: 62m, expr: 'count(ALERTS{alertname="TidemarkSlowController",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 63m, expr: 'count(ALERTS{alertname="TidemarkSlowController",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkFileDescriptors
+    interval: 1m
+    input_series:
+      - {series: 'process_open_fds{job="tidemark"}', values: 70x59 71x99}
+      - {series: 'process_max_fds{job="tidemark"}', values: 100x159}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkFileDescriptors",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkFileDescriptors",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkMemoryMaps
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_memory_maps', values: 70x59 71x99}
+      - {series: 'tidemark_memory_maps_limit', values: 100x159}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkMemoryMaps",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkMemoryMaps",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkClockOffset
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_clock_seconds', values: 1+60x59 3597+60x99}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkClockOffset",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkClockOffset",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkMixedVersions
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_build_info{version="1"}', values: 1x1500}
+      - {series: 'tidemark_build_info{version="2"}', values: _x60 1x1440}
+    promql_expr_test:
+      - {eval_time: 1499m, expr: 'count(ALERTS{alertname="TidemarkMixedVersions",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 1500m, expr: 'count(ALERTS{alertname="TidemarkMixedVersions",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkCertificateExpiring
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_tls_certificate_expiry_timestamp_seconds', values: 1213170x159}
+    promql_expr_test:
+      - {eval_time: 59m, expr: 'count(ALERTS{alertname="TidemarkCertificateExpiring",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkCertificateExpiring",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkCertificateUnusable
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_tls_reload_failing', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkCertificateUnusable",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkCertificateUnusable",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkZooKeeperDisconnected
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_zk_state{state="CONNECTED"}', values: 1x59 0x99}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkZooKeeperDisconnected",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkZooKeeperDisconnected",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkZooKeeperLatency
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_zk_request_seconds_sum', values: 0+4x59 256+20x99}
+      - {series: 'tidemark_zk_request_seconds_count', values: 0+100x159}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkZooKeeperLatency",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkZooKeeperLatency",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: ZooKeeperDown
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zookeeper",instance="z1"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z1"}', values: 9x159}
+      - {series: 'up{job="zookeeper",instance="z2"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z2"}', values: 9x159}
+      - {series: 'up{job="zookeeper",instance="z3"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z3"}', values: 9x59 stale}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="ZooKeeperDown",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="ZooKeeperDown",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: ZooKeeperQuorumLost
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zookeeper",instance="z1"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z1"}', values: 9x159}
+      - {series: 'up{job="zookeeper",instance="z2"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z2"}', values: 9x59 stale}
+      - {series: 'up{job="zookeeper",instance="z3"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z3"}', values: 9x59 stale}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="ZooKeeperQuorumLost",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="ZooKeeperQuorumLost",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: ZooKeeperSlow
+    interval: 1m
+    input_series:
+      - {series: 'fsynctime_sum{job="zookeeper"}', values: 0+9x59 581+50x99}
+      - {series: 'fsynctime_count{job="zookeeper"}', values: 0+1x159}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="ZooKeeperSlow",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="ZooKeeperSlow",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: power-off of a broker for eight minutes
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tidemark",instance="b3"}', values: 1x59 0x7 1x30}
+      - {series: 'tidemark_controller_active', values: 1x159}
+      - {series: 'tidemark_controller_brokers_alive', values: 3x59 2x7 3x30}
+      - {series: 'tidemark_controller_brokers_known', values: 3x159}
+      - {series: 'tidemark_replica_under_replicated_partitions', values: 0x59 4x7 0x30}
+      - {series: 'tidemark_replica_isr_shrinks_total', values: 0x59 4x99}
+    promql_expr_test:
+      - eval_time: 59m
+        expr: group by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 66m
+        expr: group by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TidemarkBrokerDown"}', value: 1}
+          - {labels: '{alertname="TidemarkBrokerMissing"}', value: 1}
+          - {labels: '{alertname="TidemarkUnderReplicated"}', value: 1}
+      - eval_time: 69m
+        expr: group by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples: []
+
+  - name: power-off of a ZooKeeper for eight minutes
+    interval: 1m
+    input_series:
+      - {series: 'up{job="zookeeper",instance="z1"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z1"}', values: 9x159}
+      - {series: 'up{job="zookeeper",instance="z2"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z2"}', values: 9x159}
+      - {series: 'up{job="zookeeper",instance="z3"}', values: 1x59 0x7 1x30}
+      - {series: 'znode_count{job="zookeeper",instance="z3"}', values: 9x59 stale _x7 9x30}
+    promql_expr_test:
+      - eval_time: 59m
+        expr: group by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 66m
+        expr: group by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="ZooKeeperDown"}', value: 1}
+      - eval_time: 69m
+        expr: group by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples: []
+
+  - name: power-off of a broker and its ZooKeeper for eight minutes
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tidemark",instance="b3"}', values: 1x59 0x7 1x30}
+      - {series: 'tidemark_controller_active', values: 1x159}
+      - {series: 'tidemark_controller_brokers_alive', values: 3x59 2x7 3x30}
+      - {series: 'tidemark_controller_brokers_known', values: 3x159}
+      - {series: 'tidemark_replica_under_replicated_partitions', values: 0x59 4x7 0x30}
+      - {series: 'tidemark_replica_isr_shrinks_total', values: 0x59 4x99}
+      - {series: 'up{job="zookeeper",instance="z1"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z1"}', values: 9x159}
+      - {series: 'up{job="zookeeper",instance="z2"}', values: 1x159}
+      - {series: 'znode_count{job="zookeeper",instance="z2"}', values: 9x159}
+      - {series: 'up{job="zookeeper",instance="z3"}', values: 1x59 0x7 1x30}
+      - {series: 'znode_count{job="zookeeper",instance="z3"}', values: 9x59 stale _x7 9x30}
+    promql_expr_test:
+      - eval_time: 59m
+        expr: group by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 66m
+        expr: group by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TidemarkBrokerDown"}', value: 1}
+          - {labels: '{alertname="TidemarkBrokerMissing"}', value: 1}
+          - {labels: '{alertname="TidemarkUnderReplicated"}', value: 1}
+          - {labels: '{alertname="ZooKeeperDown"}', value: 1}
+      - eval_time: 69m
+        expr: group by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples: []

@@ -1,0 +1,304 @@
+---
+# Severity "page" needs somebody now, "warning" within a working day. Test with: promtool test rules alerts.test.yml
+groups:
+  - name: tidemark-availability
+    rules:
+      - alert: TidemarkBrokerDown
+        expr: up{job="tidemark"} == 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "Broker {{ $labels.instance }} does not answer Prometheus."
+          runbook_url: docs/runbooks.md#tidemarkbrokerdown
+
+      - alert: TidemarkBrokerMissing
+        expr: tidemark_controller_brokers_alive < tidemark_controller_brokers_known
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "Only {{ $value }} of the known brokers are registered."
+          runbook_url: docs/runbooks.md#tidemarkbrokermissing
+
+      - alert: TidemarkControllerCount
+        expr: sum by (cluster) (tidemark_controller_active) != 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The cluster has {{ $value }} controllers instead of one."
+          runbook_url: docs/runbooks.md#tidemarkcontrollercount
+
+      - alert: TidemarkOfflinePartitions
+        expr: tidemark_controller_offline_partitions > 0
+        for: 30s
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} partitions have no leader."
+          runbook_url: docs/runbooks.md#tidemarkofflinepartitions
+
+      - alert: TidemarkUnderMinIsr
+        expr: tidemark_replica_under_min_isr_partitions > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} refuse acks=all."
+          runbook_url: docs/runbooks.md#tidemarkunderminisr
+
+      - alert: TidemarkUncleanElection
+        expr: increase(tidemark_controller_notices_total{kind=~"UNCLEAN_ELECTION|RECOVERY_ELECTION"}[15m]) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "A replica leads that may lack acknowledged records ({{ $labels.kind }})."
+          runbook_url: docs/runbooks.md#tidemarkuncleanelection
+
+  - name: tidemark-replication
+    rules:
+      - alert: TidemarkUnderReplicated
+        expr: tidemark_replica_under_replicated_partitions > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} have replicas out of sync."
+          runbook_url: docs/runbooks.md#tidemarkunderreplicated
+
+      - alert: TidemarkUnderReplicatedLong
+        expr: tidemark_replica_under_replicated_partitions > 0
+        for: 30m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} have lacked replicas for half an hour."
+          runbook_url: docs/runbooks.md#tidemarkunderreplicatedlong
+
+      - alert: TidemarkAtMinIsr
+        expr: tidemark_replica_at_min_isr_partitions > 0 and tidemark_replica_under_replicated_partitions > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One more failure stops writes to {{ $value }} partitions led by {{ $labels.instance }}."
+          runbook_url: docs/runbooks.md#tidemarkatminisr
+
+      - alert: TidemarkIsrShrinking
+        expr: >-
+          increase(tidemark_replica_isr_shrinks_total[10m]) > 0
+          unless on (cluster) (min_over_time(up{job="tidemark"}[15m]) == 0 or process_uptime_seconds{job="tidemark"} < 900)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Followers of {{ $labels.instance }} fell out of sync although no broker was restarted."
+          runbook_url: docs/runbooks.md#tidemarkisrshrinking
+
+      - alert: TidemarkFollowerLagging
+        expr: >-
+          tidemark_replica_fetcher_lag_seconds_max > 60
+          unless on (cluster) tidemark_reassignment_active > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A follower on {{ $labels.instance }} does not catch up."
+          runbook_url: docs/runbooks.md#tidemarkfollowerlagging
+
+      - alert: TidemarkFetchFailing
+        expr: tidemark_replica_fetcher_failed_partitions > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot fetch {{ $value }} partitions."
+          runbook_url: docs/runbooks.md#tidemarkfetchfailing
+
+      - alert: TidemarkLeaderImbalance
+        expr: tidemark_controller_preferred_imbalance > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions are not led by their preferred replica."
+          runbook_url: docs/runbooks.md#tidemarkleaderimbalance
+
+      - alert: TidemarkReassignmentBlocked
+        expr: tidemark_reassignment_blocked_partitions > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} moves cannot go on."
+          runbook_url: docs/runbooks.md#tidemarkreassignmentblocked
+
+  - name: tidemark-storage
+    rules:
+      - alert: TidemarkDiskFilling
+        expr: 1 - tidemark_log_dir_free_bytes / tidemark_log_dir_capacity_bytes > 0.70
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.dir }} on {{ $labels.instance }} is more than 70 % full."
+          runbook_url: docs/runbooks.md#tidemarkdiskfilling
+
+      - alert: TidemarkDiskAlmostFull
+        expr: 1 - tidemark_log_dir_free_bytes / tidemark_log_dir_capacity_bytes > 0.85
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.dir }} on {{ $labels.instance }} is more than 85 % full."
+          runbook_url: docs/runbooks.md#tidemarkdiskalmostfull
+
+      - alert: TidemarkDiskFullInADay
+        expr: >-
+          predict_linear(tidemark_log_dir_free_bytes[6h], 86400) < 0
+          and 1 - tidemark_log_dir_free_bytes / tidemark_log_dir_capacity_bytes > 0.5
+        for: 30m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.dir }} on {{ $labels.instance }} will be full within a day at this rate."
+          runbook_url: docs/runbooks.md#tidemarkdiskfullinaday
+
+      - alert: TidemarkDiskLow
+        expr: tidemark_log_dir_state{state!="OK"} == 1
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.dir }} on {{ $labels.instance }} is {{ $labels.state }} on space and refuses produces."
+          runbook_url: docs/runbooks.md#tidemarkdisklow
+
+      - alert: TidemarkCorruptData
+        expr: >-
+          tidemark_log_corrupt_partitions > 0
+          or increase(tidemark_log_invalid_batches_total{origin=~"disk|replica"}[15m]) > 0
+          or increase(tidemark_controller_notices_total{kind="REPLICA_DAMAGED"}[15m]) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} reports damaged records."
+          runbook_url: docs/runbooks.md#tidemarkcorruptdata
+
+      - alert: TidemarkSlowFlush
+        expr: histogram_quantile(0.99, rate(tidemark_log_flush_seconds_bucket[5m])) > 2
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Forcing a segment on {{ $labels.instance }} takes more than 2 s at p99."
+          runbook_url: docs/runbooks.md#tidemarkslowflush
+
+      - alert: TidemarkCleanerFailing
+        expr: tidemark_cleaner_uncleanable_partitions > 0 or tidemark_cleaner_dead_threads > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Compaction fails on {{ $labels.instance }}."
+          runbook_url: docs/runbooks.md#tidemarkcleanerfailing
+
+  - name: tidemark-resources
+    rules:
+      - alert: TidemarkSlowProduce
+        expr: histogram_quantile(0.99, rate(tidemark_request_seconds_bucket{rpc="Produce",phase="total"}[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Produces on {{ $labels.instance }} take more than 500 ms at p99."
+          runbook_url: docs/runbooks.md#tidemarkslowproduce
+
+      - alert: TidemarkThreadsBusy
+        expr: avg_over_time(tidemark_executor_busy_ratio[5m]) > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A {{ $labels.pool }} thread on {{ $labels.instance }} is more than 80 % busy."
+          runbook_url: docs/runbooks.md#tidemarkthreadsbusy
+
+      - alert: TidemarkSlowController
+        expr: >-
+          histogram_quantile(0.99, rate(tidemark_controller_event_queue_seconds_bucket[5m])) > 1
+          or histogram_quantile(0.99, rate(tidemark_controller_election_seconds_bucket[5m])) > 5
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "Events or elections of the controller wait for seconds on {{ $labels.instance }}."
+          runbook_url: docs/runbooks.md#tidemarkslowcontroller
+
+      - alert: TidemarkFileDescriptors
+        expr: process_open_fds{job="tidemark"} / process_max_fds{job="tidemark"} > 0.7
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 70 % of its file descriptors."
+          runbook_url: docs/runbooks.md#tidemarkfiledescriptors
+
+      - alert: TidemarkMemoryMaps
+        expr: tidemark_memory_maps / tidemark_memory_maps_limit > 0.7
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 70 % of its memory maps."
+          runbook_url: docs/runbooks.md#tidemarkmemorymaps
+
+      - alert: TidemarkClockOffset
+        expr: abs(tidemark_clock_seconds - timestamp(tidemark_clock_seconds)) > 2
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is more than 2 s off that of Prometheus."
+          runbook_url: docs/runbooks.md#tidemarkclockoffset
+
+      - alert: TidemarkMixedVersions
+        expr: count by (cluster) (count by (cluster, version) (tidemark_build_info)) > 1
+        for: 24h
+        labels: {severity: warning}
+        annotations:
+          summary: "Brokers have run {{ $value }} different versions for a day."
+          runbook_url: docs/runbooks.md#tidemarkmixedversions
+
+      - alert: TidemarkCertificateExpiring
+        expr: tidemark_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 14 days."
+          runbook_url: docs/runbooks.md#tidemarkcertificateexpiring
+
+      - alert: TidemarkCertificateUnusable
+        expr: tidemark_tls_reload_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot load its changed certificate files."
+          runbook_url: docs/runbooks.md#tidemarkcertificateunusable
+
+  - name: tidemark-zookeeper
+    rules:
+      - alert: TidemarkZooKeeperDisconnected
+        expr: tidemark_zk_state{state="CONNECTED"} == 0
+        for: 30s
+        labels: {severity: page}
+        annotations:
+          summary: "Broker {{ $labels.instance }} has no connection to ZooKeeper."
+          runbook_url: docs/runbooks.md#tidemarkzookeeperdisconnected
+
+      - alert: TidemarkZooKeeperLatency
+        expr: rate(tidemark_zk_request_seconds_sum[5m]) / rate(tidemark_zk_request_seconds_count[5m]) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests of {{ $labels.instance }} to ZooKeeper take more than 50 ms."
+          runbook_url: docs/runbooks.md#tidemarkzookeeperlatency
+
+      - alert: ZooKeeperDown
+        expr: up{job="zookeeper"} unless znode_count{job="zookeeper"}
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "ZooKeeper {{ $labels.instance }} is down, or outside the quorum."
+          runbook_url: docs/runbooks.md#zookeeperdown
+
+      - alert: ZooKeeperQuorumLost
+        expr: >-
+          count by (cluster) (up{job="zookeeper"} unless znode_count{job="zookeeper"})
+          >= count by (cluster) (up{job="zookeeper"}) / 2
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "No majority of ZooKeeper serves."
+          runbook_url: docs/runbooks.md#zookeeperquorumlost
+
+      - alert: ZooKeeperSlow
+        expr: >-
+          rate(updatelatency_sum{job="zookeeper"}[5m]) / rate(updatelatency_count{job="zookeeper"}[5m]) > 10
+          or rate(fsynctime_sum{job="zookeeper"}[5m]) / rate(fsynctime_count{job="zookeeper"}[5m]) > 10
+          or outstanding_requests{job="zookeeper"} > 10
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "ZooKeeper {{ $labels.instance }} takes more than 10 ms for a write, or has a backlog."
+          runbook_url: docs/runbooks.md#zookeeperslow
