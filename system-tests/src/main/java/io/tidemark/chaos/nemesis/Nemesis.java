@@ -81,9 +81,9 @@ public enum Nemesis {
 
     /** Which errors of the struck brokers it explains. */
     public Harm harm() {
-        return switch (family) {
-            case FAILING_DISK -> Harm.FAILING_DISK;
-            case DATA_LOSS -> Harm.DAMAGED_FILES;
+        return switch (this) {
+            case DISK_FULL, DISK_READ_ONLY, DISK_FAILING -> Harm.FAILING_DISK;
+            case BIT_FLIP, TRUNCATE -> Harm.DAMAGED_FILES;
             default -> Harm.NONE;
         };
     }

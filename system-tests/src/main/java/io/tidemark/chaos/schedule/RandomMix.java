@@ -1,6 +1,5 @@
 package io.tidemark.chaos.schedule;
 
-import io.tidemark.chaos.model.FaultSpan.Harm;
 import io.tidemark.chaos.nemesis.Nemesis;
 import io.tidemark.chaos.nemesis.Target;
 import java.time.Duration;
@@ -88,7 +87,9 @@ final class RandomMix {
 
     /** A disk is in one state at a time, and files cannot be damaged on a read-only one. */
     private static boolean needsTheDisk(Nemesis nemesis) {
-        return nemesis.harm() != Harm.NONE || nemesis == Nemesis.DISK_SLOW;
+        return nemesis.family() == Nemesis.Family.DATA_LOSS
+                || nemesis.family() == Nemesis.Family.FAILING_DISK
+                || nemesis == Nemesis.DISK_SLOW;
     }
 
     private List<Fault> faults(List<Nemesis> hand) {
