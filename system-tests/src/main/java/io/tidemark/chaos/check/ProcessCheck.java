@@ -22,12 +22,15 @@ final class ProcessCheck {
     private static final int MAX_ERRORS_PER_BROKER = 10_000;
     private static final Pattern ERROR = Pattern.compile("^(\\S+ ERROR |Exception in thread )");
 
+    /** A broker's own warning (DESIGN section 5). It also tells of cuts that are made good between two samples. */
+    private static final Pattern CUT = Pattern.compile("^\\S+ WARN .* was cut below its high watermark");
+
     /** The line that follows an entry and names its exception. */
     private static final Pattern EXCEPTION = Pattern.compile("^[\\w.$]+(Exception|Error)\\b");
 
     private static final Pattern OF_FAILING_DISK =
             Pattern.compile("storage failure|KafkaStorageException|IOException|FileSystemException|may still claim");
-    private static final Pattern OF_DAMAGE = Pattern.compile("damaged");
+    private static final Pattern OF_DAMAGE = Pattern.compile("damaged|was cut below");
 
     private final RunFolder folder;
     private final Excuses excuses;
@@ -50,7 +53,14 @@ final class ProcessCheck {
         return Finding.of(
                 "log-error",
                 "a broker logged an error",
-                brokers.stream().flatMap(host -> errors(host).stream()).toList());
+                brokers.stream().flatMap(host -> entries(host, ERROR).stream()).toList());
+    }
+
+    Finding committedCuts(List<Host> brokers) {
+        return Finding.of(
+                "committed-records-cut",
+                "a broker cut a log below its high watermark",
+                brokers.stream().flatMap(host -> entries(host, CUT).stream()).toList());
     }
 
     private boolean isExplained(ProcessExit exit) {
@@ -64,11 +74,11 @@ final class ProcessCheck {
     }
 
     /** From the log, its rolled parts and the process's own output, which all begin with the host's name. */
-    private List<Example> errors(Host host) {
+    private List<Example> entries(Host host, Pattern sought) {
         List<Example> errors = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.logs(), host + ".*")) {
             for (Path file : files) {
-                scan(host, file, errors);
+                scan(host, file, sought, errors);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the logs of " + host, e);
@@ -76,13 +86,13 @@ final class ProcessCheck {
         return errors;
     }
 
-    private void scan(Host host, Path file, List<Example> errors) throws IOException {
+    private void scan(Host host, Path file, Pattern sought, List<Example> errors) throws IOException {
         // Latin-1 reads any bytes, also a character that a kill has torn.
         try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
             String line = lines.readLine();
             for (long number = 1; line != null && errors.size() < MAX_ERRORS_PER_BROKER; number++) {
                 String next = lines.readLine();
-                if (ERROR.matcher(line).lookingAt()) {
+                if (sought.matcher(line).lookingAt()) {
                     String entry = next != null && EXCEPTION.matcher(next).lookingAt() ? line + ": " + next : line;
                     // No fault explains a flood, and what comes after it is not read.
                     boolean isFlood = errors.size() == MAX_ERRORS_PER_BROKER - 1;

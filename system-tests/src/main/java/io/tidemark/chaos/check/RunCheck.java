@@ -61,8 +61,7 @@ public final class RunCheck {
     private RunVerdict judge() {
         Excuses excuses = new Excuses(faults);
         findings.addAll(new HistoryCheck(run, history).findings());
-        findings.add(
-                samples.highWatermarks(excuses).allowedIf(run.promises().durability() == Promises.Durability.MAY_LOSE));
+        findings.add(samples.highWatermarks(excuses).allowedIf(mayLose()));
         findings.add(samples.leaders());
         checkProcesses(new ProcessCheck(folder, excuses));
         long comparedBatches = 0;
@@ -102,7 +101,13 @@ public final class RunCheck {
 
     private void checkProcesses(ProcessCheck processes) {
         findings.add(processes.exits());
-        findings.add(processes.logErrors(brokersWith(folder::log)));
+        List<Host> logged = brokersWith(folder::log);
+        findings.add(processes.logErrors(logged));
+        findings.add(processes.committedCuts(logged).allowedIf(mayLose()));
+    }
+
+    private boolean mayLose() {
+        return run.promises().durability() == Promises.Durability.MAY_LOSE;
     }
 
     /** Answers the number of batches compared. */

@@ -124,13 +124,14 @@ public enum Scenario {
             case DAMAGED_REPLICA ->
                 List.of(damagedReturnsFirst(Nemesis.BIT_FLIP), damagedReturnsFirst(Nemesis.TRUNCATE));
             // I1: followers cut their logs for a new leader, which dies before they can fetch from it.
+            // The cut outlasts the election, or the dead leader's last answers would still arrive.
             case PLANTED_HW_TRUNCATION ->
                 Collections.nCopies(
                         2,
                         List.of(
-                                new Fault(Nemesis.PARTITION_ONE_WAY, Target.FOLLOWER, 0, 2_100),
+                                new Fault(Nemesis.PARTITION_ONE_WAY, Target.FOLLOWER, 0, 11_000),
                                 new Fault(Nemesis.LEADER_TRANSFER, Target.FOLLOWER, 0, 1),
-                                new Fault(Nemesis.KILL, Target.FOLLOWER, 2_000, 10_000)));
+                                new Fault(Nemesis.KILL, Target.FOLLOWER, 2_000, 12_000)));
             // I14: the leader acknowledges alone and dies; the others return before it does.
             case PLANTED_UNCLEAN_ELECTION ->
                 List.of(List.of(

@@ -97,6 +97,16 @@ final class RunCheckTest {
     }
 
     @Test
+    void shouldFindACutThatNoSampleSaw() throws IOException {
+        run.fault("bit-flip", ONE, Harm.DAMAGED_FILES);
+        String warning = "10:00 WARN  [a] Replica chaos-events-0 was cut below its high watermark 86, which is 76 now";
+        Files.writeString(run.folder.log(ONE), warning);
+        Files.writeString(run.folder.log(TWO), warning);
+
+        assertThat(illegal(run.finish(), "committed-records-cut")).containsExactly("broker-2.log:1: " + warning);
+    }
+
+    @Test
     void shouldLetANewProcessAndANewReplicaBeginLower() {
         run.sample(1, 1, 0, BOTH, 5);
         run.sample(2, 1, 0, BOTH, 4);
