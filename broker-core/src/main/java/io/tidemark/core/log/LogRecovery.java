@@ -50,6 +50,7 @@ final class LogRecovery {
     private long distrustedFrom = Long.MAX_VALUE;
 
     private long lastBase = -1;
+    private boolean isLastBehindGap;
 
     /** What a gap between two segments is taken for. */
     enum Gaps {
@@ -169,6 +170,10 @@ final class LogRecovery {
                         end,
                         endOffset,
                         fault != null ? fault : scan.fault());
+                if (fault == null && end > 0 && isLastBehindGap && fallsBelow(file, end, endOffset)) {
+                    distrustedFrom = lastBase;
+                    stamp.remove();
+                }
                 boolean cutsWholeBatch = fault != null && (scan.isCrcValid() || scan.next());
                 if (!isLast || cutsWholeBatch || scan.hasSoundBatchBehind(end, endOffset - 1)) {
                     stamp.remove();
@@ -182,13 +187,23 @@ final class LogRecovery {
         }
     }
 
+    /**
+     * Whether a sound batch lies at the position and begins below {@code offset}. No CRC covers base offsets, so a gap in front of
+     * its predecessor may be a flipped bit. A follower that kept that gap would never fetch what belongs there.
+     */
+    private static boolean fallsBelow(FileHandle file, int position, long offset) throws IOException {
+        int sizeBytes = (int) Math.min(file.size(), Integer.MAX_VALUE);
+        BatchScan scan = new BatchScan(file, position, sizeBytes, BatchScan.WINDOW_BYTES);
+        return scan.next() && scan.header().baseOffset() < offset && scan.isCrcValid();
+    }
+
     private @Nullable String faultOf(BatchScan scan, long base) throws IOException {
         RecordBatch batch = scan.header();
         if (batch.baseOffset() < base || batch.lastOffset() - base > Integer.MAX_VALUE) {
             return batch + " does not belong into segment " + base;
         }
         if (batch.baseOffset() >= distrustedFrom) {
-            return batch + " alone has an epoch above that of the next batch";
+            return batch + " has an epoch or offsets that the next batch contradicts";
         }
         if (batch.partitionLeaderEpoch() < Math.max(0, lastEpoch)) {
             if (scan.isCrcValid() && isBehindLoneEpoch(batch)) {
@@ -214,6 +229,7 @@ final class LogRecovery {
             epochs.add(new Begun(new EpochStart(epoch, batch.baseOffset()), behind));
             lastEpoch = epoch;
         }
+        isLastBehindGap = batch.baseOffset() > behind;
         behind = batch.nextOffset();
         lastBase = batch.baseOffset();
     }

@@ -44,6 +44,17 @@ final class RecoveryOfDamageTest {
         assertThat(stamp.read().value()).isEmpty();
     }
 
+    // Fails if: LogRecovery.check keeps the batch behind the gap
+    @Test
+    void shouldNotBelieveABaseOffsetThatTheNextBatchFallsBelow() throws IOException {
+        rig.disk.corrupt(segment, BATCH_BYTES + Long.BYTES - 2, 1);
+
+        rig.crash();
+
+        assertThat(rig.log().end()).isEqualTo(new LogEnd(1, BATCH_BYTES, 0));
+        assertThat(stamp.read().value()).isEmpty();
+    }
+
     // Fails if: LogRecovery.check leaves the stamp
     @Test
     void shouldVouchForNothingAfterItCutWholeBatches() throws IOException {
