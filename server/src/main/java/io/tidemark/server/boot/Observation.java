@@ -19,6 +19,7 @@ import io.tidemark.server.http.Pages;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metrics.BrokerMeters;
+import io.tidemark.server.metrics.BytesLeftMeter;
 import io.tidemark.server.metrics.ControllerMeters;
 import io.tidemark.server.metrics.IsrMeters;
 import io.tidemark.server.metrics.LoadMeters;
@@ -108,7 +109,11 @@ final class Observation {
         ReassignmentMeters.register(
                 foundation.registry(),
                 () -> seen.controller().get().map(ReassignmentReport::underWay).orElse(List.of()));
-        ReassignmentMeters.registerBytesLeft(foundation.registry(), seen.replicas()::partitions, foundation.clock());
+        new BytesLeftMeter(
+                        seen.replicas()::partitions,
+                        foundation.clock(),
+                        foundation.loops().open("bytes-left"))
+                .register(foundation.registry());
         LoadMeters.sampleThreads(foundation.registry(), foundation.scheduler(), foundation.clock());
         return Pages.of(new Pages.Sources(
                 status::report,

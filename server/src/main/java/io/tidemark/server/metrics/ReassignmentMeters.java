@@ -2,16 +2,13 @@ package io.tidemark.server.metrics;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.ReassignmentStatus.Step;
-import io.tidemark.replication.partition.Partition;
-import io.tidemark.runtime.Clock;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** The reassignments under way: the controller counts their moves, and each leader its bytes. */
+/** The reassignments under way, as the controller sees them; 0 on every other broker. */
 public final class ReassignmentMeters {
     private ReassignmentMeters() {}
 
@@ -28,27 +25,6 @@ public final class ReassignmentMeters {
         Gauge.builder("tidemark.reassignment.blocked.partitions", () -> moves(underWay.get(), Step.BLOCKED::equals))
                 .description("moves that cannot go on")
                 .register(registry);
-    }
-
-    /** @param replicas of this broker; at every scrape a position is looked up in the log of each one that leads and moves */
-    public static void registerBytesLeft(MeterRegistry registry, Supplier<List<Partition>> replicas, Clock clock) {
-        Gauge.builder(
-                        "tidemark.reassignment.bytes.left",
-                        () -> replicas.get().stream()
-                                .mapToLong(replica -> bytesLeft(replica, clock))
-                                .sum())
-                .description("bytes that new replicas have yet to copy from this broker")
-                .register(registry);
-    }
-
-    private static long bytesLeft(Partition replica, Clock clock) {
-        return replica.state()
-                .filter(state -> state.movement().isUnderWay())
-                .map(state -> replica.followerLags(clock.monotonicNs()).stream()
-                        .filter(lag -> state.isCatchingUp(lag.brokerId()))
-                        .mapToLong(BrokerReplicas.FollowerLag::bytes)
-                        .sum())
-                .orElse(0L);
     }
 
     private static long moves(List<ReassignmentStatus> statuses, Predicate<Step> counted) {
