@@ -5,12 +5,16 @@ import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TlsFiles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How a command reaches the cluster. */
@@ -29,6 +33,14 @@ public final class ClusterOptions {
             defaultValue = "15",
             description = "seconds to wait for an answer; default ${DEFAULT-VALUE}")
     private int timeoutSeconds;
+
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
+
+    /** Empty for plaintext. */
+    public Optional<TlsFiles> tls() {
+        return tls.files();
+    }
 
     public List<Endpoint> bootstrap() {
         List<Endpoint> endpoints = new ArrayList<>();
@@ -54,14 +66,14 @@ public final class ClusterOptions {
 
     /** Asks an admin, and turns its failure into one that a person can act on. */
     public <T> T ask(String what, Function<Admin, CompletableFuture<T>> question) {
-        try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap(), timeout()))) {
+        try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap(), timeout()), tls())) {
             return answer(what, question.apply(admin));
         }
     }
 
     /** What an admin answers to several questions, with one connection for all. */
     public <T> T talk(Function<Admin, T> conversation) {
-        try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap(), timeout()))) {
+        try (Admin admin = Tidemark.admin(new Admin.Settings(bootstrap(), timeout()), tls())) {
             return conversation.apply(admin);
         }
     }
@@ -77,6 +89,10 @@ public final class ClusterOptions {
 
     /** What a failed request means for the person who made it. */
     public CommandFailure explain(String what, TidemarkException failure) {
-        return Explanation.of(what, bootstrap, failure);
+        CommandFailure explained = Explanation.of(what, bootstrap, failure);
+        boolean broken = List.of(
+                        ErrorCode.REQUEST_TIMED_OUT, ErrorCode.UNKNOWN_SERVER_ERROR, ErrorCode.BROKER_NOT_AVAILABLE)
+                .contains(failure.error());
+        return broken ? TlsMismatch.find(what, bootstrap(), tls().isPresent()).orElse(explained) : explained;
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import io.tidemark.cli.acl.AclCommand;
 import io.tidemark.cli.completion.CompletionCommand;
 import io.tidemark.cli.config.ConfigCommand;
 import io.tidemark.cli.demo.DemoCommand;
@@ -57,6 +58,7 @@ final class Commands {
                     "config",
                     "Show and change settings of the cluster, a broker or a topic.",
                     () -> ConfigCommand.class),
+            new Entry("acl", "Show, change and test who may do what.", () -> AclCommand.class),
             new Entry("produce", "Write each line of a file as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Read committed records of a topic.", () -> ConsumeCommand.class),
             new Entry("perf", "Measure producers and consumers.", () -> PerfCommand.class),

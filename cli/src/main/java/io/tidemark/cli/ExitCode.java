@@ -17,7 +17,7 @@ public final class ExitCode {
     /** Refused by a safety check, or not confirmed. */
     public static final int REFUSED = 4;
 
-    /** Cannot connect. */
+    /** Cannot connect, or not authenticated. */
     public static final int CANNOT_CONNECT = 5;
 
     /** The command line is wrong. */

@@ -4,6 +4,7 @@ import io.tidemark.cli.errors.Explanation;
 import io.tidemark.client.TidemarkException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import picocli.CommandLine;
@@ -30,6 +31,9 @@ final class Failures {
         }
         if (failure instanceof TidemarkException known) {
             return Explanation.of(known);
+        }
+        if (failure instanceof UncheckedIOException) {
+            return new CommandFailure(ExitCode.FAILED, String.valueOf(failure.getMessage()));
         }
         if (failure instanceof InterruptedException) {
             return new CommandFailure(ExitCode.INTERRUPTED, "interrupted");

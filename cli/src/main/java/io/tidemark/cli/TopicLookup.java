@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
 import io.tidemark.cli.dev.Pause;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.ClosestName;
@@ -54,6 +55,11 @@ public final class TopicLookup {
         boolean ask() {
             Metadata.Topic told =
                     cluster.answer(what, admin.describeTopic(name)).topics().get(name);
+            if (told != null && told.error().isDenial()) {
+                throw cluster.explain(
+                        what,
+                        new TidemarkException(told.error(), "the ACLs give this principal no access to topic " + name));
+            }
             topic = told == null || told.error() != ErrorCode.NONE ? null : told;
             return topic != null;
         }

@@ -48,7 +48,9 @@ public enum ErrorCode {
     REASSIGNMENT_IN_PROGRESS(Outcome.FAILED),
     NO_REASSIGNMENT_IN_PROGRESS(Outcome.FAILED),
     UNKNOWN_REASSIGNMENT(Outcome.FAILED),
-    DISK_LOW(Outcome.FAILED_RETRY);
+    DISK_LOW(Outcome.FAILED_RETRY),
+    AUTHENTICATION_FAILED(Outcome.FAILED),
+    AUTHORIZATION_FAILED(Outcome.FAILED);
 
     /** What an error says about the write that it answers. */
     public enum Outcome {
@@ -70,6 +72,11 @@ public enum ErrorCode {
 
     public Outcome outcome() {
         return outcome;
+    }
+
+    /** Whether the caller is refused for who it is. */
+    public boolean isDenial() {
+        return this == AUTHENTICATION_FAILED || this == AUTHORIZATION_FAILED;
     }
 
     /** Whether a retry may succeed; for {@link Outcome#UNKNOWN} only an idempotent one avoids duplicates. */

@@ -39,8 +39,8 @@ final class ArchitectureTest extends ArchitectureContract {
         check(noClasses()
                 .that(not(resideInAPackage("io.tidemark.server.plain..")))
                 .should()
-                .dependOnClassesThat()
-                .resideInAPackage("io.tidemark.client..")
+                .dependOnClassesThat(
+                        resideInAPackage("io.tidemark.client..").and(not(resideInAPackage("io.tidemark.client.tls.."))))
                 .because("only the plain API is a client of the cluster (docs/decisions/0004)"));
     }
 

@@ -61,6 +61,7 @@ final class SilentCutIT {
                             "broker.id=" + id,
                             "log.dirs=" + directory.resolve("data-" + id),
                             "zookeeper.connect=" + NEAR + ":9000",
+                            "security.protocol=plaintext",
                             "listeners=client://" + address,
                             "peer.listeners=peer://" + address.host() + ":0",
                             "http.listeners=http://" + address.host() + ":0"));

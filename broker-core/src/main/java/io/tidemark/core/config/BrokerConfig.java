@@ -64,6 +64,17 @@ public final class BrokerConfig {
         checkAdvertised(errors, BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_ADVERTISED_LISTENERS);
         checkPorts(errors);
         checkFaults(errors);
+        if (errors.isEmpty()) {
+            checkSecurity(errors);
+        }
+    }
+
+    private void checkSecurity(List<String> errors) {
+        try {
+            SecurityKeys.read(config);
+        } catch (IllegalArgumentException e) {
+            errors.add(String.valueOf(e.getMessage()));
+        }
     }
 
     private void refuseShorter(List<String> errors, ConfigKey<Duration> longer, ConfigKey<Duration> shorter) {
@@ -138,6 +149,11 @@ public final class BrokerConfig {
     /** Failure domain, or empty. */
     public String rack() {
         return config.value(BrokerKeys.BROKER_RACK);
+    }
+
+    /** TLS and ACLs. */
+    public SecurityConfig security() {
+        return SecurityKeys.read(config);
     }
 
     public ZooKeeperConfig zooKeeper() {

@@ -95,6 +95,7 @@ final class BrokerConfigTest {
         file.setProperty("log.dirs", "/data/1, /data/2/../3");
         file.setProperty("zookeeper.connect", "zk1:2181,zk2:2181/tidemark");
         file.setProperty("listeners", "client://0.0.0.0:0");
+        file.setProperty("security.protocol", "plaintext");
         file.setProperty("advertised.listeners", "client://broker1.example:9092");
         file.setProperty("peer.listeners", "peer://[::1]:9093");
         file.setProperty("log.flush.mode", " sync ");

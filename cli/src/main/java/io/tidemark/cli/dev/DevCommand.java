@@ -119,7 +119,8 @@ public final class DevCommand {
         @Option(
                 names = "--config",
                 paramLabel = "KEY=VALUE",
-                description = "a broker setting of a new cluster; may be repeated; default: the brokers' own")
+                description =
+                        "a broker setting of a new cluster, {id} is its id; may be repeated; default: the brokers' own")
         private Map<String, String> config = new LinkedHashMap<>();
 
         @Option(

@@ -61,7 +61,7 @@ public final class LocalCluster {
      *
      * @param brokers how many it has
      * @param brokerHeap of each, as the JVM wants it, such as 1g
-     * @param config further settings of each
+     * @param config further settings of each; <code>{id}</code> in a value is the broker's id
      * @param zookeeper addresses of an ensemble that somebody else runs, or empty for a ZooKeeper of its own
      */
     public record Plan(int brokers, String brokerHeap, Map<String, String> config, String zookeeper) {
@@ -131,11 +131,13 @@ public final class LocalCluster {
         SortedMap<String, String> settings = new TreeMap<>();
         settings.put("broker.id", Integer.toString(broker.id));
         settings.put("log.dirs", broker.logDir);
-        settings.put("zookeeper.connect", file.zookeeper);
+        // Credentials protect nothing without a chroot.
+        boolean chroot = overrides.containsKey("zookeeper.digest.file") && !file.foreignZookeeper;
+        settings.put("zookeeper.connect", file.zookeeper + (chroot ? "/tidemark" : ""));
         settings.put("listeners", "client://" + broker.address);
         settings.put("peer.listeners", "peer://" + broker.peerAddress);
         settings.put("http.listeners", "http://" + broker.httpAddress);
-        settings.putAll(overrides);
+        overrides.forEach((key, value) -> settings.put(key, value.replace("{id}", Integer.toString(broker.id))));
         Path brokerDirectory = brokerDirectory(directory, broker.id);
         Files.createDirectories(brokerDirectory);
         List<String> lines = new ArrayList<>();

@@ -190,6 +190,14 @@ public final class ErrorGuide {
                     ErrorCode.INVALID_UPDATE_VERSION,
                     "the change was meant for an older state of the partition",
                     "Try again: the state has changed meanwhile."),
+            entry(
+                    ErrorCode.AUTHENTICATION_FAILED,
+                    "a certificate is missing, expired or not trusted: yours, or the broker's",
+                    "Check --tls-cert and --tls-ca; certs.sh issues and renews certificates."),
+            entry(
+                    ErrorCode.AUTHORIZATION_FAILED,
+                    "the principal of your certificate may not do this",
+                    "Ask an administrator for the right: tidemark acl create."),
             entry(ErrorCode.THROTTLED, "the broker has no room for the request now", "Try again later, or send less."),
             entry(
                     ErrorCode.BROKER_SHUTTING_DOWN,

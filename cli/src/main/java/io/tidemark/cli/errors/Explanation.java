@@ -33,7 +33,7 @@ public final class Explanation {
 
     private static int exitCode(ErrorCode error) {
         return switch (error) {
-            case BROKER_NOT_AVAILABLE -> ExitCode.CANNOT_CONNECT;
+            case BROKER_NOT_AVAILABLE, AUTHENTICATION_FAILED -> ExitCode.CANNOT_CONNECT;
             case REQUEST_TIMED_OUT -> ExitCode.TIMED_OUT;
             default -> ExitCode.FAILED;
         };

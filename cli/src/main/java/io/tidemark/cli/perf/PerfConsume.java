@@ -74,7 +74,7 @@ final class PerfConsume implements Callable<Integer> {
         Output out = output.output();
         Measurement measurement = new Measurement(new SystemClock(), records, out);
         try (Progress shown = progress.start(progress.mode(out), "read", measurement::sample);
-                Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()))) {
+                Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls())) {
             shown.onInterrupt(measurement::tell);
             assign(consumer, found);
             boolean warm = read(consumer, measurement, warmUp);

@@ -124,7 +124,7 @@ final class PerfProduce implements Callable<Integer> {
         Output out = output.output();
         Measurement measurement = new Measurement(clock, records, out);
         try (Progress shown = progress.start(progress.mode(out), "acknowledged", measurement::sample);
-                Producer producer = Tidemark.producer(config)) {
+                Producer producer = Tidemark.producer(config, cluster.tls())) {
             shown.onInterrupt(measurement::tell);
             ByteBuffer[] payloads = payloadFile == null ? Payloads.made(recordSize) : Payloads.linesOf(payloadFile);
             run(producer, measurement, payloads, warmUp);

@@ -121,7 +121,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.USAGE, "-n is a number of records, not " + limit);
         }
         List<TopicPartition> partitions = partitions();
-        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()));
+        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls());
                 OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
             ConsumeRun.Printer line = choice == Choice.table ? printer::write : RecordJson::write;
             ConsumeRun run = new ConsumeRun(limit, begin(consumer, start, partitions), line);

@@ -121,7 +121,7 @@ public final class ProduceCommand implements Callable<Integer> {
         // Opened first: what cannot be read needs no producer.
         try (LineReader lines = new LineReader(open())) {
             checkTopic();
-            produce(Tidemark.producer(config), lines);
+            produce(Tidemark.producer(config, cluster.tls()), lines);
         }
         if (!stopping) {
             report();

@@ -5,6 +5,7 @@ import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.TlsOptions;
 import io.tidemark.coordination.zookeeper.inspect.ZkEntry;
 import io.tidemark.coordination.zookeeper.inspect.ZkInspector;
 import java.io.IOException;
@@ -46,16 +47,25 @@ public final class ZkCommand {
                 description = "holds user:password, as the brokers' zookeeper.digest.file; default: no authentication")
         private @Nullable Path digestFile;
 
+        @Mixin
+        private TlsOptions tls = new TlsOptions();
+
         /** The node and those below it, parents first: at least one, at most {@code maxNodes}. */
         List<ZkEntry> read(String path, int maxNodes) throws IOException, InterruptedException {
-            try (ZkInspector inspector = ZkInspector.open(connect, TIMEOUT, Optional.ofNullable(digestFile))) {
+            try (ZkInspector inspector =
+                    ZkInspector.open(connect, TIMEOUT, Optional.ofNullable(digestFile), tls.files())) {
                 List<ZkEntry> nodes = inspector.tree(path, maxNodes);
                 if (nodes.isEmpty()) {
                     throw new CommandFailure(ExitCode.FAILED, "there is no node " + path + " in " + connect);
                 }
                 return nodes;
             } catch (ZkInspector.UnreachableException e) {
-                throw new CommandFailure(ExitCode.CANNOT_CONNECT, String.valueOf(e.getMessage()));
+                throw new CommandFailure(
+                        ExitCode.CANNOT_CONNECT,
+                        String.valueOf(e.getMessage()),
+                        tls.files().isPresent()
+                                ? "TLS was used: check the port and the certificates, or unset TIDEMARK_TLS_*"
+                                : "");
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE, "--zookeeper: " + e.getMessage());
             }

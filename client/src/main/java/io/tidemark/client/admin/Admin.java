@@ -11,6 +11,8 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.RetryRules;
 import io.tidemark.client.net.Wire;
+import io.tidemark.model.AclChange;
+import io.tidemark.model.AclPolicy;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
@@ -269,6 +271,16 @@ public final class Admin implements AutoCloseable {
      */
     public CompletableFuture<SortedMap<String, String>> alterBrokerConfigs(ConfigChange change, Wire.Effect effect) {
         return ask(AdminRequests.alterBrokerConfigs(change, effect));
+    }
+
+    /** The ACLs and super users, as any one broker has them. */
+    public CompletableFuture<AclPolicy> describeAcls() {
+        return ask(AdminRequests.describeAcls());
+    }
+
+    /** Creates and deletes ACLs, all or none; answers those that made a difference, when that is durable. */
+    public CompletableFuture<AclChange> alterAcls(AclChange change, Wire.Effect effect) {
+        return ask(AdminRequests.alterAcls(change, effect));
     }
 
     /** Releases connections; what is open fails. */

@@ -373,7 +373,10 @@ final class Fetcher {
         ErrorCode topicError = cluster.topicError(partition.topic());
         Trouble trouble = note(partition, topicError);
         Long missingSinceNs = trouble.missingSinceNs();
-        if (topicError != null
+        Reply.Failure<?> denial = cluster.denial(partition.topic());
+        if (denial != null) {
+            sink.failed(partition, position.version(), denial.exception());
+        } else if (topicError != null
                 && missingSinceNs != null
                 && trouble.lastNs() - missingSinceNs
                         >= settings.patience().withoutTopic().toNanos()) {

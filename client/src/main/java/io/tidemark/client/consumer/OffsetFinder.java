@@ -127,6 +127,11 @@ final class OffsetFinder implements AutoCloseable {
     }
 
     private void withoutLeader(Question question) {
+        Reply.Failure<?> denial = cluster.denial(question.partition.topic());
+        if (denial != null && question.attempts > 0) {
+            answered(question, Reply.failed(denial.error(), denial.message()));
+            return;
+        }
         boolean missing = cluster.topicError(question.partition.topic()) != null;
         again(
                 question,

@@ -1,10 +1,13 @@
 package io.tidemark.client.net;
 
+import io.tidemark.mapping.AclMapper;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.mapping.ElectionMapper;
 import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.mapping.ReplicasMapper;
+import io.tidemark.model.AclChange;
+import io.tidemark.model.AclPolicy;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
@@ -17,8 +20,10 @@ import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StopObstacle;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AddPartitionsRequest;
 import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AlterAclsRequest;
 import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.CheckStopRequest;
 import io.tidemark.wire.v1.CreateTopicRequest;
@@ -26,6 +31,7 @@ import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import io.tidemark.wire.v1.DeleteTopicRequest;
+import io.tidemark.wire.v1.DescribeAclsRequest;
 import io.tidemark.wire.v1.DescribeBrokersRequest;
 import io.tidemark.wire.v1.DescribeConfigsRequest;
 import io.tidemark.wire.v1.DescribeReplicasRequest;
@@ -230,6 +236,24 @@ public final class AdminRequests {
                 MetadataServiceGrpc.getDescribeConfigsMethod(),
                 DescribeConfigsRequest.newBuilder().setTopic(topic).build(),
                 BrokersMapper::entries);
+    }
+
+    /** Answers the policy of the broker that is asked. */
+    public static AdminRequest<?, ?, AclPolicy> describeAcls() {
+        return new AdminRequest<>(
+                AclServiceGrpc.getDescribeAclsMethod(), DescribeAclsRequest.getDefaultInstance(), AclMapper::policy);
+    }
+
+    /** Answers what made a difference. */
+    public static AdminRequest<?, ?, AclChange> alterAcls(AclChange change, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AclServiceGrpc.getAlterAclsMethod(),
+                AlterAclsRequest.newBuilder()
+                        .addAllCreate(AclMapper.toWire(change.create()))
+                        .addAllDelete(AclMapper.toWire(change.delete()))
+                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .build(),
+                response -> AclMapper.change(response.getCreatedList(), response.getDeletedList()));
     }
 
     private static ReassignmentStatus only(ReassignmentsResponse response) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   the stream never reached the broker       none was sent: BROKER_NOT_AVAILABLE
+ *   one end did not trust the other           none was read: AUTHENTICATION_FAILED
  *   a message was too large, of requests      the largest open one, which is above any limit that one of them is above, is
  *                                             refused for certain: MESSAGE_TOO_LARGE; of the others nothing is known
  *   a message was too large, of responses     MESSAGE_TOO_LARGE
@@ -139,7 +140,7 @@ final class CallStream<Q extends MessageLite, R> {
     private ErrorCode meaning(Throwable failure, Open<R> request, List<Open<R>> all) {
         ErrorCode error = StatusMapper.error(failure);
         boolean certain;
-        if (StatusMapper.neverSent(failure)) {
+        if (StatusMapper.neverSent(failure) || error == ErrorCode.AUTHENTICATION_FAILED) {
             certain = true;
         } else if (error == ErrorCode.MESSAGE_TOO_LARGE && large == Large.REQUESTS) {
             certain = all.stream().noneMatch(other -> other.sizeBytes() > request.sizeBytes());

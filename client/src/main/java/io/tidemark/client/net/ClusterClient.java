@@ -46,6 +46,7 @@ public final class ClusterClient {
     private Cancellable timer = () -> {};
     private boolean closed;
     private volatile String lastProblem = "";
+    private volatile Reply.@Nullable Failure<Metadata> lockout;
 
     /**
      * @param bootstrap addresses to begin with, at least one
@@ -188,6 +189,7 @@ public final class ClusterClient {
         boolean usable = told != null && !told.brokers().isEmpty();
         if (usable && told != null) {
             failures = 0;
+            lockout = null;
             lastProblem = "";
             Metadata before = metadata;
             metadata = withoutStrangers(before.merge(told));
@@ -196,6 +198,12 @@ public final class ClusterClient {
             timer = loop.schedule(settings.maxAge(), this::refresh);
         } else {
             failures++;
+            // One broker with a bad certificate does not speak for the cluster.
+            if (failures >= candidates().size()
+                    && reply instanceof Reply.Failure<Metadata> refusal
+                    && refusal.error().isDenial()) {
+                lockout = refusal;
+            }
             lastProblem = reply instanceof Reply.Failure<Metadata> failure
                     ? failure.error() + ": " + failure.message()
                     : "the broker does not know the cluster yet";
@@ -237,6 +245,16 @@ public final class ClusterClient {
             }
         }
         return candidates;
+    }
+
+    /** Why the cluster does not tell this client about the topic, if waiting cannot help; else null. On any thread. */
+    public Reply.@Nullable Failure<?> denial(String topic) {
+        return topicError(topic) == ErrorCode.AUTHORIZATION_FAILED
+                ? new Reply.Failure<>(
+                        ErrorCode.AUTHORIZATION_FAILED,
+                        "the ACLs give this principal no access to topic " + topic,
+                        false)
+                : lockout;
     }
 
     /** An error for a topic that metadata says does not exist, or null. */

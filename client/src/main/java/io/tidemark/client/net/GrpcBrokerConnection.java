@@ -3,6 +3,7 @@ package io.tidemark.client.net;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -145,12 +146,20 @@ final class GrpcBrokerConnection implements BrokerConnection {
                 : Reply.failed(error, message + " (said broker " + broker + ")");
     }
 
-    private static <A, B> Reply<B> map(Reply<A> reply, Function<A, B> mapping) {
+    /** A broker judges a connection once: a renewed certificate counts only on a new one. */
+    private <T> Reply<T> failed(ErrorCode error, String message) {
+        if (error == ErrorCode.AUTHENTICATION_FAILED && channel.getState(false) == ConnectivityState.READY) {
+            channel.enterIdle();
+        }
+        return Reply.failed(error, message);
+    }
+
+    private <A, B> Reply<B> map(Reply<A> reply, Function<A, B> mapping) {
         if (reply instanceof Reply.Value<A> answered) {
             return Reply.of(mapping.apply(answered.value()));
         }
         Reply.Failure<A> failure = (Reply.Failure<A>) reply;
-        return Reply.failed(failure.error(), failure.message());
+        return failed(failure.error(), failure.message());
     }
 
     /** One stream of fetches. */
@@ -197,8 +206,8 @@ final class GrpcBrokerConnection implements BrokerConnection {
 
         @Override
         public void onError(Throwable failure) {
-            answer.accept(Reply.failed(
-                    StatusMapper.error(failure), "broker " + broker + ": " + StatusMapper.message(failure)));
+            answer.accept(
+                    failed(StatusMapper.error(failure), "broker " + broker + ": " + StatusMapper.message(failure)));
         }
 
         @Override

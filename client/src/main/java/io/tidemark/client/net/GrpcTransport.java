@@ -11,8 +11,10 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.Endpoint;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,6 +27,7 @@ public final class GrpcTransport implements ClientTransport {
     private static final long CLOSE_TIMEOUT_MS = 1_000;
 
     private final Settings settings;
+    private final Optional<TlsContext> tls;
     private final EventLoopGroup group;
     private final Class<? extends Channel> channelType;
 
@@ -36,7 +39,14 @@ public final class GrpcTransport implements ClientTransport {
         public static final Settings DEFAULT = new Settings(Duration.ofSeconds(5), 64 << 20);
     }
 
+    /** In plaintext. */
     public GrpcTransport(Settings settings) {
+        this(settings, Optional.empty());
+    }
+
+    /** @param tls empty for plaintext */
+    public GrpcTransport(Settings settings, Optional<TlsContext> tls) {
+        this.tls = tls;
         this.settings = settings;
         DefaultThreadFactory threads = new DefaultThreadFactory("tidemark-client-io", true);
         boolean epoll = Epoll.isAvailable();
@@ -47,8 +57,8 @@ public final class GrpcTransport implements ClientTransport {
 
     @Override
     public BrokerConnection connect(Endpoint broker) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(broker.host(), broker.port())
-                .usePlaintext()
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(broker.host(), broker.port());
+        ManagedChannel channel = (tls.isPresent() ? builder.sslContext(tls.get()) : builder.usePlaintext())
                 .eventLoopGroup(group)
                 .channelType(channelType)
                 .directExecutor()

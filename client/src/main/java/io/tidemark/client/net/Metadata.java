@@ -44,7 +44,7 @@ public record Metadata(
         }
     }
 
-    /** @param error NONE, or UNKNOWN_TOPIC_OR_PARTITION: then the rest is empty */
+    /** @param error NONE, or UNKNOWN_TOPIC_OR_PARTITION or AUTHORIZATION_FAILED: then the rest is empty */
     public record Topic(
             String name,
             ErrorCode error,

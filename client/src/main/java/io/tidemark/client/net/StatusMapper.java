@@ -9,6 +9,7 @@ import io.tidemark.model.ErrorCode;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,7 @@ import java.util.Optional;
  * <pre>
  *   status                                                     error
  *   with a google.rpc.ErrorInfo of domain "tidemark"           its reason, whatever the status
+ *   any, caused by a broker's certificate that is not trusted  AUTHENTICATION_FAILED: certainly not sent
  *   any, caused by an attempt to connect that failed           BROKER_NOT_AVAILABLE: certainly not sent
  *   RESOURCE_EXHAUSTED by the limit of a message               MESSAGE_TOO_LARGE
  *   INVALID_ARGUMENT, UNIMPLEMENTED, FAILED_PRECONDITION,
@@ -41,6 +43,9 @@ final class StatusMapper {
         Optional<ErrorCode> reason = reason(failure);
         if (reason.isPresent()) {
             return reason.get();
+        }
+        if (distrust(failure).isPresent()) {
+            return ErrorCode.AUTHENTICATION_FAILED;
         }
         if (neverSent(failure)) {
             return ErrorCode.BROKER_NOT_AVAILABLE;
@@ -68,7 +73,20 @@ final class StatusMapper {
     static String message(Throwable failure) {
         Status status = Status.fromThrowable(failure);
         String description = status.getDescription();
-        return description == null ? status.getCode().toString() : status.getCode() + ", " + description;
+        return distrust(failure)
+                .orElse(description == null ? status.getCode().toString() : status.getCode() + ", " + description);
+    }
+
+    /** Why this end broke off the handshake, if it did. */
+    private static Optional<String> distrust(Throwable failure) {
+        Throwable cause = Status.fromThrowable(failure).getCause();
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+            if (cause instanceof CertificateException) {
+                return Optional.of("it is not trusted: " + cause.getMessage());
+            }
+            cause = cause.getCause();
+        }
+        return Optional.empty();
     }
 
     private static Optional<ErrorCode> reason(Throwable failure) {

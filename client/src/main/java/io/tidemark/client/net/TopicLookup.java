@@ -33,7 +33,7 @@ public final class TopicLookup {
         /** @param partitions how many, numbered from 0 */
         record Known(int partitions) implements Found {}
 
-        /** @param error UNKNOWN_TOPIC_OR_PARTITION, or BROKER_NOT_AVAILABLE if nobody answers */
+        /** @param error UNKNOWN_TOPIC_OR_PARTITION, a denial, or BROKER_NOT_AVAILABLE if nobody answers */
         record Missing(ErrorCode error, String message) implements Found {}
     }
 
@@ -104,6 +104,10 @@ public final class TopicLookup {
         Metadata.Topic told = cluster.metadata().topics().get(topic);
         if (told != null && !told.partitions().isEmpty()) {
             return new Found.Known(told.partitions().size());
+        }
+        Reply.Failure<?> denial = cluster.denial(topic);
+        if (denial != null) {
+            return new Found.Missing(denial.error(), denial.message());
         }
         long waitedNs = cluster.clock().monotonicNs() - asker.sinceNs;
         String problem = cluster.lastProblem();

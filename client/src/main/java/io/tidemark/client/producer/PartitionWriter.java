@@ -205,7 +205,7 @@ final class PartitionWriter {
     private static boolean maySplit(PendingBatch batch, ErrorCode error) {
         boolean ofAllRecords = switch (error) {
             case INVALID_REQUEST, INVALID_TOPIC, INVALID_REQUIRED_ACKS -> true;
-            default -> false;
+            default -> error.isDenial();
         };
         boolean certain = error.outcome() == ErrorCode.Outcome.FAILED && !batch.isDoubtful();
         return batch.recordCount() > 1 && certain && !ofAllRecords;

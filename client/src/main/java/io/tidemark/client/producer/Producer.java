@@ -423,6 +423,10 @@ public final class Producer implements AutoCloseable {
                     cluster.loop().execute(cluster::refresh);
                 }
                 await(deadlineNs, "topic " + topic + " is not known; " + cluster.lastProblem());
+                var denial = cluster.denial(topic);
+                if (denial != null) {
+                    throw denial.exception();
+                }
             }
         } finally {
             lock.unlock();

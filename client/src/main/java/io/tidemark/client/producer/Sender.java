@@ -293,8 +293,22 @@ final class Sender {
                 .forEach(batch -> fail(batch, unresolved(batch, "an earlier batch of the partition was given up")));
     }
 
+    /** What cannot even be sent for lack of a right fails now, not at the end of its delivery time. */
+    private void failDenied() {
+        for (TopicPartition partition : buffer.partitions()) {
+            Reply.Failure<?> denial = cluster.denial(partition.topic());
+            if (denial != null) {
+                PendingBatch batch;
+                while ((batch = buffer.takeReady(partition, nowNs())) != null) {
+                    fail(batch, denial.exception());
+                }
+            }
+        }
+    }
+
     /** Metadata may say that somebody else leads: what went to the old leader will not be acknowledged by it. */
     private void onRefresh() {
+        failDenied();
         writers.forEach((partition, writer) -> {
             Metadata.Partition now = cluster.metadata().partition(partition);
             if (now != null && now.leader() >= 0) {
@@ -386,6 +400,10 @@ final class Sender {
             return;
         }
         identityFailures++;
+        if (reply instanceof Reply.Failure<ProducerIdentity> failure
+                && failure.error().isDenial()) {
+            cluster.refresh();
+        }
         cluster.loop().schedule(cluster.retries().pause(identityFailures, cluster.randomness()), () -> {
             askingIdentity = false;
             pump();

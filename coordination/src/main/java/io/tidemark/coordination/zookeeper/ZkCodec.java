@@ -6,12 +6,15 @@ import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.coordination.zookeeper.ZkContent.Incarnation;
 import io.tidemark.coordination.zookeeper.ZkContent.ProducerIdBlock;
 import io.tidemark.coordination.zookeeper.ZkContent.Topic;
+import io.tidemark.model.Access;
+import io.tidemark.model.Acl;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.wire.store.v1.AclsNode;
 import io.tidemark.wire.store.v1.BrokerNode;
 import io.tidemark.wire.store.v1.BrokerPolicyNode;
 import io.tidemark.wire.store.v1.ClusterIdNode;
@@ -22,6 +25,7 @@ import io.tidemark.wire.store.v1.PartitionStateNode;
 import io.tidemark.wire.store.v1.ProducerIdBlockNode;
 import io.tidemark.wire.store.v1.ReassignmentChunkNode;
 import io.tidemark.wire.store.v1.ReassignmentNode;
+import io.tidemark.wire.store.v1.StoredAcl;
 import io.tidemark.wire.store.v1.StoredOverrides;
 import io.tidemark.wire.store.v1.TopicConfigNode;
 import io.tidemark.wire.store.v1.TopicNode;
@@ -246,6 +250,37 @@ public final class ZkCodec {
                 text,
                 ProducerIdBlockNode.newBuilder(),
                 read -> ZkMessages.producerIdBlock(read.build()));
+    }
+
+    /** Text of {@link ZkPaths#ACLS}. */
+    public static String encodeAcls(List<Acl> acls, String carry) {
+        AclsNode.Builder node = AclsNode.newBuilder().setVersion(ZkMessages.VERSION);
+        acls.forEach(acl -> node.addAcls(StoredAcl.newBuilder()
+                .setPermission(acl.permission().name())
+                .setPrincipal(acl.principal())
+                .setOperation(acl.access().operation().name())
+                .setResource(acl.access().type().name())
+                .setName(acl.access().name())));
+        return ZkJson.print(node.build(), carry);
+    }
+
+    /** Content of {@link ZkPaths#ACLS}. One bad entry makes it bad as a whole: that one may be a denial. */
+    public static Decoded<List<Acl>> decodeAcls(String text) {
+        return decode(
+                ZkPaths.ACLS,
+                text,
+                AclsNode.newBuilder(),
+                node -> node.getAclsList().stream().map(ZkCodec::acl).toList());
+    }
+
+    private static Acl acl(StoredAcl stored) {
+        return new Acl(
+                Acl.Permission.valueOf(stored.getPermission()),
+                stored.getPrincipal(),
+                new Access(
+                        Access.Operation.valueOf(stored.getOperation()),
+                        Access.ResourceType.valueOf(stored.getResource()),
+                        stored.getName()));
     }
 
     private static <B extends Message.Builder, T> Decoded<T> decode(

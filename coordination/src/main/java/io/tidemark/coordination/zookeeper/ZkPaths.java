@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 
 /**
  * Where things stand in ZooKeeper (DESIGN section 6). All paths are absolute below the chroot; the last column names
- * the writer, of which each node has one.
+ * the writer.
  *
  * <pre>
  * /cluster/id                            the cluster's identity             first broker
@@ -21,6 +21,7 @@ import java.util.OptionalInt;
  * /admin/reassignments/&lt;id&gt;              owner, state, throttle, progress   controller
  * /admin/reassignments/&lt;id&gt;/&lt;n&gt;          a chunk of its moves               controller
  * /producer_id_block                     last block handed out              controller
+ * /acls                                  who may do what                    any broker, by version
  * </pre>
  */
 public final class ZkPaths {
@@ -38,6 +39,7 @@ public final class ZkPaths {
     public static final String ADMIN = "/admin";
     public static final String REASSIGNMENTS = "/admin/reassignments";
     public static final String PRODUCER_ID_BLOCK = "/producer_id_block";
+    public static final String ACLS = "/acls";
 
     /** Empty persistent nodes that must exist before anything else, parents first. */
     public static final List<String> SKELETON = List.of(

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.zookeeper;
 
+import io.tidemark.model.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -70,6 +71,27 @@ public record ZkSettings(
                     file + " must hold one line, user:password, of at most " + MAX_DIGEST_BYTES + " bytes");
         }
         return digest;
+    }
+
+    /**
+     * The same over TLS. ZooKeeper's client reads the files again for each connection.
+     *
+     * @throws IllegalArgumentException if the key has a file of its own, which that client cannot use
+     */
+    public ZkSettings withTls(TlsFiles files) {
+        if (files.key().isPresent()) {
+            throw new IllegalArgumentException("for ZooKeeper, key and certificate must be in one PEM file");
+        }
+        SortedMap<String, String> all = new TreeMap<>(clientProperties);
+        all.put("zookeeper.client.secure", "true");
+        all.put("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
+        all.put("zookeeper.ssl.trustStore.location", files.ca().toString());
+        all.put("zookeeper.ssl.trustStore.type", "PEM");
+        all.put(
+                "zookeeper.ssl.keyStore.location",
+                files.certificate().map(Path::toString).orElse(""));
+        all.put("zookeeper.ssl.keyStore.type", "PEM");
+        return new ZkSettings(connect, sessionTimeout, all, digest);
     }
 
     /** The hosts and ports alone. */

@@ -1,6 +1,7 @@
 package io.tidemark.server.boot;
 
 import io.micrometer.core.instrument.Counter;
+import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.BrokerRegistrar;
 import io.tidemark.coordination.broker.ClusterIdentity;
 import io.tidemark.coordination.broker.PeerIdentifier;
@@ -18,17 +19,20 @@ import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSettings;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ZooKeeperConfig;
+import io.tidemark.model.Acl;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.metrics.ControllerMeters;
 import io.tidemark.server.metrics.MeteredZkSession;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +55,9 @@ final class Agreement {
         this.config = config;
         this.foundation = foundation;
         this.loop = foundation.loops().open("tidemark-agreement");
-        this.connection = CuratorZkSession.open(sessionSettings(config.zooKeeper()), loop);
+        ZkSettings settings = sessionSettings(config.zooKeeper());
+        this.connection = CuratorZkSession.open(
+                config.security().zooKeeperTls().map(settings::withTls).orElse(settings), loop);
         this.session = new MeteredZkSession(connection, foundation.registry());
         ControllerMeters.probeQueue(foundation.registry(), loop, foundation.scheduler());
         Counter expirations = Counter.builder("tidemark.zk.session.expirations")
@@ -144,6 +150,13 @@ final class Agreement {
                 clusterId,
                 config.fastDetection() ? detection : null);
         return new ControllerLoop(ports, settings(), listener);
+    }
+
+    /** The ACLs, watched from now on. */
+    AclStore acls(Consumer<List<Acl>> listener) {
+        AclStore store = new AclStore(session, loop, listener);
+        store.start();
+        return store;
     }
 
     /** The registration, not started yet. */

@@ -1,6 +1,7 @@
 package io.tidemark.server.boot;
 
 import io.micrometer.core.instrument.Gauge;
+import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.replication.ReplicationAssembly;
@@ -13,6 +14,7 @@ import io.tidemark.server.metadata.TopicSettings;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.metrics.TopicMeters;
 import io.tidemark.server.plain.PlainAccess;
+import io.tidemark.server.rpc.AclService;
 import io.tidemark.server.rpc.AdminRoute;
 import io.tidemark.server.rpc.AdminService;
 import io.tidemark.server.rpc.BrokerCommandService;
@@ -59,6 +61,8 @@ final class Doors {
     /** What the services answer from. */
     record Inside(
             String clusterId,
+            Security security,
+            AclStore acls,
             ReplicationAssembly replicas,
             MetadataCache metadata,
             ProducerIds producerIds,
@@ -81,7 +85,10 @@ final class Doors {
         timeSearches = timeSearches(foundation, inside);
         describer = foundation.loops().open("describe-replicas");
         health = inside.health();
-        plainAccess = new PlainAccess(plainLimits(config, foundation, inside.metadata()), foundation.registry());
+        plainAccess = new PlainAccess(
+                plainLimits(config, foundation, inside.metadata()),
+                inside.security().credentials(),
+                foundation.registry());
         plain = plainService(foundation, clients);
         listeners = GrpcListeners.start(
                 ListenerSettings.of(
@@ -136,8 +143,10 @@ final class Doors {
                                 describer,
                                 foundation.scheduler(),
                                 clients),
+                        new AclService(inside.acls(), inside.security()::policy, clients),
                         plain),
-                clients);
+                clients,
+                inside.security().clientGuard());
     }
 
     private static GrpcListeners.Services forPeers(Inside inside) {
@@ -151,7 +160,8 @@ final class Doors {
                         controller,
                         controller.adminCalls(),
                         new LeaderService(inside.leader(), peers)),
-                peers);
+                peers,
+                inside.security().peerGuard());
     }
 
     private static PlainAccess.Limits plainLimits(BrokerConfig config, Foundation foundation, MetadataCache metadata) {

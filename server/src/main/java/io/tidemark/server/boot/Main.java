@@ -61,6 +61,7 @@ public final class Main {
                 new NewDirectories(new DiskFiles()).accept(config.storage().logDirectories());
             }
             if (checkOnly) {
+                Security.readFiles(config);
                 System.out.println(file + " is valid for broker " + config.brokerId());
                 return ExitStatus.STOPPED;
             }

@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.BrokerRegistrar;
 import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.ProducerIds;
@@ -68,6 +69,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     private final Observation observation;
     private final long processNonce;
 
+    private @Nullable Security security;
     private @Nullable Agreement agreement;
     private @Nullable Storage storage;
     private @Nullable LogDirectories logs;
@@ -108,6 +110,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     }
 
     void openSession() throws StartFailure, InterruptedException {
+        security = new Security(config, foundation);
         Storage directories = new Storage(config, foundation);
         Agreement opened = new Agreement(config, foundation);
         agreement = opened;
@@ -154,7 +157,11 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
 
     void openReplicas() {
         PeerSettings settings = PeerSettings.of(Doors.messageLimits(config)).withOverrides(config.peerOverrides());
-        PeerConnections peers = new PeerConnections(settings, foundation.scheduler(), foundation.randomness());
+        PeerConnections peers = new PeerConnections(
+                settings,
+                foundation.scheduler(),
+                foundation.randomness(),
+                opened(security).credentials());
         AtomicReference<@Nullable ControllerLoop> controller = new AtomicReference<>();
         GrpcPeerProbe probe = new GrpcPeerProbe(peers, settings);
         PeerNews news = new PeerNews(probe, foundation.scheduler(), foundation.clock(), metadata, controller);
@@ -275,7 +282,9 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         opened(space).close();
     }
 
-    void openDoors() throws StartFailure {
+    void openDoors() throws StartFailure, InterruptedException {
+        AclStore acls = opened(agreement).acls(opened(security)::adopt);
+        opened(security).awaitAcls();
         Wiring wired = opened(wiring);
         ProducerIds ids =
                 new ProducerIds(wired.commandLoop(), wired.channel(), epoch::current, MAX_PRODUCER_ID_WAITERS);
@@ -286,6 +295,8 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                     foundation,
                     new Doors.Inside(
                             clusterId,
+                            opened(security),
+                            acls,
                             wired.replicas(),
                             metadata,
                             ids,

@@ -29,7 +29,7 @@ final class GrpcPeerIdentifier implements PeerIdentifier {
 
     @Override
     public void identify(BrokerRegistration at, Consumer<@Nullable Identity> answer) {
-        ManagedChannel channel = connections.fresh(at.peer());
+        ManagedChannel channel = connections.fresh(at.id(), at.peer());
         var unused = UnaryCall.send(
                 new UnaryCall.Target<>(
                         channel,

@@ -4,16 +4,21 @@ import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.tidemark.client.tls.Credentials;
+import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.Principal;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.rpc.NettyLoops;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * One connection for each address of a peer, shared by everything that talks to it; opened at the first call. Thread-safe; never blocks.
@@ -27,14 +32,29 @@ public final class PeerConnections implements AutoCloseable {
     private final Scheduler scheduler;
     private final Randomness randomness;
     private final NettyLoops loops;
+    private final Optional<Supplier<Credentials>> credentials;
+    private final Map<Integer, TlsContext> contexts = new ConcurrentHashMap<>();
     private final Map<Peer, ManagedChannel> connections = new ConcurrentHashMap<>();
     private final Map<Integer, Long> brokerEpochs = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private record Peer(int brokerId, Endpoint endpoint) {}
 
-    /** @param randomness spreads attempts to connect */
+    /** In plaintext. */
     public PeerConnections(PeerSettings settings, Scheduler scheduler, Randomness randomness) {
+        this(settings, scheduler, randomness, Optional.empty());
+    }
+
+    /**
+     * @param randomness spreads attempts to connect
+     * @param credentials with them a connection is made only to who has the certificate of the broker that is meant
+     */
+    public PeerConnections(
+            PeerSettings settings,
+            Scheduler scheduler,
+            Randomness randomness,
+            Optional<Supplier<Credentials>> credentials) {
+        this.credentials = credentials;
         this.settings = settings;
         this.scheduler = scheduler;
         this.randomness = randomness;
@@ -48,7 +68,7 @@ public final class PeerConnections implements AutoCloseable {
         if (known != null) {
             return known;
         }
-        ManagedChannel opened = build(endpoint);
+        ManagedChannel opened = build(brokerId, endpoint);
         ManagedChannel first = connections.putIfAbsent(peer, opened);
         if (first != null) {
             opened.shutdownNow();
@@ -68,8 +88,8 @@ public final class PeerConnections implements AutoCloseable {
     }
 
     /** A connection of its own that knows nothing of earlier failures; the caller closes it. */
-    ManagedChannel fresh(Endpoint endpoint) {
-        return build(endpoint);
+    ManagedChannel fresh(int brokerId, Endpoint endpoint) {
+        return build(brokerId, endpoint);
     }
 
     /**
@@ -144,15 +164,20 @@ public final class PeerConnections implements AutoCloseable {
         return Duration.ofMillis(halfMs + randomness.nextInt(halfMs));
     }
 
-    private ManagedChannel build(Endpoint endpoint) {
+    private ManagedChannel build(int brokerId, Endpoint endpoint) {
         Endpoint dialed = routeTo(endpoint);
-        return NettyChannelBuilder.forAddress(dialed.host(), dialed.port())
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(dialed.host(), dialed.port())
                 // A peer's certificate names the address that it advertises.
-                .overrideAuthority(endpoint.toString())
-                .eventLoopGroup(loops.group())
+                .overrideAuthority(endpoint.toString());
+        if (credentials.isPresent()) {
+            builder.sslContext(contexts.computeIfAbsent(
+                    brokerId, id -> TlsContext.toBroker(credentials.get(), Optional.of(Principal.ofBroker(id)))));
+        } else {
+            builder.usePlaintext();
+        }
+        return builder.eventLoopGroup(loops.group())
                 .channelType(NettyLoops.outgoing())
                 .directExecutor()
-                .usePlaintext()
                 // Peers are reached as they registered, whatever proxy the machine uses for the rest of the world.
                 .proxyDetector(address -> null)
                 .disableRetry()

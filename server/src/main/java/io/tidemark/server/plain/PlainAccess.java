@@ -5,10 +5,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientThread;
 import io.tidemark.client.net.GrpcTransport;
+import io.tidemark.client.tls.Credentials;
+import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.Endpoint;
 import io.tidemark.server.rpc.PublishPort;
 import io.tidemark.server.rpc.SubscribePort;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -33,9 +37,12 @@ public final class PlainAccess implements AutoCloseable {
      */
     public record Limits(int maxMessageBytes, int maxBatchBytes, ToLongFunction<String> latestTimestampMs) {}
 
-    public PlainAccess(Limits limits, MeterRegistry registry) {
+    /** @param own this broker's credentials; empty for plaintext */
+    public PlainAccess(Limits limits, Optional<Supplier<Credentials>> own, MeterRegistry registry) {
         ClientRuntime runtime = thread.runtime();
-        this.transport = new GrpcTransport(new GrpcTransport.Settings(CALL_TIMEOUT, limits.maxMessageBytes()));
+        this.transport = new GrpcTransport(
+                new GrpcTransport.Settings(CALL_TIMEOUT, limits.maxMessageBytes()),
+                own.map(credentials -> TlsContext.toBroker(credentials, Optional.empty())));
         this.publisher = new ClusterPublisher(runtime, transport, limits);
         this.reader = new ClusterReader(runtime, transport);
         Gauge.builder("tidemark.plain.buffered", publisher, ClusterPublisher::bufferedBytes)

@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  *   INVALID_REQUEST, _RECORD, _TIMESTAMP, _TOPIC,
  *   _REQUIRED_ACKS                                      INVALID_ARGUMENT       debug, as all but the last
  *   UNKNOWN_TOPIC_OR_PARTITION                          NOT_FOUND
+ *   AUTHORIZATION_FAILED                                PERMISSION_DENIED
  *   OFFSET_OUT_OF_RANGE                                 OUT_OF_RANGE
  *   THROTTLED, DISK_LOW                                 RESOURCE_EXHAUSTED
  *   MESSAGE_TOO_LARGE                                   FAILED_PRECONDITION
@@ -94,6 +95,16 @@ final class Errors {
         return status(Code.DEADLINE_EXCEEDED, ErrorCode.REQUEST_TIMED_OUT, message);
     }
 
+    /** The connection's certificate is not accepted. */
+    static StatusRuntimeException unauthenticated(String why) {
+        return status(Code.UNAUTHENTICATED, ErrorCode.AUTHENTICATION_FAILED, why);
+    }
+
+    /** The caller may not do this. */
+    static StatusRuntimeException unauthorized(String why) {
+        return status(Code.PERMISSION_DENIED, ErrorCode.AUTHORIZATION_FAILED, why);
+    }
+
     /** The listener stops: what this stream has answered stands, the rest belongs to another broker. */
     static StatusRuntimeException shuttingDown() {
         return status(Code.UNAVAILABLE, ErrorCode.BROKER_SHUTTING_DOWN, "the broker is stopping");
@@ -140,6 +151,7 @@ final class Errors {
             case INVALID_REQUEST, INVALID_RECORD, INVALID_TIMESTAMP, INVALID_TOPIC, INVALID_REQUIRED_ACKS ->
                 Code.INVALID_ARGUMENT;
             case UNKNOWN_TOPIC_OR_PARTITION -> Code.NOT_FOUND;
+            case AUTHORIZATION_FAILED -> Code.PERMISSION_DENIED;
             case OFFSET_OUT_OF_RANGE -> Code.OUT_OF_RANGE;
             case THROTTLED, DISK_LOW -> Code.RESOURCE_EXHAUSTED;
             case MESSAGE_TOO_LARGE -> Code.FAILED_PRECONDITION;

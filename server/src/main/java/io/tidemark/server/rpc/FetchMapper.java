@@ -1,6 +1,7 @@
 package io.tidemark.server.rpc;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
@@ -11,6 +12,7 @@ import io.tidemark.wire.v1.FetchRequest;
 import io.tidemark.wire.v1.FetchResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A consumer's fetch between values and messages. A malformed part is answered by itself and harms no other. */
 final class FetchMapper {
@@ -30,12 +32,16 @@ final class FetchMapper {
      */
     record Parsed(ConsumerFetch.Request request, PartOrder<FetchPartitionResult> order) {}
 
-    Parsed fromWire(FetchRequest wire) {
+    Parsed fromWire(FetchRequest wire, Caller caller) {
         boolean sound = wire.getMaxWaitMs() >= 0 && wire.getMinBytes() >= 0 && wire.getMaxBytes() >= 0;
         PartOrder<FetchPartitionResult> order = new PartOrder<>();
         List<ConsumerFetch.Entry> entries = new ArrayList<>(wire.getPartitionsCount());
         for (FetchPartition part : wire.getPartitionsList()) {
-            if (!sound) {
+            Optional<String> denied = caller.refusal(Access.Operation.READ, part.getTopic());
+            if (denied.isPresent()) {
+                order.refused(
+                        refusal(part.getTopic(), part.getPartition(), ErrorCode.AUTHORIZATION_FAILED, denied.get()));
+            } else if (!sound) {
                 order.refused(refusal(part, "max_wait_ms, min_bytes and max_bytes must not be negative"));
             } else if (part.getTopic().isEmpty() || part.getPartition() < 0) {
                 order.refused(refusal(part, "a topic's name and a partition from 0 are needed"));
@@ -58,10 +64,13 @@ final class FetchMapper {
     }
 
     static FetchResponse toWire(
-            long correlationId, PartOrder<FetchPartitionResult> order, List<ConsumerFetch.Result> results) {
+            long correlationId,
+            PartOrder<FetchPartitionResult> order,
+            List<ConsumerFetch.Result> results,
+            Caller caller) {
         return FetchResponse.newBuilder()
                 .setCorrelationId(correlationId)
-                .addAllResults(order.merge(results, FetchMapper::toWire))
+                .addAllResults(order.merge(results, result -> toWire(result, caller)))
                 .build();
     }
 
@@ -85,17 +94,27 @@ final class FetchMapper {
     }
 
     private static FetchPartitionResult refusal(FetchPartition part, String message) {
+        return refusal(part.getTopic(), part.getPartition(), ErrorCode.INVALID_REQUEST, message);
+    }
+
+    private static FetchPartitionResult refusal(String topic, int partition, ErrorCode error, String message) {
         return FetchPartitionResult.newBuilder()
-                .setTopic(part.getTopic())
-                .setPartition(part.getPartition())
-                .setError(io.tidemark.wire.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST)
+                .setTopic(topic)
+                .setPartition(partition)
+                .setError(ErrorCodes.toWire(error))
                 .setErrorMessage(message)
                 .setHighWatermark(-1)
                 .setLogStartOffset(-1)
                 .build();
     }
 
-    private static FetchPartitionResult toWire(ConsumerFetch.Result result) {
+    private static FetchPartitionResult toWire(ConsumerFetch.Result result, Caller caller) {
+        // Asked again, because the right may have been revoked while the fetch waited.
+        String topic = result.partition().topic();
+        Optional<String> denied = caller.refusal(Access.Operation.READ, topic);
+        if (denied.isPresent()) {
+            return refusal(topic, result.partition().partition(), ErrorCode.AUTHORIZATION_FAILED, denied.get());
+        }
         FetchPartitionResult.Builder wire = FetchPartitionResult.newBuilder()
                 .setTopic(result.partition().topic())
                 .setPartition(result.partition().partition())

@@ -33,7 +33,9 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
 
     @Override
     public StreamObserver<FetchRequest> fetch(StreamObserver<FetchResponse> answers) {
-        return new AnswerStream<>(answers, StreamBounds.FETCH, context, fetchMeter).read(this::fetch);
+        Caller caller = Caller.current();
+        return new AnswerStream<>(answers, StreamBounds.FETCH, context, fetchMeter)
+                .read((wire, request) -> fetch(wire, caller, request));
     }
 
     @Override
@@ -55,15 +57,16 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
         answer.answer(response, OffsetsMapper.firstError(response));
     }
 
-    private void fetch(FetchRequest wire, OpenRequest<FetchResponse> request) {
+    private void fetch(FetchRequest wire, Caller caller, OpenRequest<FetchResponse> request) {
         long correlationId = wire.getCorrelationId();
-        FetchMapper.Parsed parsed = mapper.fromWire(wire);
+        FetchMapper.Parsed parsed = mapper.fromWire(wire, caller);
         PartOrder<FetchPartitionResult> order = parsed.order();
         if (order.allRefused()) {
-            answer(request, FetchMapper.toWire(correlationId, order, List.of()));
+            answer(request, FetchMapper.toWire(correlationId, order, List.of(), caller));
         } else {
             request.waitsOn(handler.fetch(
-                    parsed.request(), results -> answer(request, FetchMapper.toWire(correlationId, order, results))));
+                    parsed.request(),
+                    results -> answer(request, FetchMapper.toWire(correlationId, order, results, caller))));
         }
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.server.rpc;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +36,15 @@ final class GrpcListener {
      * @param address to bind
      * @param threads that move bytes and run handlers
      * @param maxMessageBytes of one received message
+     * @param guard empty for plaintext
      */
-    record Spec(String name, Endpoint address, int threads, int maxMessageBytes, int windowBytes) {}
+    record Spec(
+            String name,
+            Endpoint address,
+            int threads,
+            int maxMessageBytes,
+            int windowBytes,
+            Optional<ListenerGuard> guard) {}
 
     private GrpcListener(Spec spec, List<BindableService> services) {
         this.spec = spec;
@@ -115,7 +124,12 @@ final class GrpcListener {
                 .keepAliveTime(ListenerSettings.KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(ListenerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .addTransportFilter(connections);
-        services.forEach(service -> builder.addService(UnreadableMessages.refusedBy(service.bindService())));
+        spec.guard().ifPresent(guard -> guard.secure(builder));
+        for (BindableService service : services) {
+            ServerServiceDefinition bound = service.bindService();
+            builder.addService(UnreadableMessages.refusedBy(
+                    spec.guard().map(guard -> guard.restrict(bound)).orElse(bound)));
+        }
         return builder.addService(ProtoReflectionServiceV1.newInstance())
                 .addService(olderReflection())
                 .build();

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The two listeners of a broker, each with its own threads: clients; and peers with the controller, which never waits for
@@ -23,8 +24,14 @@ public final class GrpcListeners {
      * The services of one listener.
      *
      * @param context that the services were given
+     * @param guard empty for plaintext
      */
-    public record Services(List<BindableService> services, StreamContext context) {
+    public record Services(List<BindableService> services, StreamContext context, Optional<ListenerGuard> guard) {
+        /** In plaintext. */
+        public Services(List<BindableService> services, StreamContext context) {
+            this(services, context, Optional.empty());
+        }
+
         public Services {
             services = List.copyOf(services);
         }
@@ -46,7 +53,8 @@ public final class GrpcListeners {
                         settings.peers(),
                         settings.peerThreads(),
                         settings.limits().peerMaxBytes(),
-                        settings.flowControlWindowBytes()),
+                        settings.flowControlWindowBytes(),
+                        peers.guard()),
                 withHealth(peers, health));
         GrpcListener clientListener;
         try {
@@ -56,7 +64,8 @@ public final class GrpcListeners {
                             settings.clients(),
                             settings.clientThreads(),
                             settings.limits().clientMaxBytes(),
-                            settings.flowControlWindowBytes()),
+                            settings.flowControlWindowBytes(),
+                            clients.guard()),
                     withHealth(clients, health));
         } catch (IOException e) {
             peerListener.stop(peers.context().streams(), Duration.ZERO);

@@ -1,5 +1,6 @@
 package io.tidemark.server.rpc;
 
+import io.tidemark.model.Access;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
@@ -19,18 +20,26 @@ final class MetadataMapper {
     private MetadataMapper() {}
 
     /** Before the controller has spoken no topic is unknown: the caller is to ask again. */
-    static MetadataResponse.Builder toWire(ClusterView view, MetadataRequest request) {
+    static MetadataResponse.Builder toWire(ClusterView view, MetadataRequest request, Caller caller) {
         MetadataResponse.Builder response = MetadataResponse.newBuilder()
                 .setControllerId(view.controllerId())
                 .setControllerEpoch(view.controllerEpoch());
         view.brokers().values().forEach(broker -> response.addBrokers(toWire(broker, view.policy())));
         if (request.getAllTopics()) {
-            view.topics().values().forEach(topic -> response.addTopics(toWire(topic)));
+            view.topics().values().stream()
+                    .filter(topic -> caller.sees(topic.name()))
+                    .forEach(topic -> response.addTopics(toWire(topic)));
             return response;
         }
         for (String name : request.getTopicsList()) {
             TopicState topic = view.topics().get(name);
-            response.addTopics(topic == null ? missing(name, view) : toWire(topic));
+            if (caller.refusal(Access.Operation.DESCRIBE, name).isPresent()) {
+                response.addTopics(TopicMetadata.newBuilder()
+                        .setName(name)
+                        .setError(ErrorCodes.toWire(ErrorCode.AUTHORIZATION_FAILED)));
+            } else {
+                response.addTopics(topic == null ? missing(name, view) : toWire(topic));
+            }
         }
         return response;
     }

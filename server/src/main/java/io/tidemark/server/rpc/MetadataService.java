@@ -40,7 +40,7 @@ public final class MetadataService extends MetadataServiceGrpc.MetadataServiceIm
     @Override
     public void metadata(MetadataRequest request, StreamObserver<MetadataResponse> observer) {
         UnaryAnswer<MetadataResponse> answer = new UnaryAnswer<>(observer, meter);
-        MetadataResponse response = MetadataMapper.toWire(cache.view(), request)
+        MetadataResponse response = MetadataMapper.toWire(cache.view(), request, Caller.current())
                 .setClusterId(clusterId)
                 .setAnsweredBy(brokerId)
                 .build();

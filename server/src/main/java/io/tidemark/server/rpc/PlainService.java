@@ -3,6 +3,7 @@ package io.tidemark.server.rpc;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
@@ -13,6 +14,7 @@ import io.tidemark.wire.v1.PublishStreamResponse;
 import io.tidemark.wire.v1.SubscribeRequest;
 import io.tidemark.wire.v1.SubscribeResponse;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -100,7 +102,7 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
         context.budget().charge(sizeBytes);
         Cancellable publishing;
         try {
-            publishing = publishes.publish(publication, outcome -> {
+            publishing = publishesOf(Caller.current()).publish(publication, outcome -> {
                 answer(answer, outcome);
                 release.run();
             });
@@ -114,6 +116,19 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
             publishing.cancel();
             release.run();
         });
+    }
+
+    /** Behind the port a record travels in this broker's name, so the caller's right is checked here, for each. */
+    private PublishPort publishesOf(Caller caller) {
+        return (publication, answer) -> {
+            Optional<String> denied = caller.refusal(Access.Operation.WRITE, publication.topic());
+            if (denied.isEmpty()) {
+                return publishes.publish(publication, answer);
+            }
+            answer.accept(new Plain.Outcome.Refused(
+                    Plain.Failure.write(ErrorCode.AUTHORIZATION_FAILED, denied.get(), publication.topic())));
+            return () -> {};
+        };
     }
 
     private static void answer(UnaryAnswer<PublishResponse> answer, Plain.Outcome outcome) {
@@ -139,7 +154,8 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
 
     @Override
     public StreamObserver<PublishRequest> publishStream(StreamObserver<PublishStreamResponse> answer) {
-        PublishStream stream = new PublishStream(answer, publishes, context, streamMeter, scheduler, open);
+        PublishStream stream =
+                new PublishStream(answer, publishesOf(Caller.current()), context, streamMeter, scheduler, open);
         stream.begin();
         return stream;
     }

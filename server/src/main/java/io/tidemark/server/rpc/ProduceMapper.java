@@ -1,5 +1,6 @@
 package io.tidemark.server.rpc;
 
+import io.tidemark.model.Access;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
@@ -11,6 +12,7 @@ import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A produce between values and messages. A malformed part is answered by itself and harms no other. */
@@ -30,12 +32,15 @@ final class ProduceMapper {
     record Parsed(Produce.Request request, PartOrder<PartitionProduceResult> order) {}
 
     /** Takes the message's batches over; the message must not be used for anything else afterwards. */
-    static Parsed fromWire(ProduceRequest wire) {
+    static Parsed fromWire(ProduceRequest wire, Caller caller) {
         Acks acks = acks(wire);
         PartOrder<PartitionProduceResult> order = new PartOrder<>();
         List<Produce.Part> parts = new ArrayList<>(wire.getPartitionsCount());
         for (PartitionProduce part : wire.getPartitionsList()) {
-            if (acks == null) {
+            Optional<String> denied = caller.refusal(Access.Operation.WRITE, part.getTopic());
+            if (denied.isPresent()) {
+                order.refused(refusal(part, ErrorCode.AUTHORIZATION_FAILED, denied.get()));
+            } else if (acks == null) {
                 order.refused(refusal(part, ErrorCode.INVALID_REQUIRED_ACKS, "acks must be NONE, LEADER or ALL"));
             } else if (part.getTopic().isEmpty() || part.getPartition() < 0) {
                 order.refused(

@@ -32,7 +32,9 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
 
     @Override
     public StreamObserver<ProduceRequest> produce(StreamObserver<ProduceResponse> answers) {
-        return new AnswerStream<>(answers, StreamBounds.PRODUCE, context, produceMeter).read(this::append);
+        Caller caller = Caller.current();
+        return new AnswerStream<>(answers, StreamBounds.PRODUCE, context, produceMeter)
+                .read((wire, request) -> append(wire, caller, request));
     }
 
     @Override
@@ -42,12 +44,12 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
     }
 
     /** The bytes count against the budget until they are in the log; what waits after that holds numbers only. */
-    private void append(ProduceRequest wire, OpenRequest<ProduceResponse> request) {
+    private void append(ProduceRequest wire, Caller caller, OpenRequest<ProduceResponse> request) {
         long sizeBytes = wire.getSerializedSize();
         context.budget().charge(sizeBytes);
         try {
             long correlationId = wire.getCorrelationId();
-            ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire);
+            ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, caller);
             PartOrder<PartitionProduceResult> order = parsed.order();
             if (order.allRefused()) {
                 answer(request, ProduceMapper.toWire(correlationId, order, List.of()));

@@ -3,6 +3,7 @@ package io.tidemark.server.rpc;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
@@ -10,6 +11,7 @@ import io.tidemark.wire.v1.SubscribeRequest;
 import io.tidemark.wire.v1.SubscribeResponse;
 import io.tidemark.wire.v1.Subscription;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,10 +58,12 @@ final class Subscriber implements OpenStream {
     private final RequestMeter meter;
     private final AtomicInteger reading;
     private final long begunAtNs;
+    private final Caller caller = Caller.current();
 
     private SubscribePort.@Nullable Reading source;
     private Cancellable startTimer = () -> {};
     private Credit credit = new Credit(0);
+    private String topic = "";
     private long demandedBytes;
     private long tooHeavyBytes;
     private boolean halfClosed;
@@ -163,12 +167,23 @@ final class Subscriber implements OpenStream {
             throw PlainMapper.malformed("only the first message may have a start");
         }
         Plain.Selection selection = PlainMapper.selection(wire);
+        topic = selection.topic();
+        if (endIfDenied()) {
+            return;
+        }
         credit = new Credit(wire.getCreditBytes());
         SubscribePort.Reading opened = port.open(selection, PlainMapper::weightBytes, new Records());
         source = opened;
         startTimer.cancel();
         opened.start();
         flow();
+    }
+
+    /** The port reads in this broker's name, so the caller's right is checked here: at the start, and for each slice. */
+    private boolean endIfDenied() {
+        Optional<String> denied = caller.refusal(Access.Operation.READ, topic);
+        denied.ifPresent(why -> refuse(ErrorCode.AUTHORIZATION_FAILED, why));
+        return denied.isPresent();
     }
 
     private void grant(long bytes) {
@@ -258,6 +273,9 @@ final class Subscriber implements OpenStream {
     private final class Records implements SubscribePort.Listener {
         @Override
         public void onRecords(Plain.Slice slice) {
+            if (endIfDenied()) {
+                return;
+            }
             demandedBytes = 0;
             tooHeavyBytes = 0;
             slice.records().forEach(record -> credit.spend(PlainMapper.weightBytes(record)));

@@ -16,7 +16,7 @@ import java.io.InputStream;
 /**
  * Bytes that are no message of their method, and messages that are too large once decompressed, are the caller's fault and end
  * the call so: INVALID_ARGUMENT, or RESOURCE_EXHAUSTED. gRPC alone takes them for a failure of the service, says UNKNOWN and
- * logs a stack for each.
+ * logs a stack for each. A message that {@link AccessRules} refuse ends its call here too.
  *
  * <p>Messages reach this as the streams that they come in, and are parsed behind it; nothing is copied for that.
  */
@@ -113,6 +113,7 @@ final class UnreadableMessages implements ServerInterceptor {
             super.onCancel();
             String rpc = call.getMethodDescriptor().getBareMethodName();
             StatusRuntimeException told = found.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
+                            || found.getStatus().getCode() == Status.Code.PERMISSION_DENIED
                     ? found
                     : Errors.failed(
                             String.valueOf(rpc),

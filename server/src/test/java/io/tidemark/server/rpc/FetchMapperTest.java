@@ -45,7 +45,7 @@ final class FetchMapperTest {
                 .build();
 
         // when
-        ConsumerFetch.Request request = mapper.fromWire(wire).request();
+        ConsumerFetch.Request request = mapper.fromWire(wire, Caller.ANONYMOUS).request();
 
         // then
         assertThat(request)
@@ -69,9 +69,11 @@ final class FetchMapperTest {
                 sound.toBuilder().setMaxBytes(-1).build(),
                 sound.toBuilder().setMinBytes(-1).build(),
                 sound.toBuilder().setMaxWaitMs(-1).build())) {
-            assertThat(mapper.fromWire(wire).order().allRefused()).isTrue();
+            assertThat(mapper.fromWire(wire, Caller.ANONYMOUS).order().allRefused())
+                    .isTrue();
         }
-        assertThat(mapper.fromWire(sound).order().allRefused()).isFalse();
+        assertThat(mapper.fromWire(sound, Caller.ANONYMOUS).order().allRefused())
+                .isFalse();
     }
 
     @Test
@@ -96,8 +98,8 @@ final class FetchMapperTest {
                 6);
 
         // when
-        FetchMapper.Parsed parsed = mapper.fromWire(wire);
-        FetchResponse response = FetchMapper.toWire(77, parsed.order(), List.of(result));
+        FetchMapper.Parsed parsed = mapper.fromWire(wire, Caller.ANONYMOUS);
+        FetchResponse response = FetchMapper.toWire(77, parsed.order(), List.of(result), Caller.ANONYMOUS);
 
         // then
         assertThat(response.getCorrelationId()).isEqualTo(77);

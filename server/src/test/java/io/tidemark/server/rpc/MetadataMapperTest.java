@@ -67,7 +67,7 @@ final class MetadataMapperTest {
     }
 
     private static MetadataResponse answer(ClusterView view, MetadataRequest request) {
-        return MetadataMapper.toWire(view, request).build();
+        return MetadataMapper.toWire(view, request, Caller.ANONYMOUS).build();
     }
 
     @Test

@@ -38,7 +38,7 @@ final class ProduceMapperTest {
                 .build();
 
         // when
-        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire);
+        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, Caller.ANONYMOUS);
 
         // then
         assertThat(parsed.request().acks()).isEqualTo(io.tidemark.model.Acks.ALL);
@@ -63,7 +63,7 @@ final class ProduceMapperTest {
                 .build();
 
         // when
-        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire);
+        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, Caller.ANONYMOUS);
         ProduceResponse response =
                 ProduceMapper.toWire(9, parsed.order(), List.of(done("a", 0, 100), done("b", 7, 200)));
 
@@ -92,7 +92,7 @@ final class ProduceMapperTest {
 
         // then
         for (ProduceRequest wire : List.of(unset, unknown)) {
-            ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire);
+            ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, Caller.ANONYMOUS);
             assertThat(parsed.order().allRefused()).isTrue();
             assertThat(ProduceMapper.toWire(1, parsed.order(), List.of())
                             .getResults(0)
@@ -105,9 +105,11 @@ final class ProduceMapperTest {
     void shouldBoundTheTimeout() {
         ProduceRequest.Builder wire =
                 ProduceRequest.newBuilder().setAcks(Acks.ACKS_ALL).addPartitions(part("a", 0));
-        assertThat(ProduceMapper.fromWire(wire.setTimeoutMs(-5).build()).order().allRefused())
+        assertThat(ProduceMapper.fromWire(wire.setTimeoutMs(-5).build(), Caller.ANONYMOUS)
+                        .order()
+                        .allRefused())
                 .isTrue();
-        assertThat(ProduceMapper.fromWire(wire.setTimeoutMs(Integer.MAX_VALUE).build())
+        assertThat(ProduceMapper.fromWire(wire.setTimeoutMs(Integer.MAX_VALUE).build(), Caller.ANONYMOUS)
                         .request()
                         .timeoutMs())
                 .isEqualTo(600_000);
@@ -116,11 +118,13 @@ final class ProduceMapperTest {
     @Test
     void shouldNameABetterLeaderOnlyWhenThereIsOne() {
         // given
-        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(ProduceRequest.newBuilder()
-                .setAcks(Acks.ACKS_ALL)
-                .addPartitions(part("a", 0))
-                .addPartitions(part("a", 1))
-                .build());
+        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(
+                ProduceRequest.newBuilder()
+                        .setAcks(Acks.ACKS_ALL)
+                        .addPartitions(part("a", 0))
+                        .addPartitions(part("a", 1))
+                        .build(),
+                Caller.ANONYMOUS);
         Produce.Result moved = new Produce.Result(
                 new TopicPartition("a", 0), ErrorCode.NOT_LEADER_OR_FOLLOWER, "moved", -1, -1, 0, 12);
 

@@ -121,6 +121,7 @@ final class Deployment {
         settings.put("log.dirs", testbed.disks().logDirectory(host).toString());
         settings.put("listeners", "client://" + endpoint(own.client()));
         settings.put("advertised.listeners", "client://" + advertised(host));
+        settings.put("security.protocol", "plaintext");
         settings.put("peer.listeners", "peer://" + endpoint(own.peer()));
         settings.put("http.listeners", "http://" + endpoint(own.auxiliary()));
         settings.put(

@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.tidemark.coordination.zookeeper.ZkSettings;
+import io.tidemark.model.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -70,7 +71,14 @@ public final class ZkInspector implements AutoCloseable {
      */
     public static ZkInspector open(String connect, Duration timeout, Optional<Path> digestFile)
             throws IOException, InterruptedException {
-        ZkInspector inspector = new ZkInspector(ZkSettings.of(connect, timeout, digestFile));
+        return open(connect, timeout, digestFile, Optional.empty());
+    }
+
+    /** The same, over TLS if there are files for it. */
+    public static ZkInspector open(String connect, Duration timeout, Optional<Path> digestFile, Optional<TlsFiles> tls)
+            throws IOException, InterruptedException {
+        ZkSettings settings = ZkSettings.of(connect, timeout, digestFile);
+        ZkInspector inspector = new ZkInspector(tls.map(settings::withTls).orElse(settings));
         try {
             inspector.connect();
             return inspector;

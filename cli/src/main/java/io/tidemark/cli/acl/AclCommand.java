@@ -1,0 +1,203 @@
+package io.tidemark.cli.acl;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.Confirmation;
+import io.tidemark.cli.DryRun;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Listing;
+import io.tidemark.cli.Output;
+import io.tidemark.cli.OutputOption;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.model.Access;
+import io.tidemark.model.Acl;
+import io.tidemark.model.AclChange;
+import io.tidemark.model.AclPolicy;
+import io.tidemark.model.Principal;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code tidemark acl} (OPERATIONS 1.2). */
+@Command(
+        name = "acl",
+        description = "Show, change and test who may do what.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark acl list", "  tidemark acl create --principal app --operation read --topic orders"},
+        subcommands = {AclCommand.Show.class, AclCommand.Create.class, AclCommand.Delete.class, AclCommand.Test.class})
+public final class AclCommand {
+    private static final Listing<Acl> LISTING = Listing.<Acl>of(AclCommand::json, Acl::toString)
+            .text("PERMISSION", acl -> acl.permission().name())
+            .text("PRINCIPAL", Acl::principal)
+            .text("OPERATION", acl -> acl.access().operation().name())
+            .text("RESOURCE", acl -> acl.access().resource());
+
+    private AclCommand() {}
+
+    @Command(
+            name = "list",
+            description = "List the ACLs.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  tidemark acl list", "  tidemark acl list --principal app -o json"})
+    static final class Show implements Callable<Integer> {
+        @Mixin
+        private ClusterOptions cluster = new ClusterOptions();
+
+        @Mixin
+        private OutputOption output = new OutputOption();
+
+        @Option(names = "--principal", paramLabel = "NAME", description = "only those that apply to it; default: all")
+        private @Nullable String principal;
+
+        @Override
+        public Integer call() {
+            List<Acl> acls = policy(cluster, output.output()).acls().stream()
+                    .filter(acl ->
+                            principal == null || List.of(principal, Acl.ANY).contains(acl.principal()))
+                    .toList();
+            output.output().list(LISTING, acls);
+            return ExitCode.OK;
+        }
+    }
+
+    /** What create and delete share. */
+    static final class Edit {
+        @Mixin
+        private ClusterOptions cluster = new ClusterOptions();
+
+        @Mixin
+        private OutputOption output = new OutputOption();
+
+        @Mixin
+        private AccessOptions access = new AccessOptions();
+
+        @Mixin
+        private DryRun dryRun = new DryRun();
+
+        @Option(names = "--deny", description = "ACLs that deny, whatever others allow; default: ACLs that allow")
+        private boolean deny;
+
+        List<Acl> acls() {
+            return access.acls(deny ? Acl.Permission.DENY : Acl.Permission.ALLOW);
+        }
+
+        /** Lists what made a difference, and answers whether anything did. */
+        boolean apply(AclChange change, String verb) {
+            Output out = output.output();
+            policy(cluster, out);
+            AclChange effect = cluster.ask("cannot change the ACLs", admin -> admin.alterAcls(change, dryRun.effect()));
+            List<Acl> changed = change.create().isEmpty() ? effect.delete() : effect.create();
+            out.list(LISTING, changed);
+            out.remark(changed.size() + " of " + acls().size() + (dryRun.isAsked() ? " would be " : " ") + verb);
+            return !changed.isEmpty();
+        }
+    }
+
+    @Command(
+            name = "create",
+            description = "Create one ACL for each operation, unless it exists.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark acl create --principal app --operation read,write --topic 'eu.*'",
+                "  tidemark acl create --principal ops --operation alter --cluster"
+            })
+    static final class Create implements Callable<Integer> {
+        @Mixin
+        private Edit edit = new Edit();
+
+        @Override
+        public Integer call() {
+            edit.apply(new AclChange(edit.acls(), List.of()), "created");
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Delete ACLs, named as they were created; exit code 2 if there is none.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark acl delete --principal app --operation write --topic 'eu.*'",
+                "  tidemark acl delete --principal ops --operation alter --cluster --yes"
+            })
+    static final class Delete implements Callable<Integer> {
+        @Mixin
+        private Edit edit = new Edit();
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Override
+        public Integer call() {
+            List<Acl> acls = edit.acls();
+            if (!edit.dryRun.isAsked()) {
+                confirmation.require("This deletes " + acls + ", also for running clients.", "no ACL is deleted");
+            }
+            return edit.apply(new AclChange(List.of(), acls), "deleted") ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+        }
+    }
+
+    @Command(
+            name = "test",
+            description = "Say whether the ACLs allow something; exit code 2 if they do not.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark acl test --principal app --operation write --topic orders",
+                "  tidemark acl test --principal ops --operation alter --cluster -o json"
+            })
+    static final class Test implements Callable<Integer> {
+        @Mixin
+        private ClusterOptions cluster = new ClusterOptions();
+
+        @Mixin
+        private OutputOption output = new OutputOption();
+
+        @Mixin
+        private AccessOptions access = new AccessOptions();
+
+        @Override
+        public Integer call() {
+            Principal principal = access.principal();
+            List<Access> needed = access.accesses();
+            AclPolicy policy = policy(cluster, output.output());
+            Optional<String> objection = policy.isExempt(principal)
+                    ? Optional.empty()
+                    : needed.stream()
+                            .flatMap(each -> policy.objection(principal, each).stream())
+                            .findFirst();
+            JsonObject json = new JsonObject();
+            json.addProperty("allowed", objection.isEmpty());
+            json.addProperty("reason", objection.orElse(null));
+            json.addProperty("enforced", policy.isEnforced());
+            output.output()
+                    .sentence(
+                            json,
+                            objection.isEmpty() ? "allowed" : "denied",
+                            objection.map(why -> "denied: " + why).orElse("allowed"));
+            return objection.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+        }
+    }
+
+    /** Warns if it is not enforced. */
+    private static AclPolicy policy(ClusterOptions cluster, Output output) {
+        AclPolicy policy = cluster.ask("cannot read the ACLs", Admin::describeAcls);
+        if (!policy.isEnforced()) {
+            output.note("ACLs are not enforced: the broker that answered has acl.enable=false");
+        }
+        return policy;
+    }
+
+    private static JsonObject json(Acl acl) {
+        JsonObject json = new JsonObject();
+        json.addProperty("permission", acl.permission().name());
+        json.addProperty("principal", acl.principal());
+        json.addProperty("operation", acl.access().operation().name());
+        json.addProperty("resource", acl.access().type().name());
+        json.addProperty("name", acl.access().name());
+        return json;
+    }
+}

@@ -1,0 +1,2 @@
+/** {@code tidemark acl}: who may do what. */
+package io.tidemark.cli.acl;

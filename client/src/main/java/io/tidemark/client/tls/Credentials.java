@@ -1,0 +1,169 @@
+package io.tidemark.client.tls;
+
+import io.tidemark.model.Principal;
+import io.tidemark.model.TlsFiles;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** What {@link TlsFiles} held at one time: whom to trust, and what to show. Immutable; the key does not leave the package. */
+public final class Credentials {
+    /** What the JDK calls the key exchange of TLS 1.3. */
+    private static final String ANY_EXCHANGE = "UNKNOWN";
+
+    private static final int LONGEST_NAME = 100;
+
+    private final TlsFiles files;
+    private final List<X509Certificate> authorities;
+    private final List<X509Certificate> chain;
+    private final @Nullable PrivateKey key;
+    private final X509ExtendedTrustManager trust;
+
+    private Credentials(TlsFiles files) throws IOException {
+        this.files = files;
+        this.authorities = Pem.certificates(files.ca());
+        this.chain = chainIn(files);
+        this.key = chain.isEmpty()
+                ? null
+                : Pem.key(files.key().or(files::certificate).orElseThrow(), chain.get(0));
+        this.trust = trustIn(authorities);
+    }
+
+    /** @throws IOException if a file cannot be used; the message says why and holds no secret */
+    public static Credentials read(TlsFiles files) throws IOException {
+        return new Credentials(files);
+    }
+
+    /** What the files hold now: this very object if their certificates are the same. Throws as {@link #read} does. */
+    public Credentials reread() throws IOException {
+        return authorities.equals(Pem.certificates(files.ca())) && chain.equals(chainIn(files)) ? this : read(files);
+    }
+
+    /** The authorities that are trusted. */
+    public List<X509Certificate> authorities() {
+        return authorities;
+    }
+
+    /** Its own certificate, then intermediate ones; empty if it has none. */
+    public List<X509Certificate> chain() {
+        return chain;
+    }
+
+    @Nullable
+    PrivateKey key() {
+        return key;
+    }
+
+    /**
+     * Who calls with these certificates. A broker's must be fit for a server too, so that no client certificate makes a broker.
+     *
+     * @throws CertificateException with the reason in words for the caller
+     */
+    public Principal authenticate(List<X509Certificate> shown) throws CertificateException {
+        if (shown.isEmpty()) {
+            throw new CertificateException("a client certificate is required, and none was presented");
+        }
+        X509Certificate[] all = shown.toArray(X509Certificate[]::new);
+        try {
+            trust.checkClientTrusted(all, ANY_EXCHANGE);
+            Principal principal = principal(all[0]);
+            if (principal.isBroker()) {
+                trust.checkServerTrusted(all, ANY_EXCHANGE);
+            }
+            return principal;
+        } catch (CertificateException e) {
+            throw explained(all, e);
+        }
+    }
+
+    /** Who answers with these certificates, which must name the host that {@code engine} connects to. */
+    Principal authenticateServer(X509Certificate[] shown, String exchange, SSLEngine engine)
+            throws CertificateException {
+        try {
+            trust.checkServerTrusted(shown, exchange, engine);
+            return principal(shown[0]);
+        } catch (CertificateException e) {
+            throw explained(shown, e);
+        }
+    }
+
+    private static Principal principal(X509Certificate certificate) throws CertificateException {
+        try {
+            List<Rdn> names = new LdapName(certificate.getSubjectX500Principal().getName())
+                    .getRdns().stream()
+                            .filter(part -> part.getType().equals("CN"))
+                            .toList();
+            if (names.size() == 1 && names.get(0).size() == 1 && names.get(0).getValue() instanceof String name) {
+                return new Principal(name);
+            }
+            throw new CertificateException("it must have exactly one common name");
+        } catch (InvalidNameException | IllegalArgumentException e) {
+            throw new CertificateException(e.getMessage());
+        }
+    }
+
+    private static CertificateException explained(X509Certificate[] shown, CertificateException failure) {
+        for (X509Certificate each : shown) {
+            try {
+                each.checkValidity();
+            } catch (CertificateExpiredException e) {
+                return refusal(each, "expired at " + each.getNotAfter().toInstant());
+            } catch (CertificateNotYetValidException e) {
+                return refusal(
+                        each, "is not valid before " + each.getNotBefore().toInstant());
+            }
+        }
+        // The JDK gives a cause where the path is at fault, and none where it is the purpose or the host.
+        return refusal(
+                shown[0],
+                failure.getCause() == null
+                        ? "cannot be used here: " + printable(failure.getMessage())
+                        : "is not signed by a trusted CA; its issuer is "
+                                + printable(shown[0].getIssuerX500Principal()));
+    }
+
+    private static CertificateException refusal(X509Certificate certificate, String why) {
+        return new CertificateException(
+                "the certificate of " + printable(certificate.getSubjectX500Principal()) + " " + why);
+    }
+
+    /** A stranger chose the text, and it goes into logs and onto terminals. */
+    private static String printable(@Nullable Object name) {
+        String text = String.valueOf(name);
+        return text.substring(0, Math.min(text.length(), LONGEST_NAME)).replaceAll("[^ -~]", "?");
+    }
+
+    private static List<X509Certificate> chainIn(TlsFiles files) throws IOException {
+        return files.certificate().isPresent()
+                ? Pem.certificates(files.certificate().get())
+                : List.of();
+    }
+
+    private static X509ExtendedTrustManager trustIn(List<X509Certificate> authorities) throws IOException {
+        try {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            for (X509Certificate authority : authorities) {
+                store.setCertificateEntry("ca-" + store.size(), authority);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot use the certificate authorities: " + e.getMessage(), e);
+        }
+    }
+}

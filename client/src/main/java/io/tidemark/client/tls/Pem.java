@@ -1,0 +1,99 @@
+package io.tidemark.client.tls;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/** Reads PEM files. Errors name the file, never quote it, and have no cause that might. */
+final class Pem {
+    private static final int MAX_FILE_BYTES = 1 << 20;
+
+    private Pem() {}
+
+    /** At least one, in the file's order. */
+    static List<X509Certificate> certificates(Path file) throws IOException {
+        List<X509Certificate> found = new ArrayList<>();
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            for (byte[] block : blocks(file, "CERTIFICATE")) {
+                found.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block)));
+            }
+        } catch (CertificateException e) {
+            throw new IOException(file + " holds a damaged certificate");
+        }
+        if (found.isEmpty()) {
+            throw new IOException(file + " holds no PEM certificate");
+        }
+        return List.copyOf(found);
+    }
+
+    /** The private key that belongs to {@code certificate}. */
+    static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
+        List<byte[]> blocks = blocks(file, "PRIVATE KEY");
+        if (blocks.size() != 1) {
+            throw new IOException(
+                    file + " must hold one unencrypted PKCS#8 key; openssl pkcs8 -topk8 -nocrypt converts others");
+        }
+        String algorithm = certificate.getPublicKey().getAlgorithm();
+        try {
+            PrivateKey key = KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(blocks.get(0)));
+            Signature proof = Signature.getInstance(algorithm.equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
+            proof.initSign(key);
+            byte[] signature = proof.sign();
+            proof.initVerify(certificate.getPublicKey());
+            if (proof.verify(signature)) {
+                return key;
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IOException(file + " holds no EC or RSA key that fits the certificate");
+        }
+        throw new IOException("the key in " + file + " belongs to another certificate");
+    }
+
+    private static List<byte[]> blocks(Path file, String label) throws IOException {
+        String[] parts = text(file).split("-----BEGIN " + label + "-----", -1);
+        List<byte[]> blocks = new ArrayList<>();
+        for (int i = 1; i < parts.length; i++) {
+            int end = parts[i].indexOf("-----END " + label + "-----");
+            if (end < 0) {
+                throw new IOException(file + " is cut short");
+            }
+            try {
+                blocks.add(Base64.getMimeDecoder().decode(parts[i].substring(0, end)));
+            } catch (IllegalArgumentException e) {
+                throw new IOException(file + " is damaged");
+            }
+        }
+        return blocks;
+    }
+
+    private static String text(Path file) throws IOException {
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(MAX_FILE_BYTES + 1);
+        } catch (NoSuchFileException e) {
+            throw new IOException("there is no file " + file);
+        } catch (IOException e) {
+            throw new IOException("cannot read " + file + ": " + e);
+        }
+        if (content.length > MAX_FILE_BYTES) {
+            throw new IOException(file + " has more than " + MAX_FILE_BYTES + " bytes");
+        }
+        return new String(content, StandardCharsets.US_ASCII);
+    }
+}

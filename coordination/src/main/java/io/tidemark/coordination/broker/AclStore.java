@@ -1,0 +1,167 @@
+package io.tidemark.coordination.broker;
+
+import io.tidemark.coordination.zookeeper.Decoded;
+import io.tidemark.coordination.zookeeper.ZkCodec;
+import io.tidemark.coordination.zookeeper.ZkNode;
+import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkResult;
+import io.tidemark.coordination.zookeeper.ZkSession;
+import io.tidemark.coordination.zookeeper.ZkStat;
+import io.tidemark.model.Acl;
+import io.tidemark.model.AclChange;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.runtime.EventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster's ACLs in one node, which every broker watches and any broker replaces by compare-and-set. State is confined to the
+ * session's loop, where all answers are given; methods may be called on any thread.
+ *
+ * <p>While ZooKeeper is away the last ACLs stand. A node that cannot be understood allows nothing, and is not overwritten.
+ */
+public final class AclStore {
+    private static final Logger LOG = LoggerFactory.getLogger(AclStore.class);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    private final ZkSession session;
+    private final EventLoop loop;
+    private final Consumer<List<Acl>> listener;
+
+    /** Only the latest read leads to another, so that watches and retries do not multiply. */
+    private long reads;
+
+    private boolean altering;
+
+    /** What became of a change. */
+    public sealed interface Outcome {
+        /** @param effect the part that made a difference */
+        record Done(AclChange effect) implements Outcome {}
+
+        /** @param error THROTTLED: try again; REQUEST_TIMED_OUT: it may have been done */
+        record Refused(ErrorCode error, String message) implements Outcome {}
+    }
+
+    /** @param listener is told all ACLs after each change, and maybe in between */
+    public AclStore(ZkSession session, EventLoop loop, Consumer<List<Acl>> listener) {
+        this.session = session;
+        this.loop = loop;
+        this.listener = listener;
+    }
+
+    /** Reads and watches, until the session is closed. */
+    public void start() {
+        session.onState(state -> {
+            if (state == ZkSession.State.CONNECTED) {
+                read();
+            }
+        });
+    }
+
+    private void read() {
+        long number = ++reads;
+        Runnable again = () -> {
+            if (number == reads) {
+                read();
+            }
+        };
+        session.exists(ZkPaths.ACLS, path -> again.run(), watched -> {
+            if (!isAnswer(watched)) {
+                loop.schedule(RETRY, again);
+            }
+        });
+        session.get(ZkPaths.ACLS, ZkSession.ZkWatch.NONE, found -> {
+            if (isAnswer(found)) {
+                adopt(decode(found.value()));
+            } else {
+                loop.schedule(RETRY, again);
+            }
+        });
+    }
+
+    private void adopt(Decoded<List<Acl>> acls) {
+        if (!acls.isOk()) {
+            LOG.error("no ACL allows anything until this is mended: {}", acls.problem());
+        }
+        listener.accept(acls.toOptional().orElse(List.of()));
+    }
+
+    /** Answers once, when the change is durable and the listener knows it. One change at a time is taken. */
+    public void alter(AclChange change, boolean validateOnly, Consumer<Outcome> answer) {
+        loop.execute(() -> {
+            if (altering) {
+                answer.accept(contended());
+                return;
+            }
+            altering = true;
+            session.get(
+                    ZkPaths.ACLS,
+                    ZkSession.ZkWatch.NONE,
+                    found -> replace(found, change, validateOnly, outcome -> {
+                        altering = false;
+                        answer.accept(outcome);
+                    }));
+        });
+    }
+
+    private void replace(ZkResult<ZkNode> found, AclChange change, boolean validateOnly, Consumer<Outcome> answer) {
+        Decoded<List<Acl>> stored = decode(found.value());
+        List<Acl> before = stored.toOptional().orElse(List.of());
+        List<Acl> after = change.applyTo(before);
+        Outcome done = new Outcome.Done(change.effectOn(before));
+        if (!isAnswer(found)) {
+            answer.accept(new Outcome.Refused(
+                    ErrorCode.BROKER_NOT_AVAILABLE, "cannot read the ACLs in ZooKeeper: " + found.kind()));
+        } else if (!stored.isOk()) {
+            answer.accept(new Outcome.Refused(ErrorCode.INVALID_CONFIG, stored.problem()));
+        } else if (after.size() > AclChange.MAX_ACLS) {
+            answer.accept(new Outcome.Refused(
+                    ErrorCode.POLICY_VIOLATION, "a cluster has at most " + AclChange.MAX_ACLS + " ACLs; use prefixes"));
+        } else if (validateOnly) {
+            answer.accept(done);
+        } else {
+            // Also if nothing changes: the server that was read may lag, and only a write shows that.
+            write(found.value(), ZkCodec.encodeAcls(after, stored.carry()), written -> {
+                if (written.isOk()) {
+                    listener.accept(after);
+                }
+                answer.accept(written.isOk() ? done : unwritten(written.kind()));
+            });
+        }
+    }
+
+    private void write(@Nullable ZkNode old, String text, Consumer<ZkResult<ZkStat>> answer) {
+        if (old == null) {
+            session.create(ZkPaths.ACLS, text, ZkSession.CreateMode.PERSISTENT, answer);
+        } else {
+            session.set(ZkPaths.ACLS, text, old.stat().version(), answer);
+        }
+    }
+
+    private static Outcome unwritten(ZkResult.Kind kind) {
+        return switch (kind) {
+            case BAD_VERSION, NODE_EXISTS, NO_NODE -> contended();
+            default ->
+                new Outcome.Refused(
+                        ErrorCode.REQUEST_TIMED_OUT, "ZooKeeper did not confirm the change (" + kind + "); repeat it");
+        };
+    }
+
+    private static Outcome contended() {
+        return new Outcome.Refused(ErrorCode.THROTTLED, "somebody else is changing the ACLs");
+    }
+
+    private static boolean isAnswer(ZkResult<?> result) {
+        return result.isOk() || result.kind() == ZkResult.Kind.NO_NODE;
+    }
+
+    private static Decoded<List<Acl>> decode(@Nullable ZkNode node) {
+        return node == null
+                ? new Decoded<>(ZkPaths.ACLS, List.of(), ZkCodec.NOTHING_CARRIED, "")
+                : ZkCodec.decodeAcls(node.data());
+    }
+}

@@ -1,0 +1,111 @@
+package io.tidemark.coordination.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.coordination.zookeeper.ManualZkSession;
+import io.tidemark.coordination.zookeeper.ZkCodec;
+import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkSession;
+import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.core.testkit.ManualEventLoops;
+import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.model.Access;
+import io.tidemark.model.Acl;
+import io.tidemark.model.AclChange;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.runtime.EventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class AclStoreTest {
+    private static final Acl A = acl("app", "a");
+    private static final Acl B = acl("app", "b");
+
+    private final ManualEventLoops loops = new ManualEventLoops(new ManualScheduler(new ManualClock()));
+    private final EventLoop loop = loops.open("brokers");
+    private final ManualZkSession.Ensemble ensemble = new ManualZkSession.Ensemble();
+    private final Site one = new Site();
+    private final Site two = new Site();
+
+    private final class Site {
+        final ManualZkSession session = ensemble.client(loop);
+        List<Acl> known;
+        ErrorCode error;
+        final AclStore store = new AclStore(session, loop, acls -> known = acls);
+
+        Site() {
+            store.start();
+            session.connect();
+            loops.runAll();
+        }
+
+        void begin(List<Acl> create, List<Acl> delete) {
+            store.alter(
+                    new AclChange(create, delete),
+                    false,
+                    outcome -> error =
+                            outcome instanceof AclStore.Outcome.Refused refused ? refused.error() : ErrorCode.NONE);
+        }
+
+        ErrorCode alter(List<Acl> create, List<Acl> delete) {
+            begin(create, delete);
+            loops.runAll();
+            return error;
+        }
+    }
+
+    private static Acl acl(String principal, String topic) {
+        return new Acl(Acl.Permission.ALLOW, principal, Access.toTopic(Access.Operation.DESCRIBE, topic));
+    }
+
+    @Test
+    void shouldNotUndoARevocationByAChangeAtTheSameTime() {
+        one.alter(List.of(A), List.of());
+
+        one.begin(List.of(), List.of(A));
+        assertThat(two.alter(List.of(B), List.of())).isEqualTo(ErrorCode.THROTTLED);
+        assertThat(two.alter(List.of(B), List.of())).isEqualTo(ErrorCode.NONE);
+
+        assertThat(one.known).containsExactly(B).isEqualTo(two.known);
+    }
+
+    @Test
+    void shouldCatchUpAndWatchAgainAfterItsSessionEnded() {
+        one.alter(List.of(A), List.of());
+        ensemble.end(two.session.sessionId());
+        one.alter(List.of(B), List.of(A));
+        assertThat(two.known).containsExactly(A);
+
+        two.session.loseRequests(2);
+        two.session.connect();
+        loops.runAll();
+        loops.advance(Duration.ofSeconds(1));
+        assertThat(two.known).containsExactly(B);
+
+        one.alter(List.of(), List.of(B));
+        assertThat(two.known).isEmpty();
+    }
+
+    @Test
+    void shouldAllowNothingByADamagedNodeAndLeaveItAlone() {
+        one.alter(List.of(A), List.of());
+
+        ensemble.tree().set(one.session.sessionId(), ZkPaths.ACLS, "{", ZkSession.ANY_VERSION);
+
+        assertThat(one.alter(List.of(B), List.of())).isEqualTo(ErrorCode.INVALID_CONFIG);
+        assertThat(two.known).isEmpty();
+    }
+
+    @Test
+    void shouldTakeNoMoreThanFitsANode() {
+        List<Acl> longest = IntStream.range(0, AclChange.MAX_ACLS)
+                .mapToObj(n -> acl("p".repeat(64), "%0249d*".formatted(n)))
+                .toList();
+
+        assertThat(one.alter(longest, List.of())).isEqualTo(ErrorCode.NONE);
+        assertThat(one.alter(List.of(A), List.of())).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(ZkCodec.encodeAcls(longest, "").length()).isLessThan(1_000_000);
+    }
+}

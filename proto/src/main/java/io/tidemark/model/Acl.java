@@ -1,0 +1,65 @@
+package io.tidemark.model;
+
+import io.tidemark.model.Access.Operation;
+import io.tidemark.model.Access.ResourceType;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * One entry of the access control list.
+ *
+ * @param principal a name, or {@link #ANY}
+ * @param access a topic's name that ends in {@link #ANY} is a prefix
+ */
+public record Acl(Permission permission, String principal, Access access) {
+    /** Stands for every principal, and for the rest of a topic's name. */
+    public static final String ANY = "*";
+
+    private static final Pattern TOPICS = Pattern.compile("\\*|[A-Za-z0-9._-]{1,249}\\*?");
+    private static final List<Operation> ON_CLUSTER = List.of(Operation.DESCRIBE, Operation.ALTER, Operation.ALL);
+
+    /** A denial prevails. */
+    public enum Permission {
+        ALLOW,
+        DENY
+    }
+
+    /** Throws {@link IllegalArgumentException} for an entry that could never apply. */
+    public Acl {
+        if (!principal.equals(ANY) && new Principal(principal).isBroker()) {
+            throw new IllegalArgumentException("ACLs do not apply to brokers");
+        }
+        if (access.type() == ResourceType.TOPIC
+                && !TOPICS.matcher(access.name()).matches()) {
+            throw new IllegalArgumentException("expected a topic's name, a prefix followed by *, or * alone");
+        }
+        if (access.type() == ResourceType.CLUSTER
+                && !(access.name().isEmpty() && ON_CLUSTER.contains(access.operation()))) {
+            throw new IllegalArgumentException("the cluster has no name, and its operations are " + ON_CLUSTER);
+        }
+    }
+
+    /** Whether it decides about {@code needed} for its principal. */
+    boolean covers(Access needed) {
+        if (permission == Permission.ALLOW && needed.operation() == Operation.DESCRIBE) {
+            // Nothing can be used unseen, and descriptions of the cluster name all topics.
+            return access.type() == ResourceType.CLUSTER || isAbout(needed);
+        }
+        boolean deniesAPart = permission == Permission.DENY && needed.operation() == Operation.ALL;
+        return (access.operation() == needed.operation() || access.operation() == Operation.ALL || deniesAPart)
+                && isAbout(needed);
+    }
+
+    private boolean isAbout(Access needed) {
+        String name = access.name();
+        return access.type() == needed.type()
+                && (name.endsWith(ANY)
+                        ? needed.name().regionMatches(0, name, 0, name.length() - 1)
+                        : needed.name().equals(name));
+    }
+
+    @Override
+    public String toString() {
+        return permission + " " + principal + " " + access;
+    }
+}

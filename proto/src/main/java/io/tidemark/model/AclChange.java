@@ -1,0 +1,41 @@
+package io.tidemark.model;
+
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Entries to add and entries to remove, all or none. To apply it twice changes nothing more. */
+public record AclChange(List<Acl> create, List<Acl> delete) {
+    /** Of a cluster: so many of the longest entries fit one ZooKeeper node. */
+    public static final int MAX_ACLS = 2_000;
+
+    /** Throws {@link IllegalArgumentException} if it is too large or contradicts itself. */
+    public AclChange {
+        create = List.copyOf(create);
+        delete = List.copyOf(delete);
+        if (create.size() > MAX_ACLS || delete.size() > MAX_ACLS) {
+            throw new IllegalArgumentException("a cluster has at most " + MAX_ACLS + " ACLs");
+        }
+        if (!Collections.disjoint(new HashSet<>(create), delete)) {
+            throw new IllegalArgumentException("an ACL is both created and deleted");
+        }
+    }
+
+    /** The part of it that makes a difference to {@code acls}. */
+    public AclChange effectOn(List<Acl> acls) {
+        Set<Acl> present = new HashSet<>(acls);
+        return new AclChange(
+                create.stream().distinct().filter(acl -> !present.contains(acl)).toList(),
+                delete.stream().distinct().filter(present::contains).toList());
+    }
+
+    /** What {@code acls} become. */
+    public List<Acl> applyTo(List<Acl> acls) {
+        Set<Acl> after = new LinkedHashSet<>(acls);
+        delete.forEach(after::remove);
+        after.addAll(create);
+        return List.copyOf(after);
+    }
+}

@@ -1,0 +1,70 @@
+package io.tidemark.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class AclPolicyTest {
+    private static Access access(String operation, String resource) {
+        Access.Operation parsed = Access.Operation.valueOf(operation);
+        return resource.equals("@") ? Access.toCluster(parsed) : Access.toTopic(parsed, resource);
+    }
+
+    /** Permission, principal, operation, and a topic or @ for the cluster. */
+    private static Acl acl(String text) {
+        String[] words = text.strip().split(" ", -1);
+        return new Acl(Acl.Permission.valueOf(words[0]), words[1], access(words[2], words[3]));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ALLOW app READ a, READ, a, true",
+        "ALLOW app READ a, READ, ab, false",
+        "ALLOW app READ a, READ, *, false",
+        "ALLOW app READ a, WRITE, a, false",
+        "ALLOW app READ a, DESCRIBE, a, true",
+        "ALLOW app READ a, DESCRIBE, b, false",
+        "ALLOW other READ a, READ, a, false",
+        "ALLOW * READ a, READ, a, true",
+        "ALLOW app ALL ab*, DELETE, abc, true",
+        "ALLOW app ALL ab*, DELETE, a, false",
+        "ALLOW app ALL *, DESCRIBE, @, false",
+        "ALLOW app ALL @, READ, '', false",
+        "ALLOW app ALTER @, DESCRIBE, a, true",
+        "ALLOW app ALTER @, ALL, @, false",
+        "ALLOW app ALL @; DENY app ALTER @, ALL, @, false",
+        "ALLOW app ALL a; DENY * WRITE *, WRITE, a, false",
+        "ALLOW app ALL a; DENY * WRITE *, DESCRIBE, a, true",
+        "ALLOW app ALL *; DENY app ALL a, DESCRIBE, a, false",
+        "DENY app WRITE a, DESCRIBE, a, false"
+    })
+    void shouldAllowWhatOneAllowsAndNoneDenies(String acls, String operation, String resource, boolean allowed) {
+        AclPolicy policy = new AclPolicy(
+                true,
+                List.of(),
+                Stream.of(acls.split(";")).map(AclPolicyTest::acl).toList());
+
+        assertThat(policy.objection(new Principal("app"), access(operation, resource))
+                        .isEmpty())
+                .isEqualTo(allowed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"admin, true", "Admin, false", "broker-0, true", "broker-01, false", "broker-1x, false"})
+    void shouldExemptBrokersAndSuperUsersAlone(String name, boolean exempt) {
+        AclPolicy policy = new AclPolicy(true, List.of(new Principal("admin")), List.of());
+
+        assertThat(policy.isExempt(new Principal(name))).isEqualTo(exempt);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DENY broker-1 ALL *", "DENY a* ALL *", "DENY app READ @", "DENY app READ a*b"})
+    void shouldRefuseAnEntryThatCouldNeverApply(String text) {
+        assertThatThrownBy(() -> acl(text)).isInstanceOf(IllegalArgumentException.class);
+    }
+}

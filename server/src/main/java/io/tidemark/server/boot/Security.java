@@ -1,0 +1,90 @@
+package io.tidemark.server.boot;
+
+import io.tidemark.client.tls.Credentials;
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.SecurityConfig;
+import io.tidemark.model.Acl;
+import io.tidemark.model.AclPolicy;
+import io.tidemark.server.rpc.ListenerGuard;
+import io.tidemark.server.security.BrokerCredentials;
+import io.tidemark.server.security.Refusals;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** This broker's credentials and the cluster's ACLs, both kept current until the foundation and the session close. */
+final class Security {
+    private static final Duration ACL_PATIENCE = Duration.ofSeconds(60);
+
+    private final SecurityConfig config;
+    private final Foundation foundation;
+    private final Optional<BrokerCredentials> credentials;
+    private final CountDownLatch aclsRead = new CountDownLatch(1);
+    private volatile AclPolicy policy;
+
+    Security(BrokerConfig broker, Foundation foundation) throws StartFailure {
+        this.config = broker.security();
+        this.foundation = foundation;
+        this.policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), List.of());
+        this.credentials = readFiles(broker);
+        credentials.ifPresent(own -> {
+            own.meter(foundation.registry());
+            foundation.loops().open("tls-reload").scheduleEvery(config.reloadInterval(), own::reload);
+        });
+    }
+
+    /** Those for ZooKeeper too, whose client would only try in vain. */
+    static Optional<BrokerCredentials> readFiles(BrokerConfig broker) throws StartFailure {
+        SecurityConfig config = broker.security();
+        try {
+            if (config.zooKeeperTls().isPresent()) {
+                Credentials.read(config.zooKeeperTls().get());
+            }
+            return config.tls().isPresent()
+                    ? Optional.of(new BrokerCredentials(config.tls().get(), broker.brokerId()))
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw new StartFailure(ExitStatus.CONFIGURATION, "cannot use TLS: " + e.getMessage());
+        }
+    }
+
+    void adopt(List<Acl> acls) {
+        policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), acls);
+        aclsRead.countDown();
+    }
+
+    /** Before the listeners open: a refusal is final for a client, so none may come from ACLs that are not read yet. */
+    void awaitAcls() throws StartFailure, InterruptedException {
+        if (config.aclsEnforced() && !aclsRead.await(ACL_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            throw new StartFailure(
+                    ExitStatus.FAILED, "cannot read the ACLs in ZooKeeper within " + ACL_PATIENCE.toSeconds() + " s");
+        }
+    }
+
+    AclPolicy policy() {
+        return policy;
+    }
+
+    /** Empty for plaintext, as are the guards. */
+    Optional<Supplier<Credentials>> credentials() {
+        return credentials.map(own -> own);
+    }
+
+    Optional<ListenerGuard> clientGuard() {
+        return credentials.map(own -> config.mutual()
+                ? ListenerGuard.ofClients(own, this::policy, refusals("clients"))
+                : ListenerGuard.ofAnonymousClients(own, refusals("clients")));
+    }
+
+    Optional<ListenerGuard> peerGuard() {
+        return credentials.map(own -> ListenerGuard.ofPeers(own, refusals("peers")));
+    }
+
+    private Refusals refusals(String listener) {
+        return new Refusals(listener, foundation.registry(), foundation.clock());
+    }
+}

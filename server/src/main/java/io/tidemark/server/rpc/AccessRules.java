@@ -1,0 +1,163 @@
+package io.tidemark.server.rpc;
+
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.health.v1.HealthGrpc;
+import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
+import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
+import io.tidemark.wire.internal.v1.BrokerCommandServiceGrpc;
+import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
+import io.tidemark.wire.internal.v1.ControllerServiceGrpc;
+import io.tidemark.wire.internal.v1.LeaderServiceGrpc;
+import io.tidemark.wire.internal.v1.ProposeIsrRequest;
+import io.tidemark.wire.internal.v1.PushRequest;
+import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
+import io.tidemark.wire.internal.v1.ReplicaFetchServiceGrpc;
+import io.tidemark.wire.internal.v1.ReportDamageRequest;
+import io.tidemark.wire.v1.AclServiceGrpc;
+import io.tidemark.wire.v1.AddPartitionsRequest;
+import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AlterTopicRequest;
+import io.tidemark.wire.v1.CreateTopicRequest;
+import io.tidemark.wire.v1.DeleteTopicRequest;
+import io.tidemark.wire.v1.FetchServiceGrpc;
+import io.tidemark.wire.v1.MetadataServiceGrpc;
+import io.tidemark.wire.v1.PlainServiceGrpc;
+import io.tidemark.wire.v1.ProduceServiceGrpc;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+
+/**
+ * What each rpc of one listener demands of an authenticated caller, checked for every message before the service sees it. An rpc
+ * without a rule is refused.
+ */
+final class AccessRules implements ServerInterceptor {
+    private final Map<String, Rule<?>> rules = new HashMap<>();
+
+    @FunctionalInterface
+    private interface Rule<Q> {
+        Optional<String> refusal(Caller caller, Q request);
+    }
+
+    private AccessRules() {
+        open(HealthGrpc.getServiceDescriptor().getMethods());
+    }
+
+    /** What passes here goes on to other brokers in this broker's name. */
+    static AccessRules ofClients() {
+        AccessRules all = new AccessRules();
+        // These services ask the Caller for each partition or record, so that a refusal takes nothing else with it.
+        all.open(List.of(
+                ProduceServiceGrpc.getProduceMethod(),
+                FetchServiceGrpc.getFetchMethod(),
+                PlainServiceGrpc.getPublishMethod(),
+                PlainServiceGrpc.getPublishStreamMethod(),
+                PlainServiceGrpc.getSubscribeMethod()));
+        all.rule(ProduceServiceGrpc.getInitProducerIdMethod(), (caller, request) -> caller.refusalOfStranger());
+        all.rule(MetadataServiceGrpc.getMetadataMethod(), (caller, request) -> caller.refusalOfStranger());
+        all.rule(
+                FetchServiceGrpc.getListOffsetsMethod(),
+                (caller, request) -> request.getPartitionsList().stream()
+                        .flatMap(part -> caller.refusal(Operation.DESCRIBE, part.getTopic()).stream())
+                        .findFirst());
+        all.rule(
+                MetadataServiceGrpc.getDescribeConfigsMethod(),
+                (caller, request) -> request.getTopic().isEmpty()
+                        ? caller.refusal(Access.toCluster(Operation.DESCRIBE))
+                        : caller.refusal(Operation.DESCRIBE, request.getTopic()));
+        all.adminCalls();
+        return all;
+    }
+
+    private void adminCalls() {
+        topic(AdminServiceGrpc.getCreateTopicMethod(), Operation.CREATE, CreateTopicRequest::getName);
+        topic(AdminServiceGrpc.getAddPartitionsMethod(), Operation.ALTER, AddPartitionsRequest::getName);
+        topic(AdminServiceGrpc.getAlterTopicMethod(), Operation.ALTER, AlterTopicRequest::getName);
+        topic(AdminServiceGrpc.getDeleteTopicMethod(), Operation.DELETE, DeleteTopicRequest::getName);
+        topic(
+                AdminServiceGrpc.getDeleteRecordsMethod(),
+                Operation.DELETE,
+                request -> request.getPartition().getTopic());
+        cluster(AdminServiceGrpc.getDescribeReplicasMethod(), Operation.DESCRIBE);
+        cluster(AdminServiceGrpc.getListReassignmentsMethod(), Operation.DESCRIBE);
+        cluster(AdminServiceGrpc.getDescribeBrokersMethod(), Operation.DESCRIBE);
+        cluster(AdminServiceGrpc.getCheckStopMethod(), Operation.DESCRIBE);
+        cluster(AdminServiceGrpc.getTransferLeaderMethod(), Operation.ALTER);
+        cluster(AdminServiceGrpc.getElectLeadersMethod(), Operation.ALTER);
+        cluster(AdminServiceGrpc.getStartReassignmentMethod(), Operation.ALTER);
+        cluster(AdminServiceGrpc.getAlterReassignmentMethod(), Operation.ALTER);
+        cluster(AdminServiceGrpc.getAlterBrokerMethod(), Operation.ALTER);
+        cluster(AdminServiceGrpc.getResignControllerMethod(), Operation.ALTER);
+        cluster(AdminServiceGrpc.getAlterBrokerConfigsMethod(), Operation.ALTER);
+        cluster(AclServiceGrpc.getDescribeAclsMethod(), Operation.DESCRIBE);
+        cluster(AclServiceGrpc.getAlterAclsMethod(), Operation.ALL);
+    }
+
+    /** Only brokers get this far; a message that names its sender must name the one of the certificate. */
+    static AccessRules ofPeers() {
+        AccessRules all = new AccessRules();
+        all.sender(ReplicaFetchServiceGrpc.getReplicaFetchMethod(), ReplicaFetchRequest::getFollowerId);
+        all.sender(BrokerCommandServiceGrpc.getPushMethod(), PushRequest::getControllerId);
+        all.sender(ControllerServiceGrpc.getProposeIsrMethod(), ProposeIsrRequest::getBrokerId);
+        all.sender(ControllerServiceGrpc.getReportDamageMethod(), ReportDamageRequest::getBrokerId);
+        all.sender(ControllerServiceGrpc.getControlledShutdownMethod(), ControlledShutdownRequest::getBrokerId);
+        all.sender(ControllerServiceGrpc.getAllocateProducerIdsMethod(), AllocateProducerIdsRequest::getBrokerId);
+        all.open(List.of(
+                BrokerCommandServiceGrpc.getIdentifyMethod(),
+                BrokerCommandServiceGrpc.getProbePeerMethod(),
+                BrokerCommandServiceGrpc.getDescribeLogEndsMethod(),
+                LeaderServiceGrpc.getDeleteRecordsMethod()));
+        all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
+        return all;
+    }
+
+    private <Q> void rule(MethodDescriptor<Q, ?> method, Rule<Q> rule) {
+        rules.put(method.getFullMethodName(), rule);
+    }
+
+    private void open(Collection<MethodDescriptor<?, ?>> methods) {
+        methods.forEach(method -> rule(method, (caller, request) -> Optional.empty()));
+    }
+
+    private <Q> void topic(MethodDescriptor<Q, ?> method, Operation operation, Function<Q, String> topic) {
+        rule(method, (caller, request) -> caller.refusal(operation, topic.apply(request)));
+    }
+
+    private void cluster(MethodDescriptor<?, ?> method, Operation operation) {
+        rule(method, (caller, request) -> caller.refusal(Access.toCluster(operation)));
+    }
+
+    private <Q> void sender(MethodDescriptor<Q, ?> method, ToIntFunction<Q> brokerId) {
+        rule(method, (caller, request) -> caller.refusalToSpeakFor(brokerId.applyAsInt(request)));
+    }
+
+    /** A refusal is thrown, and {@link UnreadableMessages} ends the call with it. */
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String name = call.getMethodDescriptor().getFullMethodName();
+        @SuppressWarnings("unchecked") // each rule is filed under the method whose requests it takes
+        Rule<Q> rule = (Rule<Q>) rules.getOrDefault(name, (who, request) -> who.refuse(name + " has no rule"));
+        Caller caller = Caller.current();
+        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            @Override
+            public void onMessage(Q request) {
+                Optional<String> refusal = rule.refusal(caller, request);
+                if (refusal.isPresent()) {
+                    throw Errors.unauthorized(refusal.get());
+                }
+                super.onMessage(request);
+            }
+        };
+    }
+}
