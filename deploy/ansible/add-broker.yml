@@ -1,0 +1,39 @@
+# -e broker=HOST: installs a host that is new in the group "brokers", and moves its share of the replicas to it.
+- name: Check the argument
+  hosts: brokers
+  tasks:
+    - name: Require a broker of the inventory
+      ansible.builtin.assert:
+        that: broker | default('') in groups.brokers
+        fail_msg: name a host of the group "brokers" with -e broker=HOST
+        quiet: true
+
+- name: Add the broker
+  hosts: "{{ broker | default([]) }}"
+  serial: 1
+  become: true
+  tasks:
+    - name: Install
+      ansible.builtin.import_role: {name: common, tasks_from: install}
+
+    - name: Set up
+      ansible.builtin.import_role: {name: tidemark, tasks_from: main}
+
+    - name: Plan the moves
+      ansible.builtin.command: "{{ tidemark_admin }} reassign plan add-broker {{ tidemark_broker_id }} -f /run/tidemark-plan.json"
+      changed_when: false
+
+    - name: Move the replicas
+      ansible.builtin.command: "{{ tidemark_admin }} reassign apply -f /run/tidemark-plan.json --throttle {{ tidemark_throttle }} --yes --wait"
+      changed_when: true
+
+    - name: Watch the cluster
+      ansible.builtin.import_role: {name: tidemark, tasks_from: healthy}
+
+- name: Monitor the broker
+  hosts: monitoring
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Name the targets
+      ansible.builtin.import_role: {name: monitoring, tasks_from: targets}

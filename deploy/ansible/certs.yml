@@ -1,0 +1,52 @@
+# Renews the certificates of all hosts under the same authority. Brokers load theirs while they run; ZooKeeper is restarted.
+- name: Renew the certificates of the brokers
+  hosts: brokers
+  serial: 1
+  become: true
+  vars:
+    renew: true
+  tasks:
+    - name: Renew
+      ansible.builtin.import_role: {name: tidemark, tasks_from: certificates}
+
+    - name: Wait until both listeners show the new certificate
+      ansible.builtin.shell:
+        executable: /bin/bash
+        chdir: /etc/tidemark/tls
+        cmd: |
+          set -eo pipefail
+          pem=broker-{{ tidemark_broker_id }}.pem
+          for port in 9092 9093; do
+            timeout 10 openssl s_client -connect {{ inventory_hostname }}:$port -alpn h2 -cert $pem </dev/null |
+              grep -aF -- "$(openssl x509 -in $pem | sed -n 2p)"
+          done
+      register: shown
+      until: shown.rc == 0
+      retries: "{{ tidemark_gate_retries }}"
+      delay: 3
+      changed_when: false
+      when: tidemark_tls | bool
+
+    - name: Watch the cluster
+      ansible.builtin.import_role: {name: tidemark, tasks_from: healthy}
+
+- name: Order the members of ZooKeeper
+  hosts: zookeeper
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Order
+      ansible.builtin.import_role: {name: zookeeper, tasks_from: order}
+
+- name: Renew the certificates of ZooKeeper
+  hosts: zookeeper_down:zookeeper_follower:zookeeper
+  serial: 1
+  become: true
+  vars:
+    renew: true
+  tasks:
+    - name: Renew
+      ansible.builtin.import_role: {name: zookeeper, tasks_from: certificate}
+
+    - name: Restart
+      ansible.builtin.import_role: {name: zookeeper, tasks_from: restart}

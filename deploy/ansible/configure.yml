@@ -1,0 +1,38 @@
+# Applies the inventory's settings, one host at a time. Restarts only what runs with older files than its host has.
+- name: Order the members of ZooKeeper
+  hosts: zookeeper
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Order
+      ansible.builtin.import_role: {name: zookeeper, tasks_from: order}
+
+- name: Configure ZooKeeper
+  hosts: zookeeper_down:zookeeper_follower:zookeeper
+  serial: 1
+  become: true
+  tasks:
+    - name: Configure
+      ansible.builtin.import_role: {name: zookeeper, tasks_from: configure}
+
+    - name: Restart
+      ansible.builtin.import_role: {name: zookeeper, tasks_from: restart}
+
+- name: Order the brokers
+  hosts: brokers
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Order
+      ansible.builtin.import_role: {name: tidemark, tasks_from: order}
+
+- name: Configure the brokers
+  hosts: brokers_down:brokers_unfinished:brokers
+  serial: 1
+  become: true
+  tasks:
+    - name: Configure
+      ansible.builtin.import_role: {name: tidemark, tasks_from: configure}
+
+    - name: Restart
+      ansible.builtin.import_role: {name: tidemark, tasks_from: restart}

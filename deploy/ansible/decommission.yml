@@ -1,0 +1,59 @@
+# -e broker=HOST: moves all replicas off a broker, stops it and retires its id for good. Then take the host out of the inventory.
+- name: Check the argument
+  hosts: brokers
+  tasks:
+    - name: Require a broker of the inventory
+      ansible.builtin.assert:
+        that: broker | default('') in groups.brokers
+        fail_msg: name a host of the group "brokers" with -e broker=HOST
+        quiet: true
+
+- name: Retire the broker, from one that stays
+  hosts: "{{ (groups.brokers | default([]) | reject('==', broker | default('')) | list)[:1] }}"
+  serial: 1
+  become: true
+  roles: [common]
+  vars:
+    retired_id: "{{ hostvars[broker].tidemark_broker_id }}"
+  tasks:
+    - name: Move the replicas
+      ansible.builtin.command: "{{ tidemark_admin }} broker decommission {{ retired_id }} --throttle {{ tidemark_throttle }} --yes --wait"
+      changed_when: true
+
+    # The host may be gone. If it is only cut off and its broker runs, the removal is refused.
+    - name: Stop the broker
+      ansible.builtin.systemd:
+        name: tidemark
+        enabled: false
+        state: stopped
+      delegate_to: "{{ broker }}"
+      ignore_unreachable: true
+
+    - name: Retire the id
+      ansible.builtin.command: "{{ tidemark_admin }} broker remove {{ retired_id }} --yes"
+      register: removed
+      until: removed.rc == 0
+      retries: 10
+      delay: 3
+      changed_when: true
+
+    - name: Delete the broker's secrets
+      ansible.builtin.file:
+        path: /etc/tidemark/{{ item }}
+        state: absent
+      loop: [zookeeper.digest, tls/admin.pem, "tls/broker-{{ retired_id }}.pem"]
+      delegate_to: "{{ broker }}"
+      ignore_unreachable: true
+
+    - name: Watch the cluster
+      ansible.builtin.import_role: {name: tidemark, tasks_from: healthy}
+
+- name: Stop monitoring the broker
+  hosts: monitoring
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Name the targets
+      ansible.builtin.import_role: {name: monitoring, tasks_from: targets}
+      vars:
+        retired: "{{ broker }}"

@@ -1,0 +1,34 @@
+# Required: tidemark_version; for each host tidemark_broker_id or zookeeper_id.
+# Hosts and clients reach a host by its name in the inventory; ansible_host may name another address for ssh.
+
+# On the operator's machine.
+tidemark_tarball: "{{ playbook_dir }}/../target/tidemark-{{ tidemark_version }}.tar.gz"
+tidemark_secrets_dir: "{{ inventory_dir }}/secrets"
+tidemark_backup_dir: "{{ inventory_dir }}/backups"
+tidemark_certs_script: "{{ playbook_dir }}/../src/main/dist/bin/certs.sh"
+
+# These two cannot be changed in a running cluster. The name is the chroot in ZooKeeper and the label in Prometheus.
+tidemark_cluster: tidemark
+# Mutual TLS for clients, brokers and ZooKeeper, with ACLs; else plaintext, open to all.
+tidemark_tls: true
+tidemark_certificate_days: 365
+
+tidemark_prefix: /opt/tidemark
+tidemark_packages: [openjdk-17-jre-headless, openssl]
+tidemark_update_apt_cache: true
+
+tidemark_bind_address: 0.0.0.0
+tidemark_rack: ""
+tidemark_log_dirs: [/var/lib/tidemark/data]
+# Further keys of server.properties; they win over the template's.
+tidemark_settings: {}
+tidemark_heap: 4g
+tidemark_jvm_flags: ""
+zookeeper_heap: 1g
+zookeeper_jvm_flags: ""
+
+# Seconds for each gate of a restart, and good health checks in a row, a second apart, before the next broker's turn.
+tidemark_gate_timeout: 600
+tidemark_health_checks: 10
+# What each broker may send, and receive, per second for replicas that move.
+tidemark_throttle: 50MB

@@ -1,0 +1,26 @@
+# Gives the host the certificate that "certs.sh KIND DIR ARGUMENTS" writes to NAME.pem, for the group that reads it.
+# "authority" is the subdirectory of the authority that signs; empty for the cluster's.
+- name: Issue a certificate
+  ansible.builtin.command:
+    argv: "{{ [tidemark_certs_script, certificate.kind, tidemark_secrets_dir ~ authority] + certificate.arguments }}"
+    creates: "{{ omit if renew | default(false) else tidemark_secrets_dir ~ authority ~ '/' ~ certificate.name ~ '.pem' }}"
+  environment:
+    DAYS: "{{ tidemark_certificate_days }}"
+  delegate_to: localhost
+  become: false
+  throttle: 1
+
+- name: Install the certificate
+  ansible.builtin.copy:
+    src: "{{ tidemark_secrets_dir ~ authority }}/{{ item.file }}"
+    dest: /etc/tidemark/tls{{ authority }}/
+    owner: root
+    group: "{{ item.group }}"
+    mode: "{{ item.mode }}"
+    directory_mode: "0755"
+  diff: false
+  loop:
+    - {file: ca.crt, group: root, mode: "0644"}
+    - {file: "{{ certificate.name }}.pem", group: "{{ certificate.group }}", mode: "0640"}
+  loop_control:
+    label: "{{ item.file }}"

@@ -1,0 +1,23 @@
+- name: Install Prometheus
+  ansible.builtin.apt:
+    name: prometheus
+    install_recommends: false
+    update_cache: "{{ tidemark_update_apt_cache }}"
+
+- name: Install the scrape configuration and the alerts
+  ansible.builtin.copy:
+    src: "{{ playbook_dir }}/../src/main/dist/share/monitoring/{{ item }}"
+    dest: /etc/prometheus/
+    mode: "0644"
+    backup: true
+  loop: [alerts.yml, prometheus.yml]
+  notify: Restart Prometheus
+
+- name: Create the directory of targets
+  ansible.builtin.file:
+    path: /etc/prometheus/targets
+    state: directory
+    mode: "0755"
+
+- name: Name the targets
+  ansible.builtin.import_tasks: targets.yml

@@ -1,0 +1,10 @@
+- name: Tell Prometheus the hosts
+  ansible.builtin.template:
+    src: targets.j2
+    dest: /etc/prometheus/targets/{{ item.job }}.yml
+    mode: "0644"
+  loop:
+    - {job: tidemark, group: brokers, port: 9094}
+    - {job: zookeeper, group: zookeeper, port: 7000}
+  loop_control:
+    label: "{{ item.job }}"

@@ -1,0 +1,15 @@
+- name: Provide the broker's and the administrator's certificate
+  ansible.builtin.include_role:
+    name: common
+    tasks_from: certificate
+  vars:
+    authority: ""
+  loop:
+    - kind: broker
+      name: broker-{{ tidemark_broker_id }}
+      arguments: ["{{ tidemark_broker_id }}", "{{ inventory_hostname }}"]
+      group: tidemark
+    - {kind: client, name: admin, arguments: [admin], group: root}
+  loop_control:
+    loop_var: certificate
+  when: tidemark_tls | bool

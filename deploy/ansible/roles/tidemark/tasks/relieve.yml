@@ -1,0 +1,30 @@
+- name: Ask the controller
+  ansible.builtin.import_tasks: can-stop.yml
+
+- name: List the brokers
+  ansible.builtin.command: "{{ tidemark_admin }} broker list -o json"
+  register: listed
+  changed_when: false
+  check_mode: false
+
+- name: Move the broker's work to the others
+  vars:
+    entry: "{{ listed.stdout | from_json | selectattr('id', '==', tidemark_broker_id | int) | first | default({}) }}"
+  when: entry.id is defined
+  block:
+    # The file tells this drain from an operator's, which outlasts the restart.
+    - name: Drain the broker
+      ansible.builtin.shell: >-
+        touch /var/lib/tidemark-restart-unfinished &&
+        {{ tidemark_admin }} broker drain {{ tidemark_broker_id }} --wait --timeout {{ tidemark_gate_timeout }}
+      when: not entry.drained
+      changed_when: true
+
+    - name: Have another broker become the controller
+      ansible.builtin.command: "{{ tidemark_admin }} cluster controller resign --timeout {{ tidemark_gate_timeout }}"
+      when: entry.controller and groups.brokers | length > 1
+      changed_when: true
+
+# Time has passed; and of two runs that began at once, each now sees the other's drain.
+- name: Ask the controller again
+  ansible.builtin.import_tasks: can-stop.yml

@@ -1,0 +1,7 @@
+- name: Survey the broker
+  ansible.builtin.import_role:
+    name: common
+    tasks_from: survey
+  vars:
+    unit: tidemark
+    read_at_start: [/etc/tidemark/server.properties, /etc/tidemark/tidemark.env, /etc/systemd/system/tidemark.service.d/*]

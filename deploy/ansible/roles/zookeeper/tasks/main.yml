@@ -1,0 +1,15 @@
+- name: Provide the certificate
+  ansible.builtin.import_tasks: certificate.yml
+
+- name: Configure the member
+  ansible.builtin.import_tasks: configure.yml
+
+- name: Start the member and its daily backup
+  ansible.builtin.systemd:
+    name: "{{ item }}"
+    enabled: true
+    state: started
+  loop: [zookeeper.service, zookeeper-backup.timer]
+
+- name: Wait for the member
+  ansible.builtin.import_tasks: serving.yml

@@ -1,0 +1,51 @@
+# Brings all hosts to tidemark_version, one at a time: brokers, then ZooKeeper.
+- name: Copy the version to all hosts
+  hosts: zookeeper:brokers
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Copy
+      ansible.builtin.import_role: {name: common, tasks_from: stage}
+
+    - name: Have the version check the broker's settings
+      ansible.builtin.command: "{{ tidemark_release }}/bin/tidemark-server --check-config --config /etc/tidemark/server.properties"
+      changed_when: false
+      when: "'brokers' in group_names"
+
+- name: Order the brokers
+  hosts: brokers
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Order
+      ansible.builtin.import_role: {name: tidemark, tasks_from: order}
+
+- name: Switch the brokers
+  hosts: brokers_down:brokers_unfinished:brokers
+  serial: 1
+  become: true
+  tasks:
+    - name: Switch
+      ansible.builtin.import_role: {name: common, tasks_from: switch}
+
+    - name: Restart
+      ansible.builtin.import_role: {name: tidemark, tasks_from: restart}
+
+- name: Order the members of ZooKeeper
+  hosts: zookeeper
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Order
+      ansible.builtin.import_role: {name: zookeeper, tasks_from: order}
+
+- name: Switch ZooKeeper
+  hosts: zookeeper_down:zookeeper_follower:zookeeper
+  serial: 1
+  become: true
+  tasks:
+    - name: Switch
+      ansible.builtin.import_role: {name: common, tasks_from: switch}
+
+    - name: Restart
+      ansible.builtin.import_role: {name: zookeeper, tasks_from: restart}
