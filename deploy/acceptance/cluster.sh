@@ -39,10 +39,38 @@ count() {
   done
 }
 
-has_consumed_all() { [ "$(wc -l <"$work/consumed")" -ge "$(wc -l <"$work/produced")" ]; }
+has_consumed() { [ "$(wc -l <"$work/consumed")" -ge "$1" ]; }
 
 # holds QUERY: whether Prometheus finds anything.
 holds() { curl -sS --noproxy '*' zk1:9090/api/v1/query --data-urlencode "query=$1" | grep '"value"' >/dev/null; }
+
+# expect_alert NAME STATE [HOST]
+expect_alert() {
+  expect "$1 is $2${3:+ for $3}" 0 "$(status_of await 180 holds "ALERTS{alertname='$1',alertstate='$2',instance=~'${3:-.*}:.*'}")"
+}
+
+# outage HOST...: power-off, the alerts, and the steps of their runbooks.
+outage() {
+  local host before
+  step "power-off of $*"
+  power_off "$@"
+  for host; do
+    if [[ $host = zk* ]]; then
+      expect_alert ZooKeeperDown firing "$host"
+    else
+      expect_alert TidemarkBrokerDown firing "$host"
+      expect_alert TidemarkBrokerMissing firing
+      # It fires after five minutes.
+      expect_alert TidemarkUnderReplicated pending
+    fi
+  done
+  before=$(wc -l <"$work/produced")
+  expect "the application goes on meanwhile" 0 "$(status_of await 60 has_consumed "$before")"
+  power_on "$@"
+  expect "healthy after power-on" healthy "$(tidemark cluster health --wait-healthy --timeout 180 2>>"$logs/health.log" | sed -n 1p)"
+  expect "the alerts are over" 0 "$(status_of await 180 holds \
+    'absent(ALERTS{alertname=~"ZooKeeper(Down|QuorumLost)|Tidemark(BrokerDown|BrokerMissing|UnderReplicated)"})')"
+}
 
 cat >"$work/inventory.ini" <<END
 [monitoring]
@@ -114,10 +142,14 @@ step backup-zk.yml
 play backup-zk
 expect "three archives are fetched" 3 "$(find "$work/backups" -name '*.tar.gz' | wc -l)"
 
+outage broker4
+outage zk2
+outage "broker$(tidemark cluster controller show -o name)" zk3
+
 step "what the application saw"
 touch "$work/stop"
 wait "$producer" || fail "the producer: $(cat "$logs/producer.log")"
-await 60 has_consumed_all || fail "the consumer lacks records: $(cat "$logs/consumer.log")"
+await 60 has_consumed "$(wc -l <"$work/produced")" || fail "the consumer lacks records: $(cat "$logs/consumer.log")"
 cat "$logs"/{producer,consumer}.log
 expect "the consumer got each record once" "$(cksum <"$work/produced")" "$(sort -n "$work/consumed" | cksum)"
 expect "the log holds each record once" "$(cksum <"$work/produced")" "$(tidemark consume numbers -o start -e | sort -n | cksum)"

@@ -46,12 +46,15 @@ isolate() {
 
 clean_up() {
   trap '' INT TERM
-  if [ -d "$cgroup" ]; then
-    echo 1 >"$cgroup/cgroup.kill"
-    await 60 grep -q 'populated 0' "$cgroup/cgroup.events"
-    find "$cgroup" -depth -type d -delete
-  fi
+  [ ! -d "$cgroup" ] || remove_cgroup "$cgroup"
   rm -rf --one-file-system "$work"
+}
+
+# Kills its processes.
+remove_cgroup() {
+  echo 1 >"$1/cgroup.kill"
+  await 60 grep -q 'populated 0' "$1/cgroup.events"
+  find "$1" -depth -type d -delete
 }
 
 # await SECONDS COMMAND...: until the command succeeds; only the last attempt is heard.
@@ -77,7 +80,7 @@ make_network() {
   ip address add "$subnet.1/24" dev switch
   ssh-keygen -q -t ed25519 -N '' -f "$work/key"
   echo "* $(cat "$image/etc/ssh/ssh_host_ed25519_key.pub")" >"$work/known_hosts"
-  printf '%s\n' 'User root' 'BatchMode yes' "IdentityFile $work/key" "UserKnownHostsFile $work/known_hosts" \
+  printf '%s\n' 'User root' 'BatchMode yes' 'ConnectTimeout 10' "IdentityFile $work/key" "UserKnownHostsFile $work/known_hosts" \
     'ControlMaster auto' 'ControlPersist 1h' 'ControlPath /run/ssh-%h' >"$work/ssh_config"
 }
 
@@ -86,17 +89,37 @@ boot() {
   local host
   for host; do
     plug "$host"
-    mkdir -p "$work/$host"/{upper,work,root} "/sys/fs/cgroup/$host"
+    mkdir -p "$work/$host"/{upper,work,root}
     mount -t overlay overlay -o "lowerdir=$image,upperdir=$work/$host/upper,workdir=$work/$host/work" "$work/$host/root"
     install -D -m 600 "$work/key.pub" "$work/$host/root/root/.ssh/authorized_keys"
     echo "$host" >"$work/$host/root/etc/hostname"
+  done
+  power_on "$@"
+}
+
+power_on() {
+  local host
+  for host; do
+    mkdir "/sys/fs/cgroup/$host"
+    ip link set "$host" master switch
     (
       echo "$BASHPID" >"/sys/fs/cgroup/$host/cgroup.procs"
       exec systemd-nspawn --boot --directory "$work/$host/root" --machine "$host" --register=no --keep-unit --link-journal=no \
         --resolv-conf=off --bind-ro "$work/hosts:/etc/hosts" --network-namespace-path "/run/netns/$host"
-    ) >"$work/$host/console.log" 2>&1 &
+    ) >>"$work/$host/console.log" 2>&1 &
+    disown
   done
   for host; do await 90 on "$host" true; done
+}
+
+# The cable goes first: a machine without power closes no connection. What it had in the page cache survives here.
+power_off() {
+  local host
+  for host; do
+    on -q -O exit "$host"
+    ip link set "$host" nomaster
+    remove_cgroup "/sys/fs/cgroup/$host"
+  done
 }
 
 plug() {
@@ -104,7 +127,7 @@ plug() {
   address=$subnet.$(wc -l <"$work/hosts")
   echo "$address $1" >>"$work/hosts"
   ip netns add "$1"
-  ip link add "$1" master switch up type veth peer name eth0 netns "$1"
+  ip link add "$1" up type veth peer name eth0 netns "$1"
   ip -n "$1" address add "$address/24" dev eth0
   ip -n "$1" link set eth0 up
   ip -n "$1" link set lo up
