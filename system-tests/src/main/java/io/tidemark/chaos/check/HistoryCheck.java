@@ -9,6 +9,7 @@ import io.tidemark.checker.AnomalyKind;
 import io.tidemark.checker.CheckOptions;
 import io.tidemark.checker.Checker;
 import io.tidemark.checker.KindFindings;
+import io.tidemark.checker.Standing;
 import io.tidemark.history.Action;
 import io.tidemark.history.Action.Transfer;
 import io.tidemark.history.History;
@@ -17,13 +18,13 @@ import io.tidemark.history.Phase;
 import io.tidemark.history.SendMode;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Holds the history to the run's promises, with the checker of docs/histories.md. Pure. */
 final class HistoryCheck {
@@ -63,11 +64,7 @@ final class HistoryCheck {
         List<Finding> findings = new ArrayList<>();
         for (KindFindings found : Checker.check(promised, CheckOptions.STRICT).found()) {
             AnomalyKind kind = found.kind();
-            List<Example> examples = found.cases().stream()
-                    .sorted(Comparator.comparing(AnomalyCase::standing))
-                    .limit(Finding.MAX_EXAMPLES)
-                    .map(text::example)
-                    .toList();
+            List<Example> examples = spread(found.cases()).map(text::example).toList();
             if (timed.isFinished() || !UNREAD.contains(kind)) {
                 findings.add(
                         new Finding(kind.label(), kind.meaning(), found.badCount(), found.reportedCount(), examples)
@@ -81,6 +78,15 @@ final class HistoryCheck {
         findings.add(noted(Recording.CLIENT_ERROR, "a client threw an exception that its interface does not name"));
         findings.add(noted(Recording.EXPECTATION_FAILED, "the scenario did not see what it expects"));
         return findings;
+    }
+
+    /** A few of the gravest cases, evenly from the first to the last: where a loss ends often tells what caused it. */
+    private static Stream<AnomalyCase> spread(List<AnomalyCase> cases) {
+        List<AnomalyCase> bad =
+                cases.stream().filter(found -> found.standing() == Standing.BAD).toList();
+        List<AnomalyCase> gravest = bad.isEmpty() ? cases : bad;
+        int count = Math.min(gravest.size(), Finding.MAX_EXAMPLES);
+        return IntStream.range(0, count).mapToObj(i -> gravest.get(i * (gravest.size() - 1) / Math.max(1, count - 1)));
     }
 
     private Operation asPromised(Operation operation) {

@@ -107,10 +107,10 @@ final class Chart {
                 + (top + ROW) + "'>\n" + body + "</svg>\n";
     }
 
-    /** The least of 1, 2, 5, 10, 20, ... that is not below the value. */
+    /** The least of 1, 2, 3, 5, 10, 20, ... that is not below the value. */
     static long roundUp(double value) {
         return LongStream.iterate(1, power -> power * 10)
-                .flatMap(power -> LongStream.of(power, 2 * power, 5 * power))
+                .flatMap(power -> LongStream.of(power, 2 * power, 3 * power, 5 * power))
                 .filter(round -> round >= value)
                 .findFirst()
                 .orElseThrow();

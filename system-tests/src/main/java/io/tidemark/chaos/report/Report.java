@@ -127,7 +127,8 @@ public final class Report {
                 verdict.findings().isEmpty()
                         ? "None."
                         : "Illegal ones fail the run. Allowed ones follow from a fault or a client's choice, such as acks=1. "
-                                + "7@3 is the record with value 7 at offset 3; op, writer and reader are indexes in history.jsonl.");
+                                + "7@3 is the record with value 7 at offset 3; op, writer and reader are indexes in history.jsonl. "
+                                + "A lost record has the time at which it was written or read: any later fault may be the cause.");
         // Only the first is unfolded: one loss usually shows as many kinds.
         String state = " open";
         for (Finding finding : verdict.findings()) {
@@ -152,7 +153,7 @@ public final class Report {
                     .filter(fault -> fault.beganNanos() - NEARBY_NANOS <= timeNanos
                             && timeNanos <= fault.healedNanos() + NEARBY_NANOS)
                     .limit(MAX_FAULTS_NEARBY)
-                    .map(fault -> fault.nemesis() + " " + fault.hosts())
+                    .map(fault -> fault.nemesis() + hosts(fault))
                     .collect(Collectors.joining(", "));
             add("span", "at " + Html.time(timeNanos) + (nearby.isEmpty() ? "" : ", near " + nearby));
         }
@@ -180,7 +181,7 @@ public final class Report {
                     Outage.text(outage.nextAckMs()),
                     Outage.text(outage.longestGapMs()),
                     fault.nemesis(),
-                    fault.hosts() + " " + fault.detail()));
+                    hosts(fault) + " " + fault.detail()));
         }
         page.append(Html.table(List.of("from", "to", "next ack", "longest gap", "fault", "hosts and detail"), rows));
         if (rows.size() < faults.size()) {
@@ -196,6 +197,10 @@ public final class Report {
         run.workload().topicConfigs().forEach((key, value) -> rows.add(List.of("topic " + key, value)));
         run.settings().forEach((key, value) -> rows.add(List.of(key, value)));
         page.append(Html.table(List.of("setting", "value"), rows));
+    }
+
+    private static String hosts(FaultSpan fault) {
+        return fault.hosts().isEmpty() ? "" : " " + fault.hosts();
     }
 
     private void add(String element, String content) {

@@ -89,17 +89,20 @@ final class Timeline {
 
     private void throughput(List<Write> writes) {
         double[] answered = new double[chart.columns()];
+        double[] committed = new double[chart.columns()];
         double[] acknowledged = new double[chart.columns()];
         for (Write write : writes) {
             int column = chart.column(write.endedNanos());
             double perSecond = write.records() / chart.columnSeconds();
             answered[column] += write.acks() == SendMode.Acks.NONE ? 0 : perSecond;
+            committed[column] += write.isAcknowledged() && write.acks() == SendMode.Acks.ALL ? perSecond : 0;
             acknowledged[column] += write.isAcknowledged() ? perSecond : 0;
         }
         long half = Chart.roundUp(Arrays.stream(answered).max().orElse(0) / 2);
-        chart.heading("Records per second (blue: acknowledged, red: refused or outcome unknown)");
+        chart.heading("Records per second (dark: acks=all, light: acks=1, red: refused or outcome unknown)");
         chart.bars("bad", column -> answered[column] / (2 * half));
-        chart.bars("strong", column -> acknowledged[column] / (2 * half));
+        chart.bars("light", column -> acknowledged[column] / (2 * half));
+        chart.bars("strong", column -> committed[column] / (2 * half));
         chart.scale(List.of("0", Html.number(half), Html.number(2 * half)));
     }
 

@@ -68,6 +68,19 @@ final class RunCheckTest {
     }
 
     @Test
+    void shouldGiveExamplesFromBothEndsOfALoss() {
+        for (int i = 0; i < 30; i++) {
+            run.send();
+            run.loseLastRecord();
+        }
+        List<Finding.Example> examples = run.finish().findings().get(0).examples();
+
+        assertThat(examples).hasSize(10);
+        assertThat(examples.get(0).text()).contains("value 1,");
+        assertThat(examples.get(9).text()).contains("value 30,");
+    }
+
+    @Test
     void shouldMissAnAcknowledgedRecordOfAnOperationThatEndedUnknown() {
         run.send(SendMode.STRICT, Phase.INFO);
         run.send(SendMode.STRICT, Phase.INFO);
