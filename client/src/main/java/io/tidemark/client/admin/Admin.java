@@ -48,6 +48,7 @@ public final class Admin implements AutoCloseable {
 
     private final ClusterClient cluster;
     private final Duration timeout;
+
     private final Runnable releaseRuntime;
 
     /**
@@ -59,6 +60,7 @@ public final class Admin implements AutoCloseable {
     /** An admin on the given runtime; {@code releaseRuntime} is called once at the end of {@link #close}. */
     public Admin(Settings settings, ClientRuntime runtime, ClientTransport transport, Runnable releaseRuntime) {
         this.timeout = settings.timeout();
+
         this.releaseRuntime = releaseRuntime;
         this.cluster = new ClusterClient(
                 new ClusterClient.Settings(settings.bootstrap(), METADATA_MAX_AGE, RetryRules.DEFAULT),
@@ -370,23 +372,35 @@ public final class Admin implements AutoCloseable {
             long deadlineNs) {}
 
     private <T> void attempt(Attempt<T> each, int number) {
-        each.call()
-                .accept(
-                        cluster.any(),
-                        reply -> cluster.loop().execute(() -> {
-                            if (reply instanceof Reply.Value<T> answered) {
-                                each.future().complete(answered.value());
-                                return;
-                            }
-                            Reply.Failure<T> failure = (Reply.Failure<T>) reply;
-                            boolean again = each.kind().mayRepeatAfter(failure)
-                                    && each.deadlineNs() - cluster.clock().monotonicNs() > 0;
-                            if (again) {
-                                Duration pause = cluster.retries().pause(number, cluster.randomness());
-                                cluster.loop().schedule(pause, () -> attempt(each, number + 1));
-                            } else {
-                                each.future().completeExceptionally(failure.exception());
-                            }
-                        }));
+        Consumer<Reply<T>> answer = reply -> cluster.loop().execute(() -> onReply(each, number, reply));
+        List<Endpoint> addresses = cluster.inTurn();
+        if (addresses.size() == 1) {
+            each.call().accept(cluster.at(addresses.get(0)), answer);
+            return;
+        }
+        BrokerSearch search = new BrokerSearch(cluster, found -> {
+            if (found instanceof Reply.Value<BrokerConnection> broker) {
+                each.call().accept(broker.value(), answer);
+            } else if (found instanceof Reply.Failure<?> failure) {
+                answer.accept(Reply.failed(failure.error(), failure.message()));
+            }
+        });
+        search.ask(addresses);
+    }
+
+    private <T> void onReply(Attempt<T> each, int number, Reply<T> reply) {
+        if (reply instanceof Reply.Value<T> answered) {
+            each.future().complete(answered.value());
+            return;
+        }
+        Reply.Failure<T> failure = (Reply.Failure<T>) reply;
+        boolean again = each.kind().mayRepeatAfter(failure)
+                && each.deadlineNs() - cluster.clock().monotonicNs() > 0;
+        if (again) {
+            Duration pause = cluster.retries().pause(number, cluster.randomness());
+            cluster.loop().schedule(pause, () -> attempt(each, number + 1));
+        } else {
+            each.future().completeExceptionally(failure.exception());
+        }
     }
 }

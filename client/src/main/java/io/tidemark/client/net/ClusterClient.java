@@ -9,6 +9,7 @@ import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.Randomness;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -136,9 +137,15 @@ public final class ClusterClient {
 
     /** Any broker; a different one each time. */
     public BrokerConnection any() {
+        return connections.to(inTurn().get(0));
+    }
+
+    /** All known addresses; a different one comes first each time. */
+    public List<Endpoint> inTurn() {
         List<Endpoint> candidates = candidates();
         turn++;
-        return connections.to(candidates.get(Math.floorMod(turn, candidates.size())));
+        Collections.rotate(candidates, -Math.floorMod(turn, candidates.size()));
+        return candidates;
     }
 
     /** Asks for fresh metadata soon; requests that come meanwhile are one. */

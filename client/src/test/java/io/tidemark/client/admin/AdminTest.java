@@ -115,6 +115,24 @@ final class AdminTest {
         assertThat(errorOf(moved)).isEqualTo(error);
     }
 
+    @Test
+    void shouldPassOverABrokerThatIsSilent() {
+        broker.frozen = true;
+        broker.neighbour = new Broker();
+        Admin ofTwo = new Admin(
+                new Admin.Settings(List.of(new Endpoint("broker", 1), new Endpoint("broker", 2)), TIMEOUT),
+                new ClientRuntime(loop, loop, new NoJitter()),
+                broker,
+                () -> {});
+
+        List<CompletableFuture<String>> created = List.of(
+                ofTwo.createTopic(new Wire.TopicCreation("a", 1, 1, new TreeMap<>())),
+                ofTwo.createTopic(new Wire.TopicCreation("b", 1, 1, new TreeMap<>())));
+        loop.advance(Duration.ofSeconds(1));
+
+        assertThat(created).allSatisfy(each -> assertThat(each).isCompletedWithValue("topic-id"));
+    }
+
     private static ErrorCode errorOf(CompletableFuture<?> failed) {
         assertThat(failed).isCompletedExceptionally();
         try {
@@ -131,17 +149,22 @@ final class AdminTest {
     private static final class Broker implements ClientTransport, BrokerConnection {
         private ErrorCode failure = ErrorCode.NONE;
         private int calls;
+        private boolean frozen;
+        private Broker neighbour = this;
         private Message response =
                 CreateTopicResponse.newBuilder().setTopicId("topic-id").build();
 
         private <T> void answer(Consumer<Reply<T>> answer, T value) {
             calls++;
+            if (frozen) {
+                return;
+            }
             answer.accept(failure == ErrorCode.NONE ? Reply.of(value) : Reply.failed(failure, "as told"));
         }
 
         @Override
         public BrokerConnection connect(Endpoint endpoint) {
-            return this;
+            return endpoint.port() == 1 ? this : neighbour;
         }
 
         @Override
@@ -153,7 +176,7 @@ final class AdminTest {
 
         @Override
         public <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
-            if (failure == ErrorCode.NONE) {
+            if (failure == ErrorCode.NONE && !frozen) {
                 calls++;
                 answer.accept(request.reply(
                         request.method().parseResponse(response.toByteString().newInput()), "1"));
