@@ -289,8 +289,9 @@ final class FetchBuffer {
         return records.next();
     }
 
+    /** What a seek has voided does not count. */
     boolean isEmpty() {
-        return chunks.isEmpty();
+        return nextPartition() == null;
     }
 
     /** Bytes of the answers that are not all taken yet. */

@@ -228,4 +228,14 @@ final class FetchBufferTest {
         assertThat(buffer.wanted()).containsKey(FIRST);
         assertThat(buffer.isAtEnd()).isFalse();
     }
+
+    @Test
+    void shouldBeEmptyAfterASeekSoThatAPollWaits() {
+        buffer.seek(FIRST, 0);
+        buffer.fetched(FIRST, version(FIRST), answer(batch(0, 2, 3)));
+
+        buffer.seek(FIRST, 1);
+
+        assertThat(buffer.isEmpty()).isTrue();
+    }
 }
