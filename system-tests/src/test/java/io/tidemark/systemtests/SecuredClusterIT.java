@@ -159,7 +159,7 @@ final class SecuredClusterIT {
         assertThat(run(list + " --timeout 1")).startsWith("5 ").contains("requires TLS", "--tls-ca");
         assertThat(run(list + " --tls-ca " + authority.ca())).startsWith("5 ").contains("none was presented");
         assertThat(as(foreign, "cluster health")).startsWith("5 ").contains("CN=admin is not signed by a trusted CA");
-        assertThat(as(expired, "consume orders -e")).startsWith("5 ").contains("CN=old expired at");
+        assertThat(as(expired, "topic describe orders")).startsWith("5 ").contains("CN=old expired at");
         assertThat(as(root, "topic list --tls-key " + expired))
                 .startsWith("1 ")
                 .contains("belongs to another certificate");
@@ -243,6 +243,12 @@ final class SecuredClusterIT {
 
     /** The exit code, a space, and all that was printed. */
     private String run(String command) {
+        if (command.startsWith("consume")) {
+            // It closes the standard output of its process, which must not be this one.
+            CommandLine.Result result = new CommandLine(directory).execute(command.split(" "));
+            printed.append(result);
+            return result.status() + " " + result.out() + result.err();
+        }
         StringWriter text = new StringWriter();
         int exitCode = io.tidemark.cli.Tidemark.commandLine()
                 .setOut(new PrintWriter(text))
