@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the names of gauges, sums and counts are that provider's. The server calls it from its main thread.
  */
 public final class ZooKeeperMetrics extends DefaultMetricsProvider {
-    /** Leaves out the names that hold a part of a node's path with other characters. */
+    /** Leaves out the names that hold a part of a node's path with other characters, or begin with a follower's id. */
     private static final Pattern VALID_NAME = Pattern.compile("[a-zA-Z_]\\w*");
 
     private String host = "127.0.0.1";
@@ -56,7 +56,7 @@ public final class ZooKeeperMetrics extends DefaultMetricsProvider {
         try (exchange) {
             StringBuilder page = new StringBuilder();
             dump((name, value) -> {
-                if (value instanceof Number && VALID_NAME.matcher(name).matches()) {
+                if (value instanceof Number && VALID_NAME.matcher(exposed(name)).matches()) {
                     page.append(exposed(name)).append(' ').append(value).append('\n');
                 }
             });
