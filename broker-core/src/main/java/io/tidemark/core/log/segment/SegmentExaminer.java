@@ -46,6 +46,10 @@ final class SegmentExaminer {
         try {
             return run(new BatchScan(file, request.from(), limit, BatchScan.WINDOW_BYTES));
         } catch (InvalidBatchException e) {
+            if (file.size() >= limit) {
+                // The bytes are there: it was the read that failed, and that must not be remembered as a damage.
+                throw e;
+            }
             // Cut meanwhile.
             return bad(soundEnd, before, String.valueOf(e.getMessage()));
         }
