@@ -99,6 +99,14 @@ consumer=$!
 await 60 test -s "$work/consumed"
 processes >"$work/processes"
 
+step "ZooKeeper is kept from applications, and from a wrong inventory"
+read_zookeeper() { tidemark zk get /controller -z zk1:2281/tidemark --digest-file "$work/secrets/zookeeper.digest" --tls-cert "$work/secrets/$1.pem"; }
+expect "a broker's certificate gets in" 0 "$(status_of read_zookeeper quorum/broker-1)"
+expect "an application's does not" 5 "$(status_of read_zookeeper application)"
+sed -i 's/^zk3 /#&/' "$work/inventory.ini"
+play_refused 'names other members' configure
+sed -i 's/^#zk3/zk3/' "$work/inventory.ini"
+
 step rolling-restart.yml
 play rolling-restart
 expect_restarts 3
@@ -156,5 +164,5 @@ expect "the log holds each record once" "$(cksum <"$work/produced")" "$(tidemark
 
 keep_logs "$logs"
 # The password, and a line of each private key.
-{ cut -d : -f 2 "$work/secrets/zookeeper.digest" && sed -sn 3p "$work"/secrets/*.{pem,key}; } >"$work/secret-lines"
+{ cut -d : -f 2 "$work/secrets/zookeeper.digest" && sed -sn 3p "$work"/secrets/{,quorum/}*.{pem,key}; } >"$work/secret-lines"
 expect "no secret is in the logs of hosts, application or Ansible" '' "$(grep -rlFf "$work/secret-lines" "$logs")"

@@ -41,7 +41,7 @@
       ansible.builtin.file:
         path: /etc/tidemark/{{ item }}
         state: absent
-      loop: [zookeeper.digest, tls/admin.pem, "tls/broker-{{ retired_id }}.pem"]
+      loop: [zookeeper.digest, tls/admin.pem, "tls/broker-{{ retired_id }}.pem", "tls/quorum/broker-{{ retired_id }}.pem"]
       delegate_to: "{{ broker }}"
       ignore_unreachable: true
 

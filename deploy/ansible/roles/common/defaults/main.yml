@@ -30,5 +30,7 @@ zookeeper_jvm_flags: ""
 # Seconds for each gate of a restart, and good health checks in a row, a second apart, before the next broker's turn.
 tidemark_gate_timeout: 600
 tidemark_health_checks: 10
+# Whether brokers are restarted while one is below its floor of free space.
+tidemark_allow_low_disk: false
 # What each broker may send, and receive, per second for replicas that move.
 tidemark_throttle: 50MB

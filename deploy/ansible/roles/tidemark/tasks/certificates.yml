@@ -3,12 +3,17 @@
     name: common
     tasks_from: certificate
   vars:
-    authority: ""
+    authority: "{{ certificate.authority | default('') }}"
   loop:
     - kind: broker
       name: broker-{{ tidemark_broker_id }}
       arguments: ["{{ tidemark_broker_id }}", "{{ inventory_hostname }}"]
       group: tidemark
+    - kind: broker
+      name: broker-{{ tidemark_broker_id }}
+      arguments: ["{{ tidemark_broker_id }}", "{{ inventory_hostname }}"]
+      group: tidemark
+      authority: /quorum
     - {kind: client, name: admin, arguments: [admin], group: root}
   loop_control:
     loop_var: certificate

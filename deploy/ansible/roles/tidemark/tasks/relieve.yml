@@ -1,6 +1,14 @@
 - name: Ask the controller
   ansible.builtin.import_tasks: can-stop.yml
 
+# A broker below its floor stays in sync, but would refuse the writes of all that it is given to lead.
+- name: Require free space on all brokers (or tidemark_allow_low_disk=true)
+  ansible.builtin.command: "{{ tidemark_admin }} broker log-dirs -o json"
+  register: disks
+  failed_when: disks.rc != 0 or disks.stdout is search('"low". ?true')
+  changed_when: false
+  when: not tidemark_allow_low_disk | bool
+
 - name: List the brokers
   ansible.builtin.command: "{{ tidemark_admin }} broker list -o json"
   register: listed

@@ -1,4 +1,4 @@
-# Members trust each other by an authority of their own: under the cluster's, any client could join the ensemble.
+# Members trust each other, and brokers, by an authority of their own: under the cluster's, any application would get in.
 - name: Provide the member's certificates
   ansible.builtin.include_role:
     name: common

@@ -1,3 +1,6 @@
+- name: Check the members
+  ansible.builtin.import_tasks: membership.yml
+
 - name: Provide the certificate
   ansible.builtin.import_tasks: certificate.yml
 

@@ -1,3 +1,6 @@
+- name: Check the members
+  ansible.builtin.import_tasks: membership.yml
+
 - name: Ask for the member's mode
   ansible.builtin.command: "{{ zookeeper_mode_command }}"
   register: mode

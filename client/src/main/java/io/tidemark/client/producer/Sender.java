@@ -275,7 +275,8 @@ final class Sender {
                 // Goes on with the writer's next turn.
             }
         }
-        metadataWanted |= RetryRules.wantsMetadata(result.error());
+        metadataWanted |=
+                RetryRules.wantsMetadata(result.error()) || result.error().isDenial();
         settle(writer);
     }
 
