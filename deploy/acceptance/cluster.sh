@@ -158,7 +158,7 @@ step "what the application saw"
 touch "$work/stop"
 wait "$producer" || fail "the producer: $(cat "$logs/producer.log")"
 await 60 has_consumed "$(wc -l <"$work/produced")" || fail "the consumer lacks records: $(cat "$logs/consumer.log")"
-cat "$logs"/{producer,consumer}.log
+grep -hv " records, .*/s$" "$logs"/{producer,consumer}.log
 expect "the consumer got each record once" "$(cksum <"$work/produced")" "$(sort -n "$work/consumed" | cksum)"
 expect "the log holds each record once" "$(cksum <"$work/produced")" "$(tidemark consume numbers -o start -e | sort -n | cksum)"
 
