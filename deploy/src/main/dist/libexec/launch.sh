@@ -90,7 +90,7 @@ launch_cli_main() {
     -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false \
     -Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider -Dslf4j.internal.verbosity=WARN \
     -Dorg.slf4j.simpleLogger.defaultLogLevel=error -Dorg.slf4j.simpleLogger.log.io.tidemark=warn \
-    -Dorg.slf4j.simpleLogger.showThreadName=false \
+    -Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.ClientCnxnSocketNetty=off -Dorg.slf4j.simpleLogger.showThreadName=false \
     "-Dtidemark.terminals=$terminals" "$@"
 }
 
