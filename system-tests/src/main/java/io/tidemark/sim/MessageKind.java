@@ -93,6 +93,12 @@ public enum MessageKind {
         return way == Way.STREAM;
     }
 
+    /** It answers requests of a stream, and so keeps its order as they do. */
+    boolean answersAStream() {
+        return ANSWERS.entrySet().stream()
+                .anyMatch(pair -> pair.getValue() == this && pair.getKey().isStreamed());
+    }
+
     /** Requests of this kind are single calls. */
     public boolean isCall() {
         return way == Way.CALL || way == Way.PATIENT_CALL;

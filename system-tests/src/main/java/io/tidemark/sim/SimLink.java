@@ -74,7 +74,9 @@ final class SimLink {
         if (message.kind().isCall()) {
             repeat(message);
         }
-        if (!message.kind().isStreamed() && hits(faults.reorderPermille())) {
+        if (!message.kind().isStreamed()
+                && hits(faults.reorderPermille())
+                && !message.kind().answersAStream()) {
             later(delayNs + chances.nextInt(LONGEST_DETOUR_US) * NS_PER_US, () -> reach(message));
         } else {
             sendInOrder(message, delayNs);
