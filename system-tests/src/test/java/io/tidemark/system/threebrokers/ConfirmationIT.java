@@ -13,6 +13,7 @@ import io.tidemark.model.TopicPartition;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import picocli.CommandLine;
  * dry run. The rows run in order on one cluster, which is ever less healthy.
  */
 final class ConfirmationIT extends CommandsIT {
+    private static final String ACL = "--principal app --operation read --topic kept";
     private static final String STUCK = "decommission-3-stuck";
 
     private static final String UNCLEAN = "unclean.leader.election.enable";
@@ -42,6 +44,7 @@ final class ConfirmationIT extends CommandsIT {
     private List<Row> destructive() {
         return List.of(
                 new Row("topic delete kept"),
+                new Row("acl delete " + ACL, () -> ok("acl create " + ACL)),
                 new Row("topic trim kept --to latest"),
                 new Row("topic alter kept -c unclean.leader.election.enable=true"),
                 new Row("topic alter kept -c retention.bytes=1"),
@@ -159,6 +162,7 @@ final class ConfirmationIT extends CommandsIT {
                         admin.listReassignments().join(),
                         admin.describeBrokers().join(),
                         ok("config get cluster log.retention.ms"),
+                        ok("acl create --dry-run " + ACL),
                         admin.describeCluster().join().topics(),
                         admin.listOffset(new TopicPartition("kept", 0), Wire.LogPosition.EARLIEST)
                                 .join())
