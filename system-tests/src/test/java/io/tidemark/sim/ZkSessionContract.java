@@ -14,6 +14,8 @@ import io.tidemark.coordination.zookeeper.ZkStat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,23 @@ abstract class ZkSessionContract {
         assertThat(get(session, "/a").value()).isEqualTo(new ZkNode("two", changed));
         assertThat(delete(session, "/a", 1).kind()).isEqualTo(Kind.OK);
         assertThat(get(session, "/a").kind()).isEqualTo(Kind.NO_NODE);
+    }
+
+    @Test
+    void shouldAnswerEachOfSeveralReadsInOrderAlsoBehindAMissingNode() {
+        ZkSession session = connected();
+        ZkStat a = create(session, "/a", "one", CreateMode.PERSISTENT).value();
+        ZkStat b = create(session, "/b", "two", CreateMode.PERSISTENT).value();
+        List<Map.Entry<String, ZkResult<ZkNode>>> answers = new CopyOnWriteArrayList<>();
+
+        session.getAll(List.of("/b", "/x", "/a"), (path, read) -> answers.add(Map.entry(path, read)));
+        until(() -> answers.size() == 3);
+
+        assertThat(answers)
+                .containsExactly(
+                        Map.entry("/b", ZkResult.ok(new ZkNode("two", b))),
+                        Map.entry("/x", ZkResult.failed(Kind.NO_NODE)),
+                        Map.entry("/a", ZkResult.ok(new ZkNode("one", a))));
     }
 
     @Test

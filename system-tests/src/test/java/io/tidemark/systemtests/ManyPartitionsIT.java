@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,7 @@ final class ManyPartitionsIT {
         admin = Tidemark.admin(new Admin.Settings(cluster.bootstrapEndpoints(), PATIENCE));
         cluster.start();
         awaitAllBrokers();
+        awaitSum(REPLICAS, 0);
     }
 
     @AfterEach
@@ -84,7 +86,10 @@ final class ManyPartitionsIT {
         Duration took = timed("topic " + number + " of " + PER_TOPIC + " partitions created, all logs open", () -> {
             admin.createTopic(new Wire.TopicCreation("many-" + number, PER_TOPIC, 3, new TreeMap<>()))
                     .join();
-            awaitSum(REPLICAS, 3L * (number + 1) * PER_TOPIC);
+            // One after the other, since each look at a broker's metrics takes from the processors that it needs.
+            living.values()
+                    .forEach(broker -> polling(REPLICAS)
+                            .until(() -> BrokerMetrics.sum(broker, REPLICAS) == (number + 1L) * PER_TOPIC));
         });
         limits.assertThat(took).as("creation of topic %d", number).isLessThan(Duration.ofSeconds(5));
     }
@@ -135,10 +140,12 @@ final class ManyPartitionsIT {
     }
 
     private void awaitSum(String metric, long wanted) {
-        await(metric)
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(200))
+        polling(metric)
                 .until(() -> ofEach(metric).stream().mapToLong(Long::longValue).sum(), sum -> sum == wanted);
+    }
+
+    private static ConditionFactory polling(String metric) {
+        return await(metric).atMost(PATIENCE).pollInterval(Duration.ofMillis(200));
     }
 
     private List<Long> ofEach(String metric) {

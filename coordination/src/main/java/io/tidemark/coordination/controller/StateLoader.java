@@ -16,10 +16,12 @@ import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSession.ZkWatch;
 import io.tidemark.model.PartitionMove;
-import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * the lists, then the topics and incarnations, then the partitions. Used once, on the session's loop.
  */
 final class StateLoader {
+    /** A partition's node has some hundred bytes; so many fit one answer even at 10 kB each. */
+    private static final int PARTITIONS_PER_READ = 100;
+
     private final ZkSession session;
     private final Mandate mandate;
     private final Consumer<Loaded> done;
@@ -119,20 +124,34 @@ final class StateLoader {
         read(ZkPaths.topic(name), text -> ZkCodec.decodeTopic(name, text), Missing.IS_A_PROBLEM, (content, version) -> {
             nodes.content = content;
             nodes.topicVersion = version;
-            content.replicas().forEach((number, replicas) -> partition(name, number, nodes, content));
+            List<Integer> numbers = List.copyOf(content.replicas().keySet());
+            for (int from = 0; from < numbers.size(); from += PARTITIONS_PER_READ) {
+                partitions(
+                        name,
+                        numbers.subList(from, Math.min(numbers.size(), from + PARTITIONS_PER_READ)),
+                        nodes,
+                        content);
+            }
         });
     }
 
-    private void partition(String topic, int number, TopicNodes nodes, ZkContent.Topic content) {
-        TopicPartition partition = new TopicPartition(topic, number);
-        List<Integer> replicas = content.replicas().getOrDefault(number, List.of());
-        Function<String, Decoded<PartitionState>> decoder =
-                text -> ZkCodec.decodePartition(partition, content.id(), replicas, text);
-        read(
-                ZkPaths.partitionState(partition),
-                decoder,
-                Missing.IS_A_PROBLEM,
-                (state, version) -> nodes.partitions.put(number, new VersionedState(state, version)));
+    private void partitions(String topic, List<Integer> numbers, TopicNodes nodes, ZkContent.Topic content) {
+        Map<String, Consumer<ZkResult<ZkNode>>> readers = new LinkedHashMap<>();
+        for (int number : numbers) {
+            TopicPartition partition = new TopicPartition(topic, number);
+            String path = ZkPaths.partitionState(partition);
+            List<Integer> replicas = content.replicas().getOrDefault(number, List.of());
+            readers.put(
+                    path,
+                    expect(
+                            path,
+                            text -> ZkCodec.decodePartition(partition, content.id(), replicas, text),
+                            Missing.IS_A_PROBLEM,
+                            (state, version) -> nodes.partitions.put(number, new VersionedState(state, version))));
+        }
+        session.getAll(
+                List.copyOf(readers.keySet()),
+                (path, answer) -> Objects.requireNonNull(readers.get(path)).accept(answer));
     }
 
     private void reassignment(String id) {
@@ -178,8 +197,14 @@ final class StateLoader {
     }
 
     private <T> void read(String path, Function<String, Decoded<T>> decoder, Missing missing, Taker<T> taker) {
+        session.get(path, ZkWatch.NONE, expect(path, decoder, missing, taker));
+    }
+
+    /** What takes the answer to a read; the load is not over before it has. */
+    private <T> Consumer<ZkResult<ZkNode>> expect(
+            String path, Function<String, Decoded<T>> decoder, Missing missing, Taker<T> taker) {
         open++;
-        session.get(path, ZkWatch.NONE, answer -> {
+        return answer -> {
             ZkNode node = answer.value();
             if (answer.isOk() && node != null) {
                 take(path, decoder.apply(node.data()), node.stat().version(), taker);
@@ -187,7 +212,7 @@ final class StateLoader {
                 fail("cannot read " + path + ": " + answer.kind());
             }
             close();
-        });
+        };
     }
 
     private <T> void take(String path, Decoded<T> decoded, int version, Taker<T> taker) {
@@ -215,7 +240,7 @@ final class StateLoader {
     private Loaded assembled() {
         List<Topic> live = new ArrayList<>();
         List<Topic> deleting = new ArrayList<>();
-        for (java.util.Map.Entry<String, TopicNodes> entry : topics.entrySet()) {
+        for (Map.Entry<String, TopicNodes> entry : topics.entrySet()) {
             TopicNodes nodes = entry.getValue();
             ZkContent.Topic content = nodes.content;
             if (content == null) {

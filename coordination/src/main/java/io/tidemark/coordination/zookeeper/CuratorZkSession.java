@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
@@ -103,6 +104,21 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
                         watcher(path, watch),
                         (code, name, context, data, stat) -> reply(slot, ZkReplies.node(code, path, data, stat)),
                         null));
+    }
+
+    @Override
+    public void getAll(List<String> paths, BiConsumer<String, ZkResult<ZkNode>> answer) {
+        List<String> asked = List.copyOf(paths);
+        List<Op> reads = asked.stream().map(path -> Op.getData(absolute(path))).toList();
+        Consumer<ZkResult<List<OpResult>>> oneByOne = all -> {
+            for (int i = 0; i < asked.size(); i++) {
+                answer.accept(asked.get(i), ZkReplies.nodeOf(all, i, asked.get(i)));
+            }
+        };
+        submit(
+                oneByOne,
+                (handle, slot) -> handle.multi(
+                        reads, (code, name, context, results) -> reply(slot, ZkReplies.reads(code, results)), null));
     }
 
     @Override

@@ -56,6 +56,22 @@ final class ZkReplies {
         return result(code, path, stat == null ? null : new ZkNode(text, of(stat)));
     }
 
+    /** The reads of one request fail one by one, whatever its code; {@code results} is null if the answer is not the server's. */
+    static ZkResult<List<OpResult>> reads(int code, @Nullable List<OpResult> results) {
+        return results == null ? ZkResult.failed(kind(code, "multi")) : ZkResult.ok(results);
+    }
+
+    static ZkResult<ZkNode> nodeOf(ZkResult<List<OpResult>> reads, int index, String path) {
+        List<OpResult> results = reads.value();
+        if (results == null) {
+            return ZkResult.failed(reads.kind());
+        }
+        OpResult result = results.get(index);
+        return result instanceof OpResult.GetDataResult read
+                ? node(Code.OK.intValue(), path, read.getData(), read.getStat())
+                : ZkResult.failed(kind(((OpResult.ErrorResult) result).getErr(), path));
+    }
+
     static ZkResult<List<String>> children(int code, String path, @Nullable List<String> names) {
         return result(code, path, names == null ? null : names.stream().sorted().toList());
     }

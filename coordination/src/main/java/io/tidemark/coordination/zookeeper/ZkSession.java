@@ -1,6 +1,7 @@
 package io.tidemark.coordination.zookeeper;
 
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -24,6 +25,14 @@ public interface ZkSession {
 
     /** Reads a node; a {@link ZkWatch} other than NONE fires once, when the node changes or goes. */
     void get(String path, ZkWatch watch, Consumer<ZkResult<ZkNode>> answer);
+
+    /**
+     * As {@link #get} without a watch for each path, in their order. They may share one request, so the nodes must be smaller than
+     * ZooKeeper's limit of 1 MiB together.
+     */
+    default void getAll(List<String> paths, BiConsumer<String, ZkResult<ZkNode>> answer) {
+        paths.forEach(path -> get(path, ZkWatch.NONE, read -> answer.accept(path, read)));
+    }
 
     /** Whether a node exists, with its stat; a watch also fires when it is created. */
     void exists(String path, ZkWatch watch, Consumer<ZkResult<ZkStat>> answer);

@@ -10,6 +10,7 @@ import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkStat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Measures a session's requests and the nodes that they carry; hands everything on as it is. Thread-safe. */
@@ -49,12 +50,19 @@ public final class MeteredZkSession implements ZkSession {
     @Override
     public void get(String path, ZkWatch watch, Consumer<ZkResult<ZkNode>> answer) {
         session.get(path, watch, timed(read -> {
-            ZkNode node = read.value();
-            if (node != null) {
-                measure(node.data());
-            }
+            measure(read);
             answer.accept(read);
         }));
+    }
+
+    @Override
+    public void getAll(List<String> paths, BiConsumer<String, ZkResult<ZkNode>> answer) {
+        Timer.Sample sent = Timer.start(registry);
+        session.getAll(paths, (path, read) -> {
+            sent.stop(requests);
+            measure(read);
+            answer.accept(path, read);
+        });
     }
 
     @Override
@@ -92,6 +100,13 @@ public final class MeteredZkSession implements ZkSession {
     @Override
     public void close() {
         session.close();
+    }
+
+    private void measure(ZkResult<ZkNode> read) {
+        ZkNode node = read.value();
+        if (node != null) {
+            measure(node.data());
+        }
     }
 
     /** Nodes are JSON and nearly all ASCII, so characters stand for bytes. */
