@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * One broker's turn in a rolling restart (OPERATIONS 1.4): can-stop, drain, the operator's command, a new process that is in every
- * in-sync set, undrain with the preferred leaders, good checks. A failure leaves the broker drained, so the others go on serving.
+ * in-sync set, good checks, undrain with the preferred leaders, good checks again. A failure leaves the broker drained, so the others go on serving.
  */
 final class RollingRestart {
     private final BrokerSession session;
@@ -30,7 +30,7 @@ final class RollingRestart {
      * How long things may take.
      *
      * @param limit of each wait, and of the command
-     * @param checks in a row at which all brokers have to be live and in sync before the next turn
+     * @param checks in a row at which all brokers have to be live and in sync, before the broker leads again and before the next turn
      * @param interval before each of them
      */
     record Pace(Duration limit, int checks, Duration interval) {}
@@ -66,6 +66,9 @@ final class RollingRestart {
         execute(step.command());
         output.progress("broker " + brokerId + ": waiting until it is in sync");
         session.await(pace.limit(), () -> notBack(before, session.broker(brokerId)));
+        // A process that has only just caught up may not last, and is still busy with its start: clients would wait for
+        // it.
+        awaitGoodChecks();
         var unused = session.alter(brokerId, BrokerAction.UNDRAIN, Wire.Effect.APPLIED);
         awaitGoodChecks();
         journal.record(brokerId, Mark.DONE);

@@ -69,7 +69,8 @@ public final class RollingRestartCommand implements Callable<Integer> {
             names = "--checks",
             paramLabel = "N",
             defaultValue = "3",
-            description = "good checks in a row before the next broker; default ${DEFAULT-VALUE}")
+            description =
+                    "good checks in a row before a broker leads again, and again before the next; default ${DEFAULT-VALUE}")
     private int checks;
 
     @Option(
