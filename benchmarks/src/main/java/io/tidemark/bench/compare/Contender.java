@@ -2,6 +2,7 @@ package io.tidemark.bench.compare;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ interface Contender {
 
     /** SIGKILL for everything that it started, without asking. */
     void kill();
+
+    /** How long after a broker's death another one of it is handled like a first, which is what is measured. */
+    Duration betweenDeaths();
 
     /** Process ids by broker id. */
     SortedMap<Integer, Long> brokerPids();

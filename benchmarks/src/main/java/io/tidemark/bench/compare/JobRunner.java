@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /** Runs jobs on one running cluster. Each has a topic of its own, which is deleted afterwards. */
 final class JobRunner {
@@ -25,16 +24,13 @@ final class JobRunner {
     /** Beyond the time that a probe is told to measure for. */
     private static final Duration PROBE_SLACK = Duration.ofSeconds(200);
 
-    /** Tidemark takes a broker for dead at once at most once a minute; what is measured is a first death. */
-    private static final Duration BETWEEN_KILLS = Duration.ofSeconds(65);
-
     private final Contender contender;
     private final int repetition;
     private final Workload workload;
     private final Payloads payloads;
     private final Tool tool;
     private final Instruments instruments;
-    private OptionalLong lastKillNs = OptionalLong.empty();
+    private final Map<Integer, Long> sparedUntilMs = new TreeMap<>();
 
     /** What a measured client printed, and what the machine did meanwhile. */
     private record Measured(List<String> output, Usage usage) {}
@@ -156,37 +152,37 @@ final class JobRunner {
 
     private Sample failover(Job job, String kind) throws IOException, InterruptedException {
         createTopic(topic(job), Workload.FAILOVER_PARTITIONS);
-        List<String> pids = new ArrayList<>();
-        contender.brokerPids().forEach((id, pid) -> pids.add(id + ":" + pid));
+        contender.brokerPids().keySet().forEach(id -> sparedUntilMs.putIfAbsent(id, 0L));
         Map<String, String> arguments = new TreeMap<>();
         arguments.put("topic", topic(job));
         arguments.put("replicas", Integer.toString(Workload.REPLICAS));
         arguments.put("case", kind);
         arguments.put("window", Integer.toString(workload.failoverWindowSeconds()));
         arguments.put("payload", payloads.file(Workload.LARGE_BYTES).toString());
-        arguments.put("pids", String.join(",", pids));
+        arguments.put("pids", byBroker(contender.brokerPids()));
+        arguments.put("spared", byBroker(sparedUntilMs));
         Measured measured;
-        awaitNextKill();
         try {
             Duration limit = PROBE_SLACK.plusSeconds(workload.failoverWindowSeconds());
             measured = measure(job, contender.probeCommand("failover", arguments), limit);
         } finally {
-            lastKillNs = OptionalLong.of(instruments.clock().monotonicNs());
             restartTheDead();
         }
         deleteTopic(topic(job));
         JsonObject told = LastJson.of(measured.output());
+        sparedUntilMs.put(
+                told.get("victim").getAsInt(),
+                told.get("killedAtMs").getAsLong() + contender.betweenDeaths().toMillis());
         if (told.get("measuredMs").getAsDouble() < 0) {
             throw new JobFailure("nothing was acknowledged after the kill: " + told);
         }
         return sample(job, valuesOf(told, Metric.MEASURED_MS, Metric.FAILED_TRIES), measured.usage());
     }
 
-    private void awaitNextKill() {
-        if (lastKillNs.isPresent()) {
-            long sinceNs = instruments.clock().monotonicNs() - lastKillNs.getAsLong();
-            LockSupport.parkNanos(BETWEEN_KILLS.toNanos() - sinceNs);
-        }
+    private static String byBroker(Map<Integer, Long> numbers) {
+        return numbers.entrySet().stream()
+                .map(each -> each.getKey() + ":" + each.getValue())
+                .collect(Collectors.joining(","));
     }
 
     private void restartTheDead() throws IOException, InterruptedException {

@@ -174,6 +174,11 @@ final class KafkaContender implements Contender {
     }
 
     @Override
+    public Duration betweenDeaths() {
+        return Duration.ZERO;
+    }
+
+    @Override
     public Collection<Long> coordinationPids() {
         return List.of();
     }

@@ -141,6 +141,12 @@ final class TidemarkContender implements Contender {
         return Collections.unmodifiableSortedMap(brokers);
     }
 
+    /** A broker is taken for dead at once at most once a minute. */
+    @Override
+    public Duration betweenDeaths() {
+        return Duration.ofSeconds(62);
+    }
+
     @Override
     public Collection<Long> coordinationPids() {
         return coordination;

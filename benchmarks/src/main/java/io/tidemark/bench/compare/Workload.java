@@ -9,7 +9,7 @@ import java.util.List;
  * @param consumeRecords of 1 KiB that are written, then read
  * @param latencyWarmUpSeconds in the same client process
  * @param latencySeconds that are measured
- * @param failoverWindowSeconds how long produces are watched after a follower's death
+ * @param failoverWindowSeconds how long produces are watched after a follower's death; one that waits is watched to its end
  */
 record Workload(
         List<Produce> warmUp,
@@ -54,7 +54,7 @@ record Workload(
                 1_500_000,
                 12,
                 12,
-                35);
+                8);
     }
 
     /** Enough to see that it works; its figures mean nothing. */

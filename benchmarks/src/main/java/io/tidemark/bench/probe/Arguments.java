@@ -36,13 +36,13 @@ record Arguments(String system, String command, Map<String, String> values) {
         return Integer.parseInt(text(key));
     }
 
-    /** Process ids by broker: {@code pids=1:4711,2:4712}. */
-    Map<Integer, Long> pids() {
-        SortedMap<Integer, Long> pids = new TreeMap<>();
-        for (String pair : text("pids").split(",", -1)) {
+    /** A number for each broker, such as {@code pids=1:4711,2:4712}. */
+    Map<Integer, Long> byBroker(String key) {
+        SortedMap<Integer, Long> numbers = new TreeMap<>();
+        for (String pair : text(key).split(",", -1)) {
             int at = pair.indexOf(':');
-            pids.put(Integer.valueOf(pair.substring(0, at)), Long.valueOf(pair.substring(at + 1)));
+            numbers.put(Integer.valueOf(pair.substring(0, at)), Long.valueOf(pair.substring(at + 1)));
         }
-        return pids;
+        return numbers;
     }
 }

@@ -5,14 +5,17 @@ import io.tidemark.bench.probe.ProbeTarget.PartitionView;
 import io.tidemark.bench.probe.ProbeTarget.SinkSettings;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 
 /**
  * Kills a broker with SIGKILL while one record after the other is sent to a partition with acks=all, each when the one
@@ -58,10 +61,15 @@ final class Failover {
     private final ProbeTarget target;
     private final Clock clock;
     private final IntConsumer kill;
+    private final Map<Integer, Long> sparedUntilMs;
     private final byte[] value;
 
-    /** @param kill ends the broker of an id with SIGKILL */
-    Failover(ProbeTarget target, Clock clock, IntConsumer kill, byte[] value) {
+    /**
+     * @param kill ends the broker of an id with SIGKILL
+     * @param sparedUntilMs by broker, the Unix time before which it is not killed
+     */
+    Failover(ProbeTarget target, Clock clock, IntConsumer kill, Map<Integer, Long> sparedUntilMs, byte[] value) {
+        this.sparedUntilMs = sparedUntilMs;
         this.target = target;
         this.clock = clock;
         this.kill = kill;
@@ -77,7 +85,8 @@ final class Failover {
             throws ExecutionException, InterruptedException, TimeoutException {
         awaitInSync(topic, replicas);
         int controller = target.controller();
-        Aim aim = aim(kind, target.partitions(topic), controller)
+        Aim aim = aims(kind, target.partitions(topic), controller).stream()
+                .min(Comparator.comparing(this::untilAllowed))
                 .orElseThrow(() -> new IllegalStateException(
                         "no partition of " + topic + " fits the case " + kind + " with controller " + controller));
         SinkSettings settings = kind == Case.FOLLOWER ? LONG_ATTEMPTS : SHORT_ATTEMPTS;
@@ -87,6 +96,7 @@ final class Failover {
                     breathe();
                 }
             }
+            LockSupport.parkNanos(untilAllowed(aim).toNanos());
             return kind == Case.FOLLOWER
                     ? longestProduce(sink, topic, aim, window)
                     : firstAcknowledgement(sink, topic, aim);
@@ -145,20 +155,22 @@ final class Failover {
         }
     }
 
-    static Optional<Aim> aim(Case kind, List<PartitionView> partitions, int controller) {
+    private Duration untilAllowed(Aim aim) {
+        return Duration.ofMillis(Math.max(0, sparedUntilMs.getOrDefault(aim.victim(), 0L) - clock.wallMs()));
+    }
+
+    static List<Aim> aims(Case kind, List<PartitionView> partitions, int controller) {
+        List<Aim> aims = new ArrayList<>();
         for (PartitionView view : partitions) {
             Integer leader = view.leader();
             if (leader == null || (kind == Case.LEADER) == (leader == controller)) {
                 continue;
             }
-            Optional<Integer> victim = kind == Case.FOLLOWER
-                    ? view.inSync().stream().filter(id -> id != controller).findFirst()
-                    : Optional.of(leader);
-            if (victim.isPresent()) {
-                return Optional.of(new Aim(view.partition(), victim.get()));
-            }
+            Stream<Integer> victims =
+                    kind == Case.FOLLOWER ? view.inSync().stream().filter(id -> id != controller) : Stream.of(leader);
+            victims.forEach(victim -> aims.add(new Aim(view.partition(), victim)));
         }
-        return Optional.empty();
+        return aims;
     }
 
     private void awaitInSync(String topic, int replicas) throws InterruptedException {

@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
  *   create    bootstrap topic partitions replicas
  *   delete    bootstrap topic
  *   latency   bootstrap topic partitions rate linger warmup seconds payload
- *   failover  bootstrap topic replicas case window payload pids=1:4711,2:...
+ *   failover  bootstrap topic replicas case window payload pids=1:4711,2:... spared=1:UNIX_MS,2:...
  * </pre>
  */
 public final class Probe {
@@ -34,6 +34,7 @@ public final class Probe {
     private final Clock clock = new SystemClock();
     private final Arguments arguments;
     private final ProbeTarget target;
+    private long killedAtMs;
 
     private Probe(Arguments arguments, ProbeTarget target) {
         this.arguments = arguments;
@@ -121,7 +122,12 @@ public final class Probe {
     }
 
     private String failover() throws IOException, ExecutionException, InterruptedException, TimeoutException {
-        Failover failover = new Failover(target, clock, this::kill, payload().get(0));
+        Failover failover = new Failover(
+                target,
+                clock,
+                this::kill,
+                arguments.byBroker("spared"),
+                payload().get(0));
         Failover.Outcome outcome = failover.run(
                 Failover.Case.valueOf(arguments.text("case")),
                 arguments.text("topic"),
@@ -129,14 +135,16 @@ public final class Probe {
                 Duration.ofSeconds(arguments.number("window")));
         return String.format(
                 Locale.ROOT,
-                "{\"victim\":%d,\"measuredMs\":%.1f,\"failedTries\":%d}",
+                "{\"victim\":%d,\"killedAtMs\":%d,\"measuredMs\":%.1f,\"failedTries\":%d}",
                 outcome.victim(),
+                killedAtMs,
                 outcome.measuredNs() < 0 ? -1 : outcome.measuredNs() / NANOS_PER_MS,
                 outcome.failedTries());
     }
 
     private void kill(int broker) {
-        boolean killed = Optional.ofNullable(arguments.pids().get(broker))
+        killedAtMs = clock.wallMs();
+        boolean killed = Optional.ofNullable(arguments.byBroker("pids").get(broker))
                 .flatMap(ProcessHandle::of)
                 .map(ProcessHandle::destroyForcibly)
                 .orElse(false);

@@ -7,6 +7,7 @@ import io.tidemark.core.testkit.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class FailoverTest {
@@ -81,7 +82,7 @@ final class FailoverTest {
     }
 
     private static Failover.Outcome run(FakeTarget target, Failover.Case kind) throws Exception {
-        return new Failover(target, target.clock, target::kill, new byte[1]).run(kind, "t", 3, WINDOW);
+        return new Failover(target, target.clock, target::kill, Map.of(), new byte[1]).run(kind, "t", 3, WINDOW);
     }
 
     @Test
@@ -144,8 +145,8 @@ final class FailoverTest {
         List<PartitionView> views = List.of(new PartitionView(0, 2, List.of(2)), new PartitionView(1, null, List.of()));
 
         // then
-        assertThat(Failover.aim(Failover.Case.LEADER, views, 2)).isEmpty();
-        assertThat(Failover.aim(Failover.Case.FOLLOWER, views, 2)).isEmpty();
-        assertThat(Failover.aim(Failover.Case.LEADER_AND_CONTROLLER, views, 1)).isEmpty();
+        assertThat(Failover.aims(Failover.Case.LEADER, views, 2)).isEmpty();
+        assertThat(Failover.aims(Failover.Case.FOLLOWER, views, 2)).isEmpty();
+        assertThat(Failover.aims(Failover.Case.LEADER_AND_CONTROLLER, views, 1)).isEmpty();
     }
 }
