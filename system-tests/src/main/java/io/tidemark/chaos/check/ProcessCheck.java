@@ -1,7 +1,6 @@
 package io.tidemark.chaos.check;
 
 import io.tidemark.chaos.check.Finding.Example;
-import io.tidemark.chaos.model.FaultSpan.Harm;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.RunFolder;
@@ -14,11 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Finds exits and logged errors that no fault explains. */
 final class ProcessCheck {
     private static final int STORAGE_FAILURE_STATUS = 3;
+
+    /** An orderly end, SIGKILL and SIGTERM. */
+    private static final Set<Integer> REQUESTED_STATUSES = Set.of(0, 137, 143);
+
     private static final int MAX_ERRORS_PER_BROKER = 10_000;
     private static final Pattern ERROR = Pattern.compile("^(\\S+ ERROR |Exception in thread )");
 
@@ -30,7 +34,7 @@ final class ProcessCheck {
 
     private static final Pattern OF_FAILING_DISK =
             Pattern.compile("storage failure|KafkaStorageException|IOException|FileSystemException|may still claim");
-    private static final Pattern OF_DAMAGE = Pattern.compile("damaged|was cut below");
+    private static final Pattern OF_DAMAGE = Pattern.compile("damaged|was cut below|cannot be cleaned");
 
     private final RunFolder folder;
     private final Excuses excuses;
@@ -42,11 +46,12 @@ final class ProcessCheck {
 
     Finding exits() {
         List<Example> exits = folder.exits().stream()
-                .filter(exit -> !exit.requested())
+                .filter(exit -> !exit.requested() || !REQUESTED_STATUSES.contains(exit.status()))
                 .map(exit -> Example.of(exit.timeNanos(), exit.host() + " exited with status " + exit.status())
                         .allowedIf(isExplained(exit)))
                 .toList();
-        return Finding.of("process-exit", "a process ended that the harness had not stopped", exits);
+        return Finding.of(
+                "process-exit", "a process ended that the harness had not stopped, or failed while it stopped", exits);
     }
 
     Finding logErrors(List<Host> brokers) {
@@ -69,8 +74,8 @@ final class ProcessCheck {
 
     /** By host and wording, not by time: the clock that stamps a log is not the history's, and may be made to jump. */
     private boolean isExplained(Host host, String entry) {
-        return (OF_FAILING_DISK.matcher(entry).find() && excuses.everSuffered(host, Harm.FAILING_DISK))
-                || (OF_DAMAGE.matcher(entry).find() && excuses.everSuffered(host, Harm.DAMAGED_FILES));
+        return (OF_FAILING_DISK.matcher(entry).find() && excuses.everHadFailingDisk(host))
+                || (OF_DAMAGE.matcher(entry).find() && excuses.wasDamagedBefore(host, entry, Long.MAX_VALUE));
     }
 
     /** From the log, its rolled parts and the process's own output, which all begin with the host's name. */

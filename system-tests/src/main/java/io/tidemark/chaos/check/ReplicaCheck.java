@@ -72,7 +72,16 @@ final class ReplicaCheck {
             long highWatermark = view.replica(key, broker)
                     .map(Sample.Partition::highWatermark)
                     .orElse(0L);
-            replicas.add(new ReplicaComparison.Replica(broker, 0, highWatermark, read(broker, partition, cleanup)));
+            List<BatchMark> marks = read(broker, partition, cleanup);
+            long end = marks.isEmpty() ? 0 : marks.get(marks.size() - 1).lastOffset() + 1;
+            // Replicas that all lack the same records would compare as equal.
+            if (end < highWatermark) {
+                damages.add(Example.of(
+                        Example.NO_TIME,
+                        partition + " on broker " + broker + " ends at " + end + ", below its high watermark "
+                                + highWatermark));
+            }
+            replicas.add(new ReplicaComparison.Replica(broker, 0, highWatermark, marks));
         }
         ReplicaComparison.of(cleanup)
                 .difference(replicas)

@@ -7,9 +7,12 @@ import io.tidemark.chaos.check.TimedHistory.Write;
 import io.tidemark.chaos.model.ClusterView;
 import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Promises;
+import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.history.Action;
 import io.tidemark.history.ReadRecords;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Judges a run by all the checks of docs/chaos-results.md. Throws as {@link RunFolder} does. */
 public final class RunCheck {
@@ -59,14 +63,18 @@ public final class RunCheck {
     }
 
     private RunVerdict judge() {
-        Excuses excuses = new Excuses(faults);
+
         findings.addAll(new HistoryCheck(run, history).findings());
-        findings.add(samples.highWatermarks(excuses).allowedIf(mayLose()));
+
         findings.add(samples.leaders());
-        checkProcesses(new ProcessCheck(folder, excuses));
+        checkProcesses();
+        history.notes(Recording.LEFT_OUT)
+                .forEach(note -> shortfalls.add(
+                        "a fault of the script did not strike: " + ((Action.Note) note.action()).value()));
         long comparedBatches = 0;
         long recoveryMs = Outage.NEVER;
         if (history.isFinished() && history.healedNanos().isPresent()) {
+            checkRecording(history.healedNanos().getAsLong());
             comparedBatches = checkReplicas();
             recoveryMs = checkRecovery(history.healedNanos().getAsLong());
         } else {
@@ -99,11 +107,41 @@ public final class RunCheck {
         return shortfalls.isEmpty() ? Outcome.PASSED : Outcome.INCONCLUSIVE;
     }
 
-    private void checkProcesses(ProcessCheck processes) {
-        findings.add(processes.exits());
+    /** An interrupt leaves the faults in force unrecorded, and Ctrl-C reaches the brokers too: then nobody can be blamed. */
+    private void checkProcesses() {
+        Excuses excuses = new Excuses(faults);
+        ProcessCheck processes = new ProcessCheck(folder, excuses);
         List<Host> logged = brokersWith(folder::log);
-        findings.add(processes.logErrors(logged));
-        findings.add(processes.committedCuts(logged).allowedIf(mayLose()));
+        Stream.of(
+                        samples.highWatermarks(excuses).allowedIf(mayLose()),
+                        processes.exits(),
+                        processes.logErrors(logged),
+                        processes.committedCuts(logged).allowedIf(mayLose()))
+                .forEach(finding -> findings.add(finding.allowedIf(!history.isFinished())));
+    }
+
+    /** A file that lacks its last lines still parses, and those may be the ones that fail the run. */
+    private void checkRecording(long healedNanos) {
+        if (Files.exists(folder.ednHistory())) {
+            require("events in history.jsonl", history.history().eventCount(), folder.ednEvents());
+        } else {
+            shortfalls.add("history.edn is missing");
+        }
+        require(
+                "faults in faults.jsonl",
+                faults.size(),
+                history.history().notes().stream()
+                        .filter(note -> note.action().f().startsWith(Recording.STOP))
+                        .count());
+        require(
+                "final stops of brokers in exits.jsonl",
+                folder.exits().stream()
+                        .filter(exit -> exit.timeNanos() > healedNanos)
+                        .map(ProcessExit::host)
+                        .filter(brokers::contains)
+                        .distinct()
+                        .count(),
+                brokers.size());
     }
 
     private boolean mayLose() {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 record SampleCheck(WorkloadPlan plan, List<Sample> samples) {
     private record Term(int key, int leaderEpoch) {}
 
-    /** Within one process a replica's high watermark never falls, unless it cuts off damage. */
+    /** Within one process a replica's high watermark never falls, unless it cuts off damage or is begun anew. */
     Finding highWatermarks(Excuses excuses) {
         Map<Integer, Sample> latest = new HashMap<>();
         List<Example> falls = new ArrayList<>();
@@ -35,7 +35,9 @@ record SampleCheck(WorkloadPlan plan, List<Sample> samples) {
                 if (now.highWatermark() >= 0 && now.highWatermark() < earlier) {
                     String text = name(now) + " on " + host + ": from " + earlier + " to " + now.highWatermark();
                     falls.add(Example.of(sample.timeNanos(), text)
-                            .allowedIf(excuses.wasDamagedBefore(host, sample.timeNanos())));
+                            .allowedIf(excuses.wasDamagedBefore(host, text, sample.timeNanos())
+                                    || (now.logEndOffset() < earlier
+                                            && excuses.wasMovedBetween(text, before.timeNanos(), sample.timeNanos()))));
                 }
             }
         }

@@ -14,6 +14,8 @@ import io.tidemark.history.SendMode;
 import io.tidemark.history.Step;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -64,6 +66,7 @@ public final class TimedHistory {
                         times.add(event.timeNs());
                         return builder.add(event);
                     })
+                    .filter(flaw -> !isTornEnd(folder, flaw))
                     .ifPresent(flaw -> {
                         throw new IllegalArgumentException(folder.history() + ", " + flaw);
                     });
@@ -72,6 +75,15 @@ public final class TimedHistory {
         }
         return new TimedHistory(
                 builder.build(), times.stream().mapToLong(Long::longValue).toArray());
+    }
+
+    /** A harness that was interrupted leaves half a line, and no EDN form. */
+    private static boolean isTornEnd(RunFolder folder, HistoryFile.Unreadable flaw) {
+        try (Stream<String> lines = Files.lines(folder.history(), StandardCharsets.ISO_8859_1)) {
+            return !Files.exists(folder.ednHistory()) && lines.count() == flaw.line();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + folder.history(), e);
+        }
     }
 
     /** All sends, in the order of their ends. */

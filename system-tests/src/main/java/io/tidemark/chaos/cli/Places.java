@@ -2,10 +2,14 @@ package io.tidemark.chaos.cli;
 
 import io.tidemark.chaos.model.RunFolder;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /** The options that say what is tested and where the results go. */
 final class Places {
+    /** Configuration files give other characters a meaning: after a comma, brokers would write outside the folder. */
+    private static final Pattern PLAIN_PATH = Pattern.compile("[\\w /.+=@:~'-]+");
+
     @Option(
             names = "--out",
             required = true,
@@ -20,7 +24,12 @@ final class Places {
     private Path home = Path.of(System.getProperty("tidemark.home", ""));
 
     RunFolder folder() {
-        return new RunFolder(out.toAbsolutePath().normalize());
+        Path root = out.toAbsolutePath().normalize();
+        if (!PLAIN_PATH.matcher(root.toString()).matches()) {
+            throw new IllegalArgumentException(
+                    "the path of --out may have ASCII letters, digits, spaces and ._-+=@:~' only: " + root);
+        }
+        return new RunFolder(root);
     }
 
     Path home() {

@@ -72,7 +72,9 @@ final class RunOptions {
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
         ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags);
-        List<Nemesis> chosen = nemeses.isEmpty() ? scenario.nemeses() : nemeses;
+        List<Nemesis> chosen = nemeses.isEmpty()
+                ? scenario.nemeses()
+                : nemeses.stream().distinct().toList();
         return scenario.schedule(seed, duration == null ? DEFAULT_DURATION : parse(duration), chosen, rate, cluster);
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -24,6 +25,12 @@ public record ClusterPlan(
         List<String> jvmOptions) {
     /** For a JVM that starts often and shares a small machine with many others. */
     public static final String SMALL_JVM = "-Xms96m -Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
+    private static final Pattern OWN_SETTING = Pattern.compile(
+            "broker.id|log.dirs|.*listeners|security.protocol|zookeeper.connect|peer.endpoints.override");
+
+    /** Anything else could become, or swallow, another line of a properties file. */
+    private static final Pattern ONE_SETTING = Pattern.compile("[\\w.-]+=[^\\\\\\r\\n]*");
 
     /** What links the hosts. */
     public enum NetworkKind {
@@ -49,6 +56,7 @@ public record ClusterPlan(
         if (!List.of(1, 3, 5).contains(zookeepers)) {
             throw new IllegalArgumentException("an ensemble has 1, 3 or 5 ZooKeeper servers, not " + zookeepers);
         }
+        brokerConfigs.forEach(ClusterPlan::requireSettable);
         Objects.requireNonNull(network, "network");
         Objects.requireNonNull(disks, "disks");
         brokerConfigs = Collections.unmodifiableMap(new TreeMap<>(brokerConfigs));
@@ -77,5 +85,15 @@ public record ClusterPlan(
         Map<String, String> merged = new TreeMap<>(defaults);
         merged.putAll(brokerConfigs);
         return new ClusterPlan(brokers, zookeepers, network, disks, merged, jvmOptions);
+    }
+
+    private static void requireSettable(String key, String value) {
+        if (OWN_SETTING.matcher(key).matches()) {
+            throw new IllegalArgumentException("the harness sets " + key + " itself");
+        }
+        if (!ONE_SETTING.matcher(key + "=" + value).matches()) {
+            throw new IllegalArgumentException(
+                    "the setting " + key + " must be one line of KEY=VALUE without a backslash");
+        }
     }
 }

@@ -30,6 +30,12 @@ public final class Recording implements AutoCloseable {
     /** The history's note that a scenario did not see what it expects. */
     public static final String EXPECTATION_FAILED = "expectation-failed";
 
+    /** The history's note that a fault of a script found nothing to strike. */
+    public static final String LEFT_OUT = "left-out";
+
+    /** Before the name of a nemesis, the history's note that its fault is over. */
+    public static final String STOP = "stop-";
+
     /** A safety net: the workload paces itself to stay well below. */
     private static final long MAX_EVENTS = 5_000_000;
 
@@ -87,7 +93,7 @@ public final class Recording implements AutoCloseable {
     /** Records a fault that is over. */
     public void undone(FaultSpan fault) {
         history.note(
-                "stop-" + fault.nemesis(),
+                STOP + fault.nemesis(),
                 fault.hosts().stream().map(Host::toString).toList());
         append(RunFolder.FAULTS, fault);
     }
@@ -121,7 +127,7 @@ public final class Recording implements AutoCloseable {
         closed = true;
         try {
             writer.close();
-            HistoryFile.convert(folder.history(), folder.root().resolve("history.edn"), HistoryFormat.edn())
+            HistoryFile.convert(folder.history(), folder.ednHistory(), HistoryFormat.edn())
                     .ifPresent(flaw -> {
                         throw new IllegalStateException(folder.history() + ", " + flaw);
                     });

@@ -45,6 +45,20 @@ public record RunFolder(Path root) {
         return root.resolve("history.jsonl");
     }
 
+    /** The history as EDN, which is written when the recording ends. */
+    public Path ednHistory() {
+        return root.resolve("history.edn");
+    }
+
+    /** Counts the events of {@link #ednHistory}. */
+    public long ednEvents() {
+        try (Stream<String> lines = Files.lines(ednHistory())) {
+            return lines.count();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + ednHistory(), e);
+        }
+    }
+
     /** The directory of all logs. */
     public Path logs() {
         return root.resolve("logs");
@@ -129,7 +143,8 @@ public record RunFolder(Path root) {
             return Objects.requireNonNull(JSON.fromJson(text, type), "it is empty");
         } catch (RuntimeException e) {
             // Gson wraps what a record's constructor throws in a plain RuntimeException.
-            throw new IllegalArgumentException(place + " is not valid: " + e.getMessage(), e);
+            Throwable reason = Objects.requireNonNullElse(e.getCause(), e);
+            throw new IllegalArgumentException(place + " is not valid: " + reason.getMessage(), e);
         }
     }
 

@@ -106,6 +106,9 @@ final class SchedulePlayer {
         Optional<ActiveFault> active = fault.nemesis().strike(strike);
         if (active.isPresent()) {
             recording.struck(fault.nemesis().toString(), strike.hosts());
+        } else if (recording.info().promises().minimum().faultsPerMinute() == 0) {
+            // A mix has a minimum of faults instead.
+            recording.history().note(Recording.LEFT_OUT, List.of(fault.nemesis().toString()));
         }
         String whom = strike.hosts().isEmpty() ? "" : " " + strike.hosts();
         progress.accept(

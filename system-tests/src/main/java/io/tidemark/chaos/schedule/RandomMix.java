@@ -81,8 +81,11 @@ final class RandomMix {
                 && other != Nemesis.ROLLING_RESTART;
     }
 
+    /** A read-only mount loses what was not written back. */
     private static boolean takesACopy(Nemesis nemesis) {
-        return nemesis.family() == Nemesis.Family.DATA_LOSS || nemesis == Nemesis.REASSIGNMENT;
+        return nemesis.family() == Nemesis.Family.DATA_LOSS
+                || nemesis == Nemesis.REASSIGNMENT
+                || nemesis == Nemesis.DISK_READ_ONLY;
     }
 
     /** A disk is in one state at a time, and files cannot be damaged on a read-only one. */

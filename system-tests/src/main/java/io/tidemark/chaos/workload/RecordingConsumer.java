@@ -38,6 +38,7 @@ final class RecordingConsumer implements AutoCloseable {
     private final Ledger ledger;
     private final WorkloadPlan.Consumers behaviour;
     private final RecordedClient recorded;
+    private final Map<Integer, Long> lastValues = new TreeMap<>();
     private List<TopicPartition> assigned = List.of();
     private Consumer consumer;
 
@@ -92,6 +93,11 @@ final class RecordingConsumer implements AutoCloseable {
         recorded.info(ASKED, why);
     }
 
+    /** Whether each partition has given it a record that was sent after the one with that value. */
+    boolean hasReadAfter(long value) {
+        return assigned.stream().allMatch(partition -> lastValues.getOrDefault(key(partition), value) > value);
+    }
+
     long position(TopicPartition partition) {
         return consumer.position(partition);
     }
@@ -131,7 +137,9 @@ final class RecordingConsumer implements AutoCloseable {
                 .collect(Collectors.groupingBy(record -> key(record.partition()), TreeMap::new, Collectors.toList()));
         List<ReadRecords> read = new ArrayList<>();
         byKey.forEach((key, given) -> {
-            ledger.saw(key, given.get(given.size() - 1).offset());
+            ConsumerRecord last = given.get(given.size() - 1);
+            ledger.saw(key, last.offset());
+            lastValues.put(key, Payloads.valueOf(last.record().value()));
             read.add(ReadRecords.of(
                     key,
                     given.stream().mapToLong(ConsumerRecord::offset).toArray(),

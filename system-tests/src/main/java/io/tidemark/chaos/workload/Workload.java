@@ -1,6 +1,7 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.ProducerKind;
+import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.WorkloadPlan;
@@ -48,6 +49,7 @@ public final class Workload implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final List<RecordingProducer> producers = new ArrayList<>();
     private final List<RecordingConsumer> consumers = new ArrayList<>();
+    private final List<RecordingConsumer> following = new ArrayList<>();
     private final List<Cancellable> timers = new ArrayList<>();
 
     private Workload(Recording recording, List<Endpoint> bootstrap, Randomness random) {
@@ -102,18 +104,30 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * Ends the load after the final heal: waits until every producer has succeeded on every partition once more, stops the
+     * Ends the load after the final heal: waits until every client has succeeded on every partition once more, stops the
      * clients, and reads everything with a new one. Each wait is bounded; what did not come about shows in the verdict.
      */
     public void drain() {
-        long mark = ledger.nextValue();
-        await(() -> producers.stream().allMatch(producer -> producer.hasSucceededAfter(mark)));
-        onLoop(() -> timers.forEach(Cancellable::cancel));
-        await(() -> producers.stream().allMatch(RecordingProducer::isIdle));
-        close();
+        finishLoad();
         try (RecordingConsumer last = new RecordingConsumer(bootstrap, ledger, Consumers.CORRECT)) {
             guarded(new FinalRead(recording, ledger, last)::run).run();
         }
+    }
+
+    void finishLoad() {
+        long mark = ledger.nextValue();
+        expect(
+                "every producer writes to every partition",
+                () -> producers.stream().allMatch(producer -> producer.hasSucceededAfter(mark)));
+        // After a loss a consumer may rightly stand beyond the end of a log.
+        if (recording.info().promises().durability() != Promises.Durability.MAY_LOSE) {
+            expect(
+                    "the consumers catch up",
+                    () -> following.stream().allMatch(consumer -> consumer.hasReadAfter(mark)));
+        }
+        onLoop(() -> timers.forEach(Cancellable::cancel));
+        expect("every send is answered", () -> producers.stream().allMatch(RecordingProducer::isIdle));
+        close();
     }
 
     /** Stops all clients; sends that are under way end as unknown. Idempotent. */
@@ -151,6 +165,7 @@ public final class Workload implements AutoCloseable {
         for (Consumers behaviour : List.of(plan.consumers(), Consumers.CORRECT)) {
             RecordingConsumer consumer = newConsumer(behaviour);
             consumer.begin(Action.Start.BEGINNING);
+            following.add(consumer);
             every(RECORDS_PER_POLL, () -> consumer.poll(Duration.ZERO));
         }
         RecordingConsumer rereader = newConsumer(Consumers.CORRECT);
@@ -207,7 +222,10 @@ public final class Workload implements AutoCloseable {
                 .join();
     }
 
-    private void await(BooleanSupplier condition) {
+    /** A client that is stuck breaks no rule of the history, and the others hide it: so it fails the run here. */
+    private void expect(String what, BooleanSupplier condition) {
+        Duration limit = Collections.min(List.of(
+                ANSWER_LIMIT, Duration.ofMillis(recording.info().promises().recoveryMs())));
         CountDownLatch met = new CountDownLatch(1);
         Cancellable timer = loop.scheduleEvery(AWAIT_PERIOD, () -> {
             if (condition.getAsBoolean()) {
@@ -215,7 +233,9 @@ public final class Workload implements AutoCloseable {
             }
         });
         try {
-            var unused = met.await(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS);
+            if (!met.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+                recording.expectationFailed("not within " + limit.toSeconds() + " s after the final heal: " + what);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

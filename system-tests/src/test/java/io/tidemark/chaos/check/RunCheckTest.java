@@ -22,6 +22,7 @@ import io.tidemark.history.SendMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,8 +106,9 @@ final class RunCheckTest {
         run.fault("bit-flip", TWO, Harm.DAMAGED_FILES);
 
         assertThat(illegal(run.finish(), "high-watermark-fell"))
-                .hasSize(4)
-                .allMatch(text -> text.endsWith("on broker-2: from 5 to 4"));
+                .hasSize(7)
+                .contains("chaos-events-0 on broker-2: from 5 to 4")
+                .doesNotContain("chaos-events-0 on broker-1: from 5 to 4");
     }
 
     @Test
@@ -168,7 +170,8 @@ final class RunCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1,3,0,false,0", "2,3,0,false,1", "1,1,0,false,1", "1,3,11000,false,1", "2,137,0,true,0"})
+    @CsvSource({"1,3,0,false,0", "2,3,0,false,1", "1,1,0,false,1", "1,3,11000,false,1", "2,137,0,true,0", "2,1,0,true,1"
+    })
     void shouldExcuseAnExitOnlyByThatBrokersDiskAtThatTime(
             int broker, int status, long laterMs, boolean requested, int exitCode) {
         run.fault("full-disk", ONE, Harm.FAILING_DISK);
@@ -186,7 +189,7 @@ final class RunCheckTest {
         String log = """
                 10:00 ERROR [a] LogScrub x cannot be read
                 java.io.IOException: injected
-                10:01 ERROR [a] LogHealth damaged from offset 3
+                10:01 ERROR [a] LogHealth chaos-events-0 damaged from offset 3
                 10:02 ERROR [a] FailureRouter a task failed
                 java.lang.NullPointerException
                 """;
@@ -213,13 +216,13 @@ final class RunCheckTest {
     }
 
     @Test
-    void shouldFindAnInSyncReplicaWithoutFiles() throws IOException {
+    void shouldFindAnInSyncReplicaThatLacksASegment() throws IOException {
         run.store(ONE, EVENTS, 0, 0, "a");
 
         assertThat(illegal(run.finish(), "replicas-differ"))
                 .singleElement()
                 .asString()
-                .endsWith("broker 2 has nothing");
+                .startsWith("chaos-events-0");
     }
 
     @Test
@@ -231,7 +234,7 @@ final class RunCheckTest {
         RunVerdict verdict = run.finish();
 
         assertThat(verdict.findings()).isEmpty();
-        assertThat(verdict.totals().comparedBatches()).isEqualTo(4);
+        assertThat(verdict.totals().comparedBatches()).isEqualTo(4 + 8);
     }
 
     @Test
@@ -278,7 +281,7 @@ final class RunCheckTest {
     @Test
     void shouldNotPassWithoutLogsOrFiles() throws IOException {
         Files.delete(run.folder.log(ONE));
-        Files.delete(run.folder.data(TWO));
+        Files.move(run.folder.data(TWO), directory.resolve("elsewhere"));
 
         assertThat(run.finish().shortfalls())
                 .containsExactly("logs/broker-1.log is missing", "data/broker-2 is missing");
@@ -292,6 +295,64 @@ final class RunCheckTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RunCheck.check(new RunFolder(run.folder.logs())))
                 .withMessageContaining("run.json is missing");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,6", "10001,8"})
+    void shouldLetOnlyAReplicaThatWasJustMovedBeginAnewBetweenTwoSamples(long laterMs, int falls) {
+        run.fault("reassignment", ONE, Harm.NONE);
+        run.pass(laterMs);
+        run.sample(1, 1, 0, BOTH, 5);
+        run.sample(1, 1, 0, BOTH, 0);
+
+        assertThat(illegal(run.finish(), "high-watermark-fell")).hasSize(falls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"chaos-events-0 cannot be cleaned,0", "chaos-keyed-0 cannot be cleaned,1", "chaos-events-1 damaged,1"})
+    void shouldLetDamageExcuseItsOwnPartitionOnly(String error, int exitCode) throws IOException {
+        run.fault("bit-flip", ONE, Harm.DAMAGED_FILES);
+        Files.writeString(run.folder.log(ONE), "10:00 ERROR [a] " + error);
+
+        assertThat(run.finish().exitCode()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void shouldFindReplicasThatAllLackTheirEnd() throws IOException {
+        Files.delete(run.store(ONE, EVENTS, 9, 1, "last"));
+        Files.delete(run.store(TWO, EVENTS, 9, 1, "last"));
+
+        assertThat(illegal(run.finish(), "replica-damaged")).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"history.jsonl", "faults.jsonl", "exits.jsonl", "samples.jsonl"})
+    void shouldNotPassWithAFileThatLacksItsLastLine(String name) throws IOException {
+        run.fault("kill", ONE, Harm.NONE);
+        run.recording.history().note(Recording.DRAINED, List.of());
+        assertThat(run.finish().exitCode()).isZero();
+        List<String> lines = Files.readAllLines(directory.resolve(name));
+        Files.write(directory.resolve(name), lines.subList(0, lines.size() - 1));
+
+        assertThat(run.check().exitCode()).isNotZero();
+    }
+
+    @Test
+    void shouldCallWhatAKilledHarnessLeavesInconclusive() throws IOException {
+        run.send();
+        run.recording.exited(new ProcessExit(ONE, run.recording.nowNanos(), 3, false));
+        run.recording.close();
+        Files.delete(run.folder.ednHistory());
+        Files.writeString(run.folder.history(), "{\"index\":2,\"ti", StandardOpenOption.APPEND);
+
+        assertThat(run.check().exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotPassAScriptWhoseFaultDidNotStrike() {
+        run.recording.history().note(Recording.LEFT_OUT, List.of("pause"));
+
+        assertThat(run.finish().shortfalls()).singleElement().asString().contains("pause");
     }
 
     private void promise(Promises promises) throws IOException {

@@ -2,6 +2,7 @@ package io.tidemark.chaos.check;
 
 import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
@@ -17,6 +18,7 @@ import io.tidemark.history.RecordedClient;
 import io.tidemark.history.SendMode;
 import io.tidemark.history.Step;
 import io.tidemark.history.Step.Send;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
@@ -26,7 +28,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,9 @@ public final class ScriptedRun {
         recording = Recording.begin(folder, new RunInfo("scripted", 7, 60_000, Map.of(), PLAN, promises), clock);
         producer = new RecordedClient(recording.history(), 0, 2);
         for (Host broker : List.of(ONE, TWO)) {
-            Files.createDirectories(folder.data(broker));
+            for (TopicPartition partition : PLAN.partitions()) {
+                store(broker, partition, STORED_END - 1, 1, "last");
+            }
             Files.writeString(folder.log(broker), "10:00 INFO  [main] Broker no ERROR here\n");
         }
     }
@@ -89,11 +92,12 @@ public final class ScriptedRun {
         log.remove(log.size() - 1);
     }
 
-    /** A fault of one second, from now. */
+    /** A fault of one second, from now, that concerns the first partition. */
     public void fault(String nemesis, Host host, FaultSpan.Harm harm) {
         long beganNanos = recording.nowNanos();
         pass(1_000);
-        recording.undone(new FaultSpan(nemesis, List.of(host), "", beganNanos, recording.nowNanos(), harm));
+        recording.undone(
+                new FaultSpan(nemesis, List.of(host), "of chaos-events-0", beganNanos, recording.nowNanos(), harm));
     }
 
     /** Both brokers say the same of all partitions. */
@@ -108,20 +112,20 @@ public final class ScriptedRun {
         pass(1);
     }
 
-    /** Appends a batch of one record to a broker's files; offsets below 10 are committed. Answers the segment. */
+    /** Adds a segment of one record to a broker's files; offsets below 10 are committed. Answers the segment. */
     Path store(Host broker, String topic, long offset, int epoch, String value) throws IOException {
+        return store(broker, new TopicPartition(topic, 0), offset, epoch, value);
+    }
+
+    private Path store(Host broker, TopicPartition name, long offset, int epoch, String value) throws IOException {
         RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, 1_000, 1_000);
         builder.tryAppend(0, StandardCharsets.UTF_8.encode("key"), StandardCharsets.UTF_8.encode(value), List.of());
         ByteBuffer batch = builder.build(ProducerStamp.NONE);
         RecordBatch.at(batch, batch.position()).assign(offset, epoch);
         byte[] bytes = new byte[batch.remaining()];
         batch.get(bytes);
-        Path partition = Files.createDirectories(folder.data(broker).resolve(topic + "-0"));
-        return Files.write(
-                partition.resolve("0".repeat(20) + ".log"),
-                bytes,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+        Path partition = Files.createDirectories(folder.data(broker).resolve(name.toString()));
+        return Files.write(partition.resolve("%020d.log".formatted(offset)), bytes);
     }
 
     /** Heals, recovers at once, drains and checks. */
@@ -144,6 +148,7 @@ public final class ScriptedRun {
         consumer.invoke(Transfer.of(Action.Function.POLL, List.of(new Step.Asked())));
         consumer.ok(Transfer.of(Action.Function.POLL, List.of(new Step.Poll(List.of(all)))));
         recording.history().note(Recording.DRAINED, List.of());
+        List.of(ONE, TWO).forEach(broker -> recording.exited(new ProcessExit(broker, recording.nowNanos(), 143, true)));
         return check();
     }
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ChaosMainTest {
     @TempDir
@@ -23,6 +24,8 @@ final class ChaosMainTest {
         "run --scenario blackout-async --nemeses kill, leave out --nemeses",
         "run --duration 10, such as 90s",
         "run --duration 7h, at most 6h",
+        "run --config log.dirs=/data, sets log.dirs itself",
+        "run --config a=b\\, without a backslash",
         "run --brokers 2, 3 to 9 brokers",
         "run --zookeepers 2, 3 or 5 ZooKeeper servers",
         "run --home nowhere, not an unpacked distribution",
@@ -51,5 +54,12 @@ final class ChaosMainTest {
 
         assertThat(call.exitCode()).isZero();
         assertThat(call.output()).contains("planted-acks-1", "partition-one-way");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,b", "a\\b", "${HOME}", "100%"})
+    void shouldRefuseAFolderThatAConfigurationFileWouldMisread(String name) {
+        assertThat(Invocation.of("run", "--out=" + directory.resolve(name)).output())
+                .contains("the path of --out");
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.chaos.cluster.ClusterPlan;
 import io.tidemark.chaos.model.RunFolder;
@@ -49,7 +50,8 @@ final class ScheduleTest {
     void shouldDestroyOneCopyAtATimeAndOnlyOfAHealthyCluster() {
         assertThat(mixedRounds())
                 .allSatisfy(round -> assertThat(round.faults())
-                        .filteredOn(fault -> fault.nemesis().family() == Nemesis.Family.DATA_LOSS)
+                        .filteredOn(fault -> fault.nemesis().family() == Nemesis.Family.DATA_LOSS
+                                || fault.nemesis() == Nemesis.DISK_READ_ONLY)
                         .hasSizeLessThanOrEqualTo(round.fromHealth() ? 1 : 0)
                         .extracting(Fault::target)
                         .isSubsetOf(Target.LEADER, Target.FOLLOWER, Target.CONTROLLER));
@@ -60,6 +62,11 @@ final class ScheduleTest {
         assertThat(mixedRounds().flatMap(round -> round.faults().stream()))
                 .filteredOn(fault -> fault.nemesis() == Nemesis.PAUSE || fault.nemesis() == Nemesis.SESSION_LOSS)
                 .allMatch(fault -> fault.untilMs() - fault.fromMs() > 6_000);
+    }
+
+    @Test
+    void shouldRefuseAFaultThatWouldCountAndStrikeNobody() {
+        assertThatThrownBy(() -> new Fault(Nemesis.KILL, Target.NOBODY, 0, 1)).hasMessage("kill needs a target");
     }
 
     private static Stream<Round> mixedRounds() {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.tidemark.chaos.check.RunCheck;
 import io.tidemark.chaos.check.RunVerdict;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
@@ -52,6 +53,9 @@ final class ChaosWorkloadIT {
                             seen -> seen.brokers().size() == 3);
             Workload.createTopics(admin, PLAN);
             play(recording, cluster, brokers.bootstrap());
+            for (int id = 1; id <= 3; id++) {
+                recording.exited(new ProcessExit(new Host(Host.Role.BROKER, id), recording.nowNanos(), 0, true));
+            }
         }
         for (int id = 1; id <= 3; id++) {
             Host host = new Host(Host.Role.BROKER, id);
