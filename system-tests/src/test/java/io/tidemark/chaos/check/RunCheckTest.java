@@ -355,6 +355,16 @@ final class RunCheckTest {
         assertThat(run.finish().shortfalls()).singleElement().asString().contains("pause");
     }
 
+    @ParameterizedTest
+    @CsvSource({"CONNECTION_LOST,0", "SESSION_EXPIRED,0", "NO_NODE,1"})
+    void shouldLetANewControllerLoseZooKeeper(String reason, int exitCode) throws IOException {
+        run.fault("session-loss", ONE, Harm.NONE);
+        Files.writeString(
+                run.folder.log(ONE), "10:00 ERROR [a] the controller cannot start: cannot read /a: " + reason);
+
+        assertThat(run.finish().exitCode()).isEqualTo(exitCode);
+    }
+
     private void promise(Promises promises) throws IOException {
         run.recording.close();
         run = new ScriptedRun(directory, promises);
