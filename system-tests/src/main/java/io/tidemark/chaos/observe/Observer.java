@@ -6,12 +6,16 @@ import io.tidemark.chaos.model.Sample;
 import io.tidemark.client.net.GrpcTransport;
 import io.tidemark.model.Endpoint;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -30,6 +34,7 @@ public final class Observer implements AutoCloseable {
             new GrpcTransport.Settings(BrokerProbe.TIMEOUT, GrpcTransport.Settings.DEFAULT.maxMessageBytes()));
     private final AtomicInteger probing = new AtomicInteger();
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final List<Consumer<Sample>> listeners = new ArrayList<>();
     private volatile long periodMs;
 
     /** The running process of a broker, with addresses that no fault strikes. */
@@ -69,6 +74,22 @@ public final class Observer implements AutoCloseable {
         return await(view::isLevelSince, LEVEL_LIMIT);
     }
 
+    /** Waits until the samples taken from now on, oldest first, pass a test; false if they do not within the limit. */
+    public synchronized boolean awaitSamples(Predicate<List<Sample>> test, Duration limit) {
+        List<Sample> taken = new ArrayList<>();
+        Consumer<Sample> listener = taken::add;
+        listeners.add(listener);
+        try {
+            return await(
+                    sinceNanos -> test.test(taken.stream()
+                            .filter(sample -> sample.timeNanos() >= sinceNanos)
+                            .toList()),
+                    limit);
+        } finally {
+            listeners.remove(listener);
+        }
+    }
+
     /** No sample is recorded after this returns; the threads end within seconds. Idempotent. */
     @Override
     public synchronized void close() {
@@ -94,6 +115,7 @@ public final class Observer implements AutoCloseable {
         if (closed.getCount() > 0) {
             recording.sampled(sample);
             view.add(sample);
+            listeners.forEach(listener -> listener.accept(sample));
             notifyAll();
         }
     }

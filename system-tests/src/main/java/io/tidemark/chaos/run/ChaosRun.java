@@ -84,7 +84,7 @@ public final class ChaosRun {
         say("starting the workload");
         try (Observer observer = Observer.start(recording, schedule.cluster().brokers(), this::observed);
                 Workload workload = Workload.start(recording, cluster.bootstrap(), new SystemRandomness())) {
-            new SchedulePlayer(cluster, workload, recording, this::say).play(schedule);
+            new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule);
             recording.healed();
             say("all is healed; waiting for the replicas");
             observer.awaitRecovered();

@@ -2,6 +2,7 @@ package io.tidemark.chaos.run;
 
 import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.FaultSpan.Harm;
+import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.Sample;
@@ -9,89 +10,131 @@ import io.tidemark.chaos.schedule.Scenario;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a scenario must show beyond the checks of every run. Those already cover that nothing is lost or served damaged, that
+ * What a scenario must show beyond the conditions that it waits for and the checks of every run. Those already cover that nothing is lost or served damaged, that
  * every broker returns, and that the replicas end up equal.
  */
 final class Expectations {
     private static final int STORAGE_FAILURE_STATUS = 3;
     private static final Pattern SEGMENT = Pattern.compile("([^/ ]+)/\\d{20}\\.log");
+    private static final Pattern PROCESS_START = Pattern.compile("Lifecycle starting foundation");
+
+    /** The first storage failure of a process follows the news that a log diverges, and is one of that log. */
+    private static final Pattern HALT_AT_CUT =
+            Pattern.compile(" (\\S+) diverges from its leader(?s:.*?)storage failure: the broker halts\\R.*\\1\\b");
 
     private Expectations() {}
 
     /** One sentence for each expectation that the run did not meet. */
     static List<String> unmet(Scenario scenario, RunFolder folder) {
-        Stream<FaultSpan> harmful = folder.faults().stream().filter(fault -> fault.harm() != Harm.NONE);
-        return switch (scenario) {
-            case BAD_DISK_LEADER, BAD_DISK_NEW_FOLLOWER ->
-                harmful.flatMap(fault ->
-                                haltsAlone(
-                                        fault,
-                                        folder.exits(),
-                                        folder.samples(),
-                                        folder.run().workload().partitions())
-                                        .stream())
-                        .toList();
+        List<FaultSpan> harmful = folder.faults().stream()
+                .filter(fault -> fault.harm() != Harm.NONE)
+                .toList();
+        Stream<Optional<String>> complaints = switch (scenario) {
+            case BAD_DISK_LEADER -> harmful.stream().map(fault -> halts(fault, folder.exits()));
+            case BAD_DISK_NEW_FOLLOWER ->
+                harmful.stream()
+                        .map(fault -> halts(fault, folder.exits())
+                                .or(() -> haltsAsNewFollower(fault, processLog(folder, fault, fault.beganNanos()))));
+            // In sync mode there may be nothing to take.
+            case POWER_LOSS_ASYNC, BLACKOUT_ASYNC -> folder.faults().stream().map(Expectations::takesBytes);
             case DAMAGED_REPLICA ->
-                harmful.filter(fault -> !isDetected(
-                                fault, lines(folder.log(fault.hosts().get(0)))))
-                        .map(fault -> "the broker never reported this damage: " + fault.detail())
-                        .toList();
-            default -> List.of();
+                harmful.stream()
+                        .map(fault -> isCutOut(fault, processLog(folder, fault, fault.healedNanos()))
+                                .or(() -> isNotElected(
+                                        fault,
+                                        folder.samples(),
+                                        folder.run().workload().partitions())));
+            default -> Stream.empty();
         };
+        return complaints.flatMap(Optional::stream).toList();
     }
 
-    /** The broker halts with status 3, and every partition commits records between then and the disk's repair (S14). */
-    static List<String> haltsAlone(
-            FaultSpan fault, List<ProcessExit> exits, List<Sample> samples, List<TopicPartition> partitions) {
-        String subject = fault.hosts().get(0) + " under " + fault.nemesis();
-        Optional<ProcessExit> halt = exits.stream()
+    /** The broker's first exit under the fault has status 3 (S14). */
+    static Optional<String> halts(FaultSpan fault, List<ProcessExit> exits) {
+        boolean halted = exits.stream()
                 .filter(exit -> fault.hosts().contains(exit.host())
                         && exit.timeNanos() >= fault.beganNanos()
                         && exit.timeNanos() <= fault.healedNanos())
-                .findFirst()
-                .filter(exit -> exit.status() == STORAGE_FAILURE_STATUS);
-        if (halt.isEmpty()) {
-            return List.of(subject + " did not halt with status 3");
-        }
-        return IntStream.range(0, partitions.size())
-                .filter(key -> highest(samples, key, fault.healedNanos(), Sample.Partition::highWatermark)
-                        <= highest(samples, key, halt.get().timeNanos(), Sample.Partition::logEndOffset))
-                .mapToObj(key -> partitions.get(key) + " committed nothing new while " + subject + " was down")
-                .toList();
+                .limit(1)
+                .anyMatch(exit -> exit.status() == STORAGE_FAILURE_STATUS);
+        return unless(halted, fault, "did not halt with status 3");
     }
 
-    /** Whether the broker warned of the damaged segment's directory (S5). */
-    static boolean isDetected(FaultSpan fault, List<String> log) {
+    static Optional<String> haltsAsNewFollower(FaultSpan fault, String log) {
+        return unless(
+                HALT_AT_CUT.matcher(log).find(),
+                fault,
+                "did not halt at the cut of a log that diverges from its new leader");
+    }
+
+    /** A power loss that takes nothing is only a kill. */
+    static Optional<String> takesBytes(FaultSpan fault) {
+        return unless(!fault.detail().contains(" lost 0 "), fault, "had nothing to lose");
+    }
+
+    /** The broker finds the damage and cuts it out: at its start, or later as a follower outside the ISR (S5). */
+    static Optional<String> isCutOut(FaultSpan fault, String log) {
+        Pattern cut = Pattern.compile("[ /]" + Pattern.quote(damaged(fault))
+                + "(/\\d+\\.log is cut|: a hole between| was committed up to| is fetched again from)");
+        return unless(cut.matcher(log).find(), fault, "never reported that it cut the damage out");
+    }
+
+    /** In no later epoch does the broker lead with less than was committed before the damage. */
+    static Optional<String> isNotElected(FaultSpan fault, List<Sample> samples, List<TopicPartition> partitions) {
+        int key = partitions.stream().map(TopicPartition::toString).toList().indexOf(damaged(fault));
+        int broker = fault.hosts().get(0).id();
+        long committed = highest(samples, key, fault.beganNanos(), Sample.Partition::highWatermark);
+        long epoch = highest(samples, key, fault.beganNanos(), Sample.Partition::leaderEpoch);
+        boolean passedOver = samples.stream()
+                .filter(sample -> sample.broker() == broker)
+                .flatMap(sample -> sample.partition(key).stream())
+                .filter(state -> state.leader() == broker && state.leaderEpoch() > epoch)
+                .noneMatch(state -> state.logEndOffset() >= 0 && state.logEndOffset() < committed);
+        return unless(passedOver, fault, "was elected without the records up to " + committed);
+    }
+
+    private static Optional<String> unless(boolean met, FaultSpan fault, String complaint) {
+        return met ? Optional.empty() : Optional.of(fault.hosts() + " " + complaint + " (" + fault.detail() + ")");
+    }
+
+    private static String damaged(FaultSpan fault) {
         Matcher segment = SEGMENT.matcher(fault.detail());
-        return segment.find()
-                && log.stream()
-                        .anyMatch(line -> (line.contains(" WARN ") || line.contains(" ERROR "))
-                                && line.contains("/" + segment.group(1)));
+        return segment.find() ? segment.group(1) : "no partition";
     }
 
     private static long highest(
-            List<Sample> samples, int key, long untilNanos, Function<Sample.Partition, Long> offset) {
+            List<Sample> samples, int key, long untilNanos, ToLongFunction<Sample.Partition> number) {
         return samples.stream()
                 .filter(sample -> sample.timeNanos() <= untilNanos)
                 .flatMap(sample -> sample.partition(key).stream())
-                .map(offset)
+                .mapToLong(number)
                 .reduce(-1L, Math::max);
     }
 
-    private static List<String> lines(Path log) {
+    /** What the struck broker's process of that time logged, so that one round's lines prove nothing for another. */
+    private static String processLog(RunFolder folder, FaultSpan fault, long timeNanos) {
+        Host host = fault.hosts().get(0);
+        long earlier = folder.exits().stream()
+                .filter(exit -> exit.host().equals(host) && exit.timeNanos() < timeNanos)
+                .count();
+        Path log = folder.log(host);
         try {
-            return Files.readAllLines(log);
+            return PROCESS_START
+                    .splitAsStream(Files.readString(log, StandardCharsets.ISO_8859_1))
+                    .skip(earlier + 1)
+                    .findFirst()
+                    .orElse("");
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + log, e);
         }

@@ -7,6 +7,9 @@ import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.nemesis.ActiveFault;
 import io.tidemark.chaos.nemesis.Nemesis;
 import io.tidemark.chaos.nemesis.Strike;
+import io.tidemark.chaos.nemesis.Target;
+import io.tidemark.chaos.observe.Observer;
+import io.tidemark.chaos.schedule.Condition;
 import io.tidemark.chaos.schedule.Fault;
 import io.tidemark.chaos.schedule.Round;
 import io.tidemark.chaos.schedule.Schedule;
@@ -29,14 +32,17 @@ final class SchedulePlayer {
 
     private final Cluster cluster;
     private final Workload workload;
+    private final Observer observer;
     private final Recording recording;
     private final Consumer<String> progress;
 
     private record Struck(Fault fault, List<Host> hosts, ActiveFault active, long beganNanos) {}
 
-    SchedulePlayer(Cluster cluster, Workload workload, Recording recording, Consumer<String> progress) {
+    SchedulePlayer(
+            Cluster cluster, Workload workload, Observer observer, Recording recording, Consumer<String> progress) {
         this.cluster = cluster;
         this.workload = workload;
+        this.observer = observer;
         this.recording = recording;
         this.progress = progress;
     }
@@ -86,6 +92,9 @@ final class SchedulePlayer {
             // Relative, so that a strike that takes long does not shorten the faults.
             Pause.rest(Duration.ofMillis(momentMs - previousMs));
             previousMs = momentMs;
+            round.waits().stream()
+                    .filter(wait -> wait.atMs() == momentMs)
+                    .forEachOrdered(wait -> await(wait.condition(), partition, view));
             latestFirst.stream()
                     .filter(struck -> struck.fault().untilMs() == momentMs)
                     .forEachOrdered(this::heal);
@@ -98,6 +107,28 @@ final class SchedulePlayer {
                     strike(fault, strike).ifPresent(struck -> latestFirst.add(0, struck));
                 }
             }
+        }
+    }
+
+    /** A condition that does not come fails the run; the round goes on, so that its faults are healed. */
+    private void await(Condition condition, TopicPartition partition, Metadata atBeginning) {
+        List<TopicPartition> partitions = recording.info().workload().partitions();
+        Host leader = Target.LEADER
+                .resolve(cluster.brokers(), atBeginning, partition, new Random(0))
+                .get(0);
+        Duration patience = Duration.ofMillis(recording.info().promises().recoveryMs());
+        boolean held = observer.awaitSamples(
+                samples -> condition.holds(new Condition.Evidence(
+                        partitions.indexOf(partition),
+                        partitions.size(),
+                        leader.id(),
+                        cluster.server(leader).pid().isPresent(),
+                        samples)),
+                patience);
+        String outcome = (held ? "seen: " : "not within " + patience.toSeconds() + " s: ") + condition.description();
+        progress.accept(outcome);
+        if (!held) {
+            recording.expectationFailed(outcome);
         }
     }
 

@@ -50,7 +50,11 @@ final class RandomMix {
             List<Nemesis> hand = rounds.size() == quiet ? List.of() : deal();
             boolean rolls = hand.contains(Nemesis.ROLLING_RESTART);
             Round round = new Round(
-                    atMs, rolls || hand.stream().anyMatch(RandomMix::takesACopy), random.nextLong(), faults(hand));
+                    atMs,
+                    rolls || hand.stream().anyMatch(RandomMix::takesACopy),
+                    random.nextLong(),
+                    faults(hand),
+                    List.of());
             rounds.add(round);
             atMs = round.endMs() + (hand.isEmpty() ? QUIET_MS : REST_MS) + (rolls ? ROLLING_RESTART_MS : 0);
         }

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.schedule;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.LongStream;
 
 /**
@@ -10,20 +11,31 @@ import java.util.stream.LongStream;
  * @param fromHealth whether it waits until every replica is in sync, and not only until every broker is up
  * @param seed decides the partition, the hosts and the sizes of the faults
  * @param faults none in a quiet round
+ * @param waits none in a mix
  */
-public record Round(long atMs, boolean fromHealth, long seed, List<Fault> faults) {
+public record Round(long atMs, boolean fromHealth, long seed, List<Fault> faults, List<Wait> waits) {
     /** Before the first round: time for records that can be lost. */
     static final long WARM_UP_MS = 5_000;
 
-    /** Copies the list. */
-    public Round {
-        faults = List.copyOf(faults);
+    /** The round's time stands still at {@code atMs} from its beginning until the condition holds. */
+    public record Wait(long atMs, Condition condition) {
+        /** Refuses a condition that a file misspells. */
+        public Wait {
+            Objects.requireNonNull(condition, "unknown condition");
+        }
     }
 
-    /** The times at which a fault strikes or is healed, ascending, from the beginning of the round. */
+    /** Copies the lists; a file may leave out the waits. */
+    public Round {
+        faults = List.copyOf(faults);
+        waits = List.copyOf(Objects.requireNonNullElse(waits, List.of()));
+    }
+
+    /** The times at which a fault strikes or is healed or a wait begins, ascending, from the beginning of the round. */
     public long[] momentsMs() {
-        return faults.stream()
-                .flatMapToLong(fault -> LongStream.of(fault.fromMs(), fault.untilMs()))
+        return LongStream.concat(
+                        faults.stream().flatMapToLong(fault -> LongStream.of(fault.fromMs(), fault.untilMs())),
+                        waits.stream().mapToLong(Wait::atMs))
                 .distinct()
                 .sorted()
                 .toArray();

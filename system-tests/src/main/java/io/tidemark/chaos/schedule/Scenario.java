@@ -20,6 +20,9 @@ public enum Scenario {
     RANDOM("a random mix of all nemeses"),
     SMOKE("a random mix of kills, pauses and partitions"),
     EACH_NEMESIS("every nemesis once and alone, to measure how long each stops writes"),
+    BOUNCE("a leader, the controller and a follower are stopped, then killed: the others carry on"),
+    PARTITIONED_FOLLOWER("a follower is cut off: the ISR shrinks, and grows again"),
+    FROZEN_LEADER("three times a leader is paused until others have taken over"),
     BAD_DISK_LEADER("a leader's disk is full, then read-only: it halts, the others carry on, it returns"),
     BAD_DISK_NEW_FOLLOWER("the same on a deposed leader that is about to cut its log"),
     POWER_LOSS_SYNC("one, a minority and all brokers lose power in sync mode: nothing is lost"),
@@ -32,9 +35,12 @@ public enum Scenario {
     PLANTED_EARLY_ACK("must fail: brokers answer acks=all without waiting for followers"),
     PLANTED_SKIPPING_CONSUMER("must fail: a consumer drops records");
 
-    private static final Map<String, String> RARE_CHECKPOINTS =
-            Map.of("replica.high.watermark.checkpoint.interval.ms", "3600000");
-    private static final long REST_MS = 8_000;
+    private static final String CHECKPOINT_INTERVAL = "replica.high.watermark.checkpoint.interval.ms";
+    private static final String LAG_TIME = "replica.lag.time.max.ms";
+    private static final String REBALANCE = "auto.leader.rebalance.enable";
+    private static final String NEVER_MS = "3600000";
+    private static final List<ProducerKind> ACKS_ALL = List.of(ProducerKind.IDEMPOTENT, ProducerKind.PLAIN);
+    private static final long REST_MS = 3_000;
 
     private final String description;
 
@@ -79,8 +85,11 @@ public enum Scenario {
     WorkloadPlan workload(WorkloadPlan standard) {
         return switch (this) {
             case PLANTED_UNCLEAN_ELECTION ->
-                standard.withTopicConfigs(Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
-            case PLANTED_ACKS_1 -> standard.withProducers(List.of(ProducerKind.ACKS_LEADER, ProducerKind.IDEMPOTENT));
+                standard.withProducers(ACKS_ALL)
+                        .withTopicConfigs(Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
+            case PLANTED_HW_TRUNCATION, PLANTED_EARLY_ACK, DAMAGED_REPLICA -> standard.withProducers(ACKS_ALL);
+            case PLANTED_ACKS_1, BAD_DISK_NEW_FOLLOWER ->
+                standard.withProducers(List.of(ProducerKind.ACKS_LEADER, ProducerKind.IDEMPOTENT));
             case PLANTED_SKIPPING_CONSUMER -> standard.withConsumers(WorkloadPlan.Consumers.SKIPPING);
             default -> standard;
         };
@@ -98,89 +107,131 @@ public enum Scenario {
     private Map<String, String> brokerConfigs() {
         return switch (this) {
             case POWER_LOSS_SYNC -> Map.of("log.flush.mode", "sync");
-            case PLANTED_HW_TRUNCATION -> Map.of("replica.truncation", "high-watermark");
-            // Or a checkpoint would meet the bad disk before the follower does.
-            case BAD_DISK_NEW_FOLLOWER -> RARE_CHECKPOINTS;
+            // The checkpoint is certain to lag, and a follower that is cut off can still be made leader.
+            case PLANTED_HW_TRUNCATION ->
+                Map.of(
+                        "replica.truncation",
+                        "high-watermark",
+                        CHECKPOINT_INTERVAL,
+                        NEVER_MS,
+                        LAG_TIME,
+                        NEVER_MS,
+                        REBALANCE,
+                        "false");
+            // Nothing but the change of role writes to the bad disk.
+            case BAD_DISK_NEW_FOLLOWER -> Map.of(CHECKPOINT_INTERVAL, NEVER_MS, LAG_TIME, NEVER_MS, REBALANCE, "false");
+            // A leader that is the controller too would take its followers out of the ISR.
+            case PLANTED_ACKS_1, PLANTED_EARLY_ACK -> Map.of(LAG_TIME, NEVER_MS);
             default -> Map.of();
         };
     }
 
-    private List<List<Fault>> script(List<Nemesis> nemeses) {
+    private List<Script> script(List<Nemesis> nemeses) {
         return switch (this) {
             case RANDOM, SMOKE -> throw new IllegalStateException(this + " has no script");
-            case EACH_NEMESIS ->
-                nemeses.stream()
-                        .map(nemesis ->
-                                alone(nemesis, RandomMix.targets(nemesis).get(0), 9_000))
+            case EACH_NEMESIS -> nemeses.stream().map(Scenario::measured).toList();
+            case BOUNCE ->
+                Stream.of(Nemesis.RESTART, Nemesis.KILL)
+                        .flatMap(end -> Stream.of(Target.LEADER, Target.CONTROLLER, Target.FOLLOWER)
+                                .map(target -> survived(end, target)))
                         .toList();
-            case BAD_DISK_LEADER ->
-                List.of(
-                        alone(Nemesis.DISK_FULL, Target.LEADER, 15_000),
-                        alone(Nemesis.DISK_READ_ONLY, Target.LEADER, 15_000));
+            case PARTITIONED_FOLLOWER ->
+                List.of(strike(Nemesis.PARTITION_PEERS, Target.FOLLOWER).await(Condition.ISR_SHRUNK));
+            case FROZEN_LEADER -> Collections.nCopies(3, survived(Nemesis.PAUSE, Target.LEADER));
+            case BAD_DISK_LEADER -> List.of(leadsOn(Nemesis.DISK_FULL), leadsOn(Nemesis.DISK_READ_ONLY));
             case BAD_DISK_NEW_FOLLOWER -> List.of(deposedOnto(Nemesis.DISK_FULL), deposedOnto(Nemesis.DISK_READ_ONLY));
             case POWER_LOSS_SYNC -> powerLosses(Target.LEADER, Target.MINORITY, Target.ALL);
             case POWER_LOSS_ASYNC -> powerLosses(Target.LEADER, Target.MINORITY);
             case BLACKOUT_ASYNC -> powerLosses(Target.ALL);
             case DAMAGED_REPLICA ->
                 List.of(damagedReturnsFirst(Nemesis.BIT_FLIP), damagedReturnsFirst(Nemesis.TRUNCATE));
-            // I1: followers cut their logs for a new leader, which dies before they can fetch from it.
-            // The cut outlasts the election, or the dead leader's last answers would still arrive.
+            // I1: followers cut their logs for a new leader, which is lost before they can fetch from it.
             case PLANTED_HW_TRUNCATION ->
-                Collections.nCopies(
-                        2,
-                        List.of(
-                                new Fault(Nemesis.PARTITION_ONE_WAY, Target.FOLLOWER, 0, 11_000),
-                                new Fault(Nemesis.LEADER_TRANSFER, Target.FOLLOWER, 0, 1),
-                                new Fault(Nemesis.KILL, Target.FOLLOWER, 2_000, 12_000)));
+                List.of(strike(Nemesis.PARTITION_PEERS, Target.FOLLOWER)
+                        .strike(Nemesis.LEADER_TRANSFER, Target.FOLLOWER)
+                        .strike(Nemesis.PAUSE, Target.FOLLOWER)
+                        .await(Condition.ALL_COMMIT));
             // I14: the leader acknowledges alone and dies; the others return before it does.
             case PLANTED_UNCLEAN_ELECTION ->
-                List.of(List.of(
-                        new Fault(Nemesis.KILL, Target.FOLLOWERS, 0, 12_100),
-                        new Fault(Nemesis.KILL, Target.LEADER, 12_000, 40_000)));
+                List.of(survived(Nemesis.PAUSE, Target.FOLLOWERS)
+                        .strike(Nemesis.KILL, Target.LEADER)
+                        .heal(Nemesis.PAUSE)
+                        .await(Condition.ALL_COMMIT));
             // The leader dies with records that no follower has.
             case PLANTED_ACKS_1, PLANTED_EARLY_ACK ->
-                Collections.nCopies(
-                        2,
-                        List.of(
-                                new Fault(Nemesis.PARTITION_PEERS, Target.LEADER, 0, 2_100),
-                                new Fault(Nemesis.KILL, Target.LEADER, 2_000, 10_000)));
-            case PLANTED_SKIPPING_CONSUMER -> List.of(alone(Nemesis.LEADER_TRANSFER, Target.FOLLOWER, 10_000));
+                List.of(strike(Nemesis.PARTITION_PEERS, Target.LEADER)
+                        .await(Condition.LEADER_APPENDS)
+                        .strike(Nemesis.KILL, Target.LEADER)
+                        .heal(Nemesis.PARTITION_PEERS)
+                        .await(Condition.ALL_COMMIT));
+            case PLANTED_SKIPPING_CONSUMER -> List.of(survived(Nemesis.LEADER_TRANSFER, Target.FOLLOWER));
         };
     }
 
-    /** The leader diverges and is deposed. Its disk fails while nothing reaches it, so it next writes as a follower. */
-    private static List<Fault> deposedOnto(Nemesis badDisk) {
-        return List.of(
-                new Fault(Nemesis.PARTITION_PEERS, Target.LEADER, 0, 3_100),
-                new Fault(Nemesis.PARTITION_CLIENTS, Target.LEADER, 1_000, 6_000),
-                new Fault(Nemesis.LEADER_TRANSFER, Target.FOLLOWER, 1_500, 1_501),
-                new Fault(badDisk, Target.LEADER, 3_000, 20_000));
+    /** A silent fault outlasts the session and a client's timeout, or its outage would end with the heal and not the failover. */
+    private static Script measured(Nemesis nemesis) {
+        long forMs = switch (nemesis) {
+            case PAUSE, PARTITION, PARTITION_HALVES -> 15_000;
+            default -> nemesis.family() == Nemesis.Family.OPERATION ? 3_000 : 9_000;
+        };
+        return strike(nemesis, RandomMix.targets(nemesis).get(0)).rest(forMs);
     }
 
-    /** All replicas die, and the damaged one starts first: its best chance to be elected. */
-    private static List<Fault> damagedReturnsFirst(Nemesis damage) {
-        return List.of(
-                new Fault(Nemesis.KILL, Target.ALL, 0, 100),
-                new Fault(Nemesis.KILL, Target.FOLLOWERS, 0, 8_000),
-                new Fault(damage, Target.LEADER, 0, 500));
+    private static Script leadsOn(Nemesis badDisk) {
+        return strike(badDisk, Target.LEADER).await(Condition.LEADER_EXITED).await(Condition.ALL_COMMIT);
     }
 
-    private static List<List<Fault>> powerLosses(Target... targets) {
+    /** The leader diverges and is deposed. No partition gets records meanwhile, so its next write is the cut of its log. */
+    private static Script deposedOnto(Nemesis badDisk) {
+        return strike(Nemesis.PARTITION_CLIENTS, Target.FOLLOWERS)
+                .await(Condition.LEADER_COPIES_NOTHING)
+                .strike(Nemesis.PARTITION_PEERS, Target.LEADER)
+                .await(Condition.LEADER_APPENDS)
+                .strike(Nemesis.PARTITION_CLIENTS, Target.LEADER)
+                .await(Condition.LEADER_IDLE)
+                .strike(badDisk, Target.LEADER)
+                .strike(Nemesis.LEADER_TRANSFER, Target.FOLLOWER)
+                .rest(500)
+                .heal(Nemesis.PARTITION_PEERS)
+                .await(Condition.LEADER_EXITED)
+                .heal(Nemesis.PARTITION_CLIENTS)
+                .await(Condition.ALL_COMMIT);
+    }
+
+    /** The damaged copy is the last in the ISR and returns before the good ones: its best chance to be elected. */
+    private static Script damagedReturnsFirst(Nemesis damage) {
+        return strike(Nemesis.PAUSE, Target.FOLLOWERS)
+                .await(Condition.LEADER_ALONE)
+                .strike(damage, Target.LEADER)
+                .heal(damage)
+                .await(Condition.LEADER_IDLE)
+                .heal(Nemesis.PAUSE)
+                .await(Condition.ALL_COMMIT);
+    }
+
+    private static List<Script> powerLosses(Target... targets) {
         return Stream.of(targets)
-                .map(target -> alone(Nemesis.POWER_LOSS, target, 2_000))
+                .map(target -> strike(Nemesis.POWER_LOSS, target)
+                        .heal(Nemesis.POWER_LOSS)
+                        .await(Condition.ALL_COMMIT))
                 .toList();
     }
 
-    private static List<Fault> alone(Nemesis nemesis, Target target, long forMs) {
-        return List.of(new Fault(nemesis, target, 0, forMs));
+    /** The fault lasts until the other brokers have carried on. */
+    private static Script survived(Nemesis nemesis, Target target) {
+        return strike(nemesis, target).await(Condition.ALL_COMMIT);
     }
 
-    private static List<Round> inTurn(List<List<Fault>> script, long seed) {
+    private static Script strike(Nemesis nemesis, Target target) {
+        return new Script().strike(nemesis, target);
+    }
+
+    private static List<Round> inTurn(List<Script> scripts, long seed) {
         Random random = new Random(seed);
         List<Round> rounds = new ArrayList<>();
-        long atMs = Round.WARM_UP_MS;
-        for (List<Fault> faults : script) {
-            Round round = new Round(atMs, true, random.nextLong(), faults);
+        long atMs = REST_MS;
+        for (Script script : scripts) {
+            Round round = script.round(atMs, random.nextLong());
             rounds.add(round);
             atMs = round.endMs() + REST_MS;
         }

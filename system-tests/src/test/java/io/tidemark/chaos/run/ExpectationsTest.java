@@ -14,42 +14,70 @@ import org.junit.jupiter.api.Test;
 
 final class ExpectationsTest {
     private static final Host BROKER = new Host(Host.Role.BROKER, 1);
+    private static final String SEGMENT = "data/broker-1/t-0/00000000000000000000.log";
+    private static final FaultSpan FAULT = fault("struck " + SEGMENT);
 
     @Test
-    void shouldWantStatusThreeAndCommitsWhileTheDiskIsBad() {
-        assertThat(fullDisk(3, 101)).isEmpty();
-        assertThat(fullDisk(1, 101)).singleElement().asString().contains("did not halt with status 3");
-        assertThat(fullDisk(3, 100)).singleElement().asString().contains("committed nothing new");
+    void shouldWantStatusThreeWhileTheDiskIsBad() {
+        assertThat(Expectations.halts(FAULT, List.of(new ProcessExit(BROKER, 12, 3, false))))
+                .isEmpty();
+        assertThat(Expectations.halts(FAULT, List.of(new ProcessExit(BROKER, 12, 1, false))))
+                .isPresent();
+        assertThat(Expectations.halts(FAULT, List.of(new ProcessExit(BROKER, 9, 3, false))))
+                .isPresent();
     }
 
     @Test
-    void shouldWantAWarningAboutTheDamagedLog() {
-        String segment = "data/broker-1/t-0/00000000000000000000.log";
-        FaultSpan flip =
-                new FaultSpan("bit-flip", List.of(BROKER), "flipped a bit of " + segment, 10, 20, Harm.DAMAGED_FILES);
+    void shouldWantTheHaltInTheLogThatDiverges() {
+        String halt = "ERROR storage failure: the broker halts\nKafkaStorageException: " + SEGMENT + "\n";
 
-        assertThat(Expectations.isDetected(flip, List.of("12:00 WARN " + segment + " is cut")))
-                .isTrue();
-        assertThat(Expectations.isDetected(
-                        flip, List.of("12:00 INFO " + segment, "12:00 WARN data/broker-1/t-1 is cut")))
-                .isFalse();
+        assertThat(Expectations.haltsAsNewFollower(FAULT, "INFO t-0 diverges from its leader 2\n" + halt))
+                .isEmpty();
+        assertThat(Expectations.haltsAsNewFollower(FAULT, "INFO u-0 diverges from its leader 2\n" + halt))
+                .isPresent();
+        assertThat(Expectations.haltsAsNewFollower(FAULT, halt + "INFO t-0 diverges from its leader 2\n"))
+                .isPresent();
     }
 
-    private static List<String> fullDisk(int status, long laterOffset) {
-        return Expectations.haltsAlone(
-                new FaultSpan("disk-full", List.of(BROKER), "", 10, 20, Harm.FAILING_DISK),
-                List.of(new ProcessExit(BROKER, 12, status, false)),
-                List.of(sample(11, 100), sample(19, laterOffset), sample(21, 200)),
-                List.of(new TopicPartition("t", 0)));
+    @Test
+    void shouldWantAPowerLossToTakeBytesFromEachBroker() {
+        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unforced bytes")))
+                .isEmpty();
+        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unforced bytes; broker-2 lost 0 unforced bytes")))
+                .isPresent();
     }
 
-    private static Sample sample(long timeNanos, long offset) {
+    @Test
+    void shouldWantTheDamagedLogToBeCut() {
+        assertThat(Expectations.isCutOut(FAULT, "WARN " + SEGMENT + " is cut")).isEmpty();
+        assertThat(Expectations.isCutOut(FAULT, "WARN t-0 is fetched again from offset 7"))
+                .isEmpty();
+        assertThat(Expectations.isCutOut(
+                        FAULT, "WARN cannot close " + SEGMENT + "\nWARN t-1 is fetched again from offset 7"))
+                .isPresent();
+    }
+
+    @Test
+    void shouldLetADamagedCopyLeadOnlyWhenItIsWholeAgain() {
+        List<TopicPartition> partitions = List.of(new TopicPartition("t", 0));
+
+        assertThat(Expectations.isNotElected(FAULT, List.of(leads(9, 1, 100), leads(21, 2, 100)), partitions))
+                .isEmpty();
+        assertThat(Expectations.isNotElected(FAULT, List.of(leads(9, 1, 100), leads(21, 2, 99)), partitions))
+                .isPresent();
+    }
+
+    private static FaultSpan fault(String detail) {
+        return new FaultSpan("any", List.of(BROKER), detail, 10, 20, Harm.NONE);
+    }
+
+    private static Sample leads(long timeNanos, int epoch, long offset) {
         return new Sample(
                 timeNanos,
-                2,
-                2,
-                2,
-                List.of(new Sample.Partition(0, 2, 1, 1, List.of(1, 2), List.of(2), offset, offset)),
+                1,
+                1,
+                1,
+                List.of(new Sample.Partition(0, 1, epoch, epoch, List.of(1, 2), List.of(1), offset, offset)),
                 Map.of());
     }
 }
