@@ -10,15 +10,19 @@ import org.junit.jupiter.api.Test;
 final class ConditionTest {
     @Test
     void shouldCountOnlyCommitsOfRecordsThatCameDuringTheWait() {
-        assertThat(holds(Condition.ALL_COMMIT, leads(1, 0, 100), leads(1, 150, 150))).isTrue();
-        assertThat(holds(Condition.ALL_COMMIT, leads(1, 0, 100), leads(1, 100, 200))).isFalse();
+        assertThat(holds(Condition.ALL_COMMIT, leads(1, 0, 100), leads(1, 150, 150)))
+                .isTrue();
+        assertThat(holds(Condition.ALL_COMMIT, leads(1, 0, 100), leads(1, 100, 200)))
+                .isFalse();
         assertThat(holds(Condition.ALL_COMMIT)).isFalse();
     }
 
     @Test
     void shouldCountAnewInEachLeaderEpoch() {
-        assertThat(holds(Condition.ALL_COMMIT, leads(1, 900, 900), leads(2, 0, 0), leads(2, 50, 50))).isTrue();
-        assertThat(holds(Condition.ALL_COMMIT, leads(1, 0, 0), leads(2, 900, 900))).isFalse();
+        assertThat(holds(Condition.ALL_COMMIT, leads(1, 900, 900), leads(2, 0, 0), leads(2, 50, 50)))
+                .isTrue();
+        assertThat(holds(Condition.ALL_COMMIT, leads(1, 0, 0), leads(2, 900, 900)))
+                .isFalse();
     }
 
     @Test
@@ -27,7 +31,8 @@ final class ConditionTest {
 
         assertThat(holds(Condition.LEADER_IDLE)).isFalse();
         assertThat(holds(Condition.LEADER_IDLE, leads(1, 5, 5), still, still)).isFalse();
-        assertThat(holds(Condition.LEADER_IDLE, leads(1, 5, 5), still, still, still)).isTrue();
+        assertThat(holds(Condition.LEADER_IDLE, leads(1, 5, 5), still, still, still))
+                .isTrue();
     }
 
     private static boolean holds(Condition condition, Sample... samples) {
@@ -36,6 +41,7 @@ final class ConditionTest {
 
     private static Sample leads(int epoch, long highWatermark, long end) {
         List<Integer> all = List.of(1, 2, 3);
-        return new Sample(0, 1, 1, 1, List.of(new Sample.Partition(0, 1, epoch, epoch, all, all, highWatermark, end)), Map.of());
+        return new Sample(
+                0, 1, 1, 1, List.of(new Sample.Partition(0, 1, epoch, epoch, all, all, highWatermark, end)), Map.of());
     }
 }

@@ -20,9 +20,8 @@ final class PausedLeaderIT extends ThreeBrokersIT {
                 Duration.ofMillis(5), Duration.ofSeconds(2), Duration.ofSeconds(60), Duration.ofSeconds(30)));
     }
 
-    // I20, I8: a leader that was paused beyond its session, as by a stop of the process, acknowledges nothing
-    // that its
-    // successor lacks; its clients move on.
+    // I20, I8, scenario 55: a leader that was paused beyond its session, as by a stop of the process,
+    // acknowledges nothing that its successor lacks; its clients move on.
     // Fails if: ReplicaFetches counts fetches of another leader epoch, so that the old leader's high watermark moves.
     @Test
     void shouldLoseNothingWhenALeaderIsPausedBeyondItsSession() throws Exception {

@@ -41,7 +41,8 @@ final class StorageFailureInTransferIT extends ThreeBrokersIT {
         restartAndRequireWhole(old, load);
     }
 
-    // S15: the history of epochs is a file that is renamed; if that fails in a change of leaders the broker ends.
+    // S15, scenario 58: the history of epochs is renamed into place; if that fails in a change of leaders the broker
+    // ends.
     // Fails if: EpochWriter logs an IOException of its rename and goes on.
     @Test
     void shouldEndTheBrokerWhoseRenameFailsInAChangeOfLeaders() throws Exception {
