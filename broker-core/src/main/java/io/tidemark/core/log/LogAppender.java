@@ -91,10 +91,23 @@ final class LogAppender {
         if (first.baseOffset() < before.end().offset()) {
             roller.restartBelow(first.baseOffset());
         }
+        vouchForGaps(view, before.end().offset());
         long firstOffset = first.baseOffset();
         write(batches, view);
         LogEnd end = state.view().end();
         return new Appended(firstOffset, end.offset() - 1, end);
+    }
+
+    private void vouchForGaps(RecordBatches batches, long endOffset) throws IOException {
+        long next = endOffset;
+        long gapEnd = 0;
+        for (RecordBatch batch : batches) {
+            gapEnd = batch.baseOffset() > next ? batch.baseOffset() : gapEnd;
+            next = batch.nextOffset();
+        }
+        if (gapEnd > state.gaps.offset()) {
+            state.gaps.raiseTo(gapEnd);
+        }
     }
 
     /**

@@ -138,6 +138,7 @@ final class LogCleaning implements CleanableLog {
             if (state.isClosed()) {
                 return Replaced.ABORTED;
             }
+            state.gaps.raiseTo(replacement.endBase());
             if (parts.snapshots.prepareGapBefore(replacement.endBase())) {
                 if (!allowGap(replacement)) {
                     return Replaced.ABORTED;

@@ -220,14 +220,14 @@ public final class LogDirectories implements LogRegistry {
                     .getKey();
             counts.merge(emptiest, 1, Integer::sum);
             placed.add(
-                    new FoundLog(emptiest, partition, topicId, emptiest.path().resolve(partition.toString())));
+                    new FoundLog(emptiest, partition, topicId, emptiest.path().resolve(partition.toString()), 0));
         }
         Queue<SegmentedLog> created = new ConcurrentLinkedQueue<>();
         try {
             new ParallelLoad(creating, LoadProgress.SILENT).run(placed, each -> {
                 Path path = each.directory().create(each.partition(), topicId);
                 LogContext context = context(each.directory(), each.partition(), topicId, path, config);
-                created.add(new LogLoader(context, LogLoader.Start.NEW).load());
+                created.add(new LogLoader(context, LogLoader.Start.NEW, each.denseFrom()).load());
             });
             created.stream().map(this::directoryOf).distinct().forEach(LogDirectory::force);
         } catch (RuntimeException e) {
@@ -335,7 +335,8 @@ public final class LogDirectories implements LogRegistry {
     private void load(FoundLog found) {
         LogContext context =
                 context(found.directory(), found.partition(), found.topicId(), found.path(), settings.defaults());
-        SegmentedLog log = new LogLoader(context, found.directory().startOf(found.partition())).load();
+        SegmentedLog log =
+                new LogLoader(context, found.directory().startOf(found.partition()), found.denseFrom()).load();
         SegmentedLog other = logs.putIfAbsent(found.partition(), log);
         if (other != null) {
             log.closeAtOnce();

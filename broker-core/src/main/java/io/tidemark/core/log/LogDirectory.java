@@ -247,7 +247,7 @@ final class LogDirectory implements RecoveryPoints {
         Path directory = path.resolve(partition.toString());
         try {
             io.createDirectory(directory);
-            new PartitionMetadataFile(io, directory).write(topicId);
+            new PartitionMetadataFile(io, directory).write(topicId, 0);
             return directory;
         } catch (IOException e) {
             throw new KafkaStorageException("create", directory, e);

@@ -26,6 +26,8 @@ final class LogHealth {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogHealth.class);
 
+    private final GapBound gaps;
+
     /** By first bad offset. */
     private volatile List<Known> known = List.of();
 
@@ -35,11 +37,16 @@ final class LogHealth {
     private record Known(Segment segment, LogDamage damage) {}
 
     /** What batches of one view are to be like. */
-    private record Expectation(LeaderEpochHistory epochs, boolean isGapless) implements BatchExpectation {
+    private record Expectation(LeaderEpochHistory epochs, boolean isGapless, long denseFrom)
+            implements BatchExpectation {
         @Override
         public int epochAt(long lastOffset) {
             return epochs.epochAt(lastOffset);
         }
+    }
+
+    LogHealth(GapBound gaps) {
+        this.gaps = gaps;
     }
 
     /** What a reader of that view checks batches against. */
@@ -47,7 +54,7 @@ final class LogHealth {
         if (!hasGaps && config.compaction().policy().compacts()) {
             hasGaps = true;
         }
-        return new Expectation(hasOtherEpochs ? LeaderEpochHistory.EMPTY : view.epochs(), !hasGaps);
+        return new Expectation(hasOtherEpochs ? LeaderEpochHistory.EMPTY : view.epochs(), !hasGaps, gaps.offset());
     }
 
     /**

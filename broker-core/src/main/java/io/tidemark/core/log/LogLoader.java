@@ -1,5 +1,6 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.checkpoint.BrokerEpochFile;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.LeaderEpochs.EpochStart;
 import io.tidemark.core.log.cleaner.SegmentSwap;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Sweeps leftovers (S46, S54); after an unclean stop {@linkplain LogRecovery recovers}; rebuilds indexes that are missing or
  * unsound (S8); refuses segments that overlap or hold others' offsets (S16); brings epochs and producer states in line with the
- * batch headers.
+ * batch headers. A log that does not end as was recorded is recovered after a clean stop too, and one that has lost what was durable
+ * costs its directory the {@link BrokerEpochFile} (I11).
  */
 final class LogLoader {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -35,6 +37,7 @@ final class LogLoader {
     private final Files io;
     private final ProducerSnapshots snapshots;
     private final LeaderEpochCheckpoint epochFile;
+    private final GapBound gaps;
 
     /** How the log was left. */
     enum Stop {
@@ -48,7 +51,7 @@ final class LogLoader {
      * What was recorded about the log.
      *
      * @param stop whether everything in it is known to be on disk
-     * @param recoveryPoint after an unclean stop: what is known to be on disk
+     * @param recoveryPoint what is known to be on disk; after a clean stop the end of the log
      * @param startOffset first offset that may be read; 0 if nothing is recorded
      */
     record Start(Stop stop, long recoveryPoint, long startOffset) {
@@ -59,7 +62,8 @@ final class LogLoader {
     /** Segments whose batches are whole, and the epochs of these. */
     private record Checked(NavigableSet<Long> bases, LeaderEpochHistory epochs) {}
 
-    LogLoader(LogContext context, Start start) {
+    LogLoader(LogContext context, Start start, long denseFrom) {
+        this.gaps = new GapBound(context, denseFrom);
         this.context = context;
         this.start = start;
         this.space = context.space();
@@ -87,29 +91,85 @@ final class LogLoader {
         NavigableSet<Long> bases = sweep();
         Optional<List<EpochStart>> inFile = epochFile.read();
         LeaderEpochHistory written = LeaderEpochHistory.of(inFile.orElse(List.of()));
-        Checked checked =
-                start.stop() == Stop.CLEAN || bases.isEmpty() ? new Checked(bases, written) : recovered(bases, written);
-        LogView view = withLastEpoch(
-                openSegments(checked.bases(), inFile.isPresent() ? checked.epochs() : LeaderEpochHistory.EMPTY));
+        Checked checked = start.stop() == Stop.CLEAN || bases.isEmpty()
+                ? new Checked(bases, written)
+                : recovered(bases, written, start.recoveryPoint());
+        standInForLostHead(checked.bases(), written);
+        LogSegments found = open(checked.bases());
+        OptionalLong doubted = doubtedOffset(found, checked.epochs());
+        if (doubted.isPresent()) {
+            LOG.warn("{} does not end as was recorded, and is recovered", space.directory());
+            found.all().forEach(Segment::release);
+            found = open(
+                    recovered(checked.bases(), written, doubted.getAsLong()).bases());
+        }
+        LogView view = withLastEpoch(viewOf(found, inFile.isPresent() ? checked.epochs() : LeaderEpochHistory.EMPTY));
+        accountForEnd(found.endOffset(), view.end().offset());
         if (!view.epochs().equals(written)) {
             epochFile.write(view.epochs());
         }
-        // An end inside a gap is not remembered, so the log may end below a recovery point that is perfectly right.
         context.recoveryPoints().lowerTo(context.partition(), view.end().offset());
         snapshots.deleteAbove(view.end().offset());
         ProducerStates producers = new ProducerStates();
         new ProducerRebuild(snapshots).run(view, producers);
-        return new SegmentedLog(context, view, producers, view.epochs(), snapshots);
+        return new SegmentedLog(context, view, producers, view.epochs(), snapshots, gaps);
     }
 
-    private Checked recovered(NavigableSet<Long> bases, LeaderEpochHistory written) throws IOException {
-        long checkedFrom = LogRecovery.firstToCheck(bases, start.recoveryPoint());
+    /** An empty segment takes the place of first ones that are gone though nothing says that the start rose: it is found damaged. */
+    private void standInForLostHead(NavigableSet<Long> bases, LeaderEpochHistory written) throws IOException {
+        if (bases.isEmpty() || written.entries().isEmpty()) {
+            return;
+        }
+        long startOffset =
+                Math.max(start.startOffset(), written.entries().get(0).startOffset());
+        if (bases.first() > Math.max(startOffset, gaps.offset())) {
+            Segment.create(space, startOffset, 0).release();
+            bases.add(startOffset);
+        }
+    }
+
+    private LogSegments open(NavigableSet<Long> bases) throws IOException {
+        LogSegments found = new LogSegments(space, context.config(), gaps.offset());
+        found.open(bases);
+        return found;
+    }
+
+    /** An offset of the segment from which the log has to be recovered, if its end is not the recorded one. */
+    private OptionalLong doubtedOffset(LogSegments found, LeaderEpochHistory epochs) {
+        if (found.all().isEmpty()) {
+            return OptionalLong.empty();
+        }
+        long endOffset = found.endOffset();
+        if (found.isEndUnknown() || (start.stop() == Stop.CLEAN && endOffset > start.recoveryPoint())) {
+            return OptionalLong.of(Long.MAX_VALUE);
+        }
+        int recorded = epochs.epochAt(endOffset - 1);
+        boolean isComparable = recorded != LeaderEpochHistory.NO_EPOCH && found.position() > 0 && !found.endsInDamage();
+        return isComparable && recorded != found.lastEpoch() ? OptionalLong.of(endOffset - 1) : OptionalLong.empty();
+    }
+
+    /** Before the recovery point is lowered, which is the only witness of a loss. An end inside a gap counts as one. */
+    private void accountForEnd(long endOfBatches, long endOffset) throws IOException {
+        if (endOffset < start.recoveryPoint()) {
+            LOG.warn("{} ends at {}, but was durable up to {}", space.directory(), endOffset, start.recoveryPoint());
+            new BrokerEpochFile(io, context.logDirectory()).remove();
+        }
+        gaps.adoptIfUnknown(endOffset);
+        if (endOffset > endOfBatches) {
+            gaps.raiseTo(endOffset);
+        }
+    }
+
+    private Checked recovered(NavigableSet<Long> bases, LeaderEpochHistory written, long fromOffset)
+            throws IOException {
+        long checkedFrom = LogRecovery.firstToCheck(bases, fromOffset);
         LeaderEpochHistory epochs = written.truncatedFromEnd(checkedFrom);
-        LogRecovery.Gaps gaps = start.stop() == Stop.UNCLEAN_WITHOUT_RECORD
+        LogRecovery.Gaps between = start.stop() == Stop.UNCLEAN_WITHOUT_RECORD
                 ? LogRecovery.Gaps.ARE_NATURAL
                 : LogRecovery.Gaps.MAY_BE_HOLES;
+        LogRecovery.Evidence evidence = new LogRecovery.Evidence(gaps.offset(), start.recoveryPoint(), written);
         LogRecovery.Outcome outcome =
-                new LogRecovery(context, snapshots, gaps, epochs.latest()).run(bases, checkedFrom);
+                new LogRecovery(context, snapshots, between, evidence, epochs.latest()).run(bases, checkedFrom);
         for (LogRecovery.Begun begun : outcome.epochs()) {
             epochs = begun.appendTo(epochs, written);
         }
@@ -157,12 +217,10 @@ final class LogLoader {
         return second != null && second <= start.startOffset();
     }
 
-    private LogView openSegments(NavigableSet<Long> bases, LeaderEpochHistory epochs) throws IOException {
-        if (bases.isEmpty()) {
+    private LogView viewOf(LogSegments found, LeaderEpochHistory epochs) throws IOException {
+        if (found.all().isEmpty()) {
             return begin();
         }
-        LogSegments found = new LogSegments(space, context.config());
-        found.open(bases);
         Segments segments = Segments.of(found.all());
         for (Segment segment : segments.all()) {
             if (segment != segments.active()) {

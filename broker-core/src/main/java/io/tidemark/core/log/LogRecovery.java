@@ -1,6 +1,7 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.checkpoint.BrokerEpochFile;
+import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
@@ -25,11 +26,12 @@ import org.slf4j.LoggerFactory;
  * Checks the part of a log that may not have reached the disk when its process ended (DESIGN section 3).
  *
  * <p>From the segment of the recovery point on, every batch is checked: header, CRC, offsets that rise and fit the segment, an
- * epoch that does not fall. The log is cut at the first byte that fails, and what follows is removed: later segments, and
+ * epoch that does not fall, no gap above the {@link GapBound}.
+ * The log is cut at the first byte that fails, and what follows is removed: later segments, and
  * those behind a hole, which is a segment that begins behind the end of the one before although the log went on without a
  * gap. The indexes of checked segments are made anew on the way: each byte is read once. What is left is forced.
  *
- * <p>A cut that takes more than a torn last batch may take what was acknowledged. The directory's {@link BrokerEpochFile} goes
+ * <p>A cut may take what was acknowledged, but for a torn tail in sync mode. The directory's {@link BrokerEpochFile} goes
  * first then, so that this copy is not elected over a whole one (I11).
  */
 final class LogRecovery {
@@ -41,6 +43,7 @@ final class LogRecovery {
     private final LogConfig config;
     private final ProducerSnapshots snapshots;
     private final Gaps gaps;
+    private final Evidence evidence;
     private final BrokerEpochFile stamp;
     private final List<Begun> epochs = new ArrayList<>();
     private int lastEpoch;
@@ -57,6 +60,14 @@ final class LogRecovery {
         ARE_NATURAL,
         MAY_BE_HOLES
     }
+
+    /**
+     * What was recorded about the batches.
+     *
+     * @param denseFrom the {@link GapBound}
+     * @param epochs of the epoch file, which is complete below the recovery point
+     */
+    record Evidence(long denseFrom, long recoveryPoint, LeaderEpochHistory epochs) {}
 
     /**
      * What was found.
@@ -91,7 +102,8 @@ final class LogRecovery {
     }
 
     /** @param firstEpoch epoch of the batches before those to be checked, as far as known */
-    LogRecovery(LogContext context, ProducerSnapshots snapshots, Gaps gaps, int firstEpoch) {
+    LogRecovery(LogContext context, ProducerSnapshots snapshots, Gaps gaps, Evidence evidence, int firstEpoch) {
+        this.evidence = evidence;
         this.space = context.space();
         this.io = space.io();
         this.directory = space.directory();
@@ -127,6 +139,7 @@ final class LogRecovery {
         for (long base : bases.tailSet(checkedFrom, true)) {
             if (before != null && isHole(before, base)) {
                 LOG.warn("{}: a hole between {} and segment {}; the log is cut", directory, before.endOffset(), base);
+                onCut();
                 remove(left.tailSet(base, true));
                 break;
             }
@@ -152,6 +165,7 @@ final class LogRecovery {
             BatchScan scan = new BatchScan(file, 0, sizeBytes, BatchScan.WINDOW_BYTES);
             int end = 0;
             long endOffset = files.base();
+            long distrustedBefore = distrustedFrom;
             String fault = null;
             while (fault == null && scan.next()) {
                 fault = faultOf(scan, files.base());
@@ -174,16 +188,28 @@ final class LogRecovery {
                     distrustedFrom = lastBase;
                     stamp.remove();
                 }
+                onCut();
                 boolean cutsWholeBatch = fault != null && (scan.isCrcValid() || scan.next());
                 if (!isLast || cutsWholeBatch || scan.hasSoundBatchBehind(end, endOffset - 1)) {
                     stamp.remove();
                 }
             }
             boolean isWhole = end == file.size();
-            file.truncate(end);
+            // What contradicts an earlier batch stays until the second pass cuts both: a crash in between must find it.
+            file.truncate(distrustedFrom == distrustedBefore ? end : sizeBytes);
             file.force();
             indexes.finish(isLast ? IndexRebuild.Durability.NONE : IndexRebuild.Durability.FORCED);
             return new Checked(endOffset, end, isWhole);
+        }
+    }
+
+    /**
+     * A kill hardly ever tears a batch, and a file that lost its end looks the same. Only in sync mode is a stamp meant to outlast
+     * a power loss, which tears what was not acknowledged.
+     */
+    private void onCut() {
+        if (config.flush().mode() == FlushMode.ASYNC) {
+            stamp.remove();
         }
     }
 
@@ -202,6 +228,12 @@ final class LogRecovery {
         if (batch.baseOffset() < base || batch.lastOffset() - base > Integer.MAX_VALUE) {
             return batch + " does not belong into segment " + base;
         }
+        if (batch.baseOffset() > Math.max(behind, evidence.denseFrom())) {
+            return batch + " does not begin at " + behind + ", where the log is dense";
+        }
+        if (batch.nextOffset() == evidence.recoveryPoint() && hasOtherEpochThanRecorded(batch)) {
+            return batch + " is not of the recorded epoch";
+        }
         if (batch.baseOffset() >= distrustedFrom) {
             return batch + " has an epoch or offsets that the next batch contradicts";
         }
@@ -212,6 +244,19 @@ final class LogRecovery {
             return batch + " falls below epoch " + lastEpoch;
         }
         return scan.isCrcValid() ? null : "wrong CRC of " + batch;
+    }
+
+    /** The epoch file has no checksum either: it counts unless a snapshot or the batch in front speaks against it. */
+    private boolean hasOtherEpochThanRecorded(RecordBatch batch) throws IOException {
+        int epoch = batch.partitionLeaderEpoch();
+        int recorded = evidence.epochs().epochAt(batch.lastOffset());
+        if (recorded == LeaderEpochHistory.NO_EPOCH || recorded == epoch) {
+            return false;
+        }
+        return snapshots
+                .read(batch.nextOffset())
+                .map(snapshot -> snapshot.lastEpoch() != epoch)
+                .orElse(evidence.epochs().epochAt(behind - 1) == lastEpoch);
     }
 
     /** Whether the batch would fit but for the one before it, which began an epoch. No CRC covers epochs: either may be wrong. */
@@ -238,9 +283,12 @@ final class LogRecovery {
      * A segment begins where the one before ends, but for gaps that were copied from a leader; the snapshot of its base says how
      * large the one before was. Without a whole snapshot a gap is a natural one only where snapshots were pruned, which is in front
      * of the oldest: a later one was never durable, and so was nothing behind it. If nothing was recorded about the log then
-     * it is not cut for a gap at all.
+     * it is cut only for a gap above its {@link GapBound}.
      */
     private boolean isHole(Checked before, long base) throws IOException {
+        if (base > Math.max(before.endOffset(), evidence.denseFrom())) {
+            return true;
+        }
         if (gaps == Gaps.ARE_NATURAL || base == before.endOffset()) {
             return false;
         }

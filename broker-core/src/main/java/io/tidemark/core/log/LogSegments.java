@@ -16,19 +16,21 @@ import java.util.Optional;
  * Opens the segments of a log that is being loaded, one behind the other, and finds out where they end.
  *
  * <p>A look at the first header and at those behind the last index entry is enough where all is well. Where it is not, the segment
- * is surveyed: what is damaged stays as it is, is known from then on, and everything else can be read. That is so for sealed
- * segments. The last one must end with a batch that can be read, for nobody could say where to go on.
+ * is surveyed: what is damaged stays as it is, is known from then on, and everything else can be read. A sealed segment
+ * that does not reach the next one where the log is dense is damaged from its end on.
  */
 final class LogSegments {
     private final SegmentSpace space;
     private final LogConfig config;
+    private final long denseFrom;
     private final List<Segment> segments = new ArrayList<>();
     private long endOffset;
     private int lastEpoch = LeaderEpochHistory.NO_EPOCH;
     private long position;
     private boolean endsInDamage;
 
-    LogSegments(SegmentSpace space, LogConfig config) {
+    LogSegments(SegmentSpace space, LogConfig config, long denseFrom) {
+        this.denseFrom = denseFrom;
         this.space = space;
         this.config = config;
     }
@@ -36,19 +38,24 @@ final class LogSegments {
     /**
      * Opens the segments of these bases, at least one.
      *
-     * @throws KafkaStorageException if segments overlap, hold others' offsets (S16), or the last one ends in a damage
+     * @throws KafkaStorageException if segments overlap or hold others' offsets (S16)
      */
     void open(NavigableSet<Long> bases) throws IOException {
         for (long base : bases) {
             Optional<Long> next = Optional.ofNullable(bases.higher(base));
             Segment segment = Segment.openAround(space, base, position, next.orElse(Long.MAX_VALUE), config);
             segments.add(segment);
-            position += segment.sizeBytes();
             if (segment.sizeBytes() > 0) {
                 pass(segment, next);
             } else {
                 endOffset = base;
             }
+            if (next.isPresent() && next.get() > Math.max(endOffset, denseFrom) && !hasBadEnd(segment)) {
+                segment.markTorn();
+                segment.survey(next.get());
+                endsInDamage = true;
+            }
+            position += segment.sizeBytes();
         }
     }
 
@@ -77,6 +84,16 @@ final class LogSegments {
         return endsInDamage;
     }
 
+    /** Whether the last segment ends in a damage, so that nobody can say where the log goes on. */
+    boolean isEndUnknown() {
+        return hasBadEnd(segments.get(segments.size() - 1));
+    }
+
+    private static boolean hasBadEnd(Segment segment) {
+        List<BadStretch> bad = segment.bad();
+        return !bad.isEmpty() && bad.get(bad.size() - 1).behindPosition() >= segment.sizeBytes();
+    }
+
     private void pass(Segment segment, Optional<Long> next) throws IOException {
         long upperOffset = next.orElse(Long.MAX_VALUE);
         int epochBefore = lastEpoch;
@@ -89,7 +106,7 @@ final class LogSegments {
             segment.survey(upperOffset);
         }
         lastEpoch = epochBefore;
-        passAround(segment, next);
+        passAround(segment);
     }
 
     private boolean isRightByHeaders(Segment segment, long upperOffset) throws IOException {
@@ -104,17 +121,11 @@ final class LogSegments {
         return Boolean.TRUE.equals(startsRight) && Boolean.TRUE.equals(endsRight);
     }
 
-    private void passAround(Segment segment, Optional<Long> next) throws IOException {
-        List<BadStretch> bad = segment.bad();
-        if (bad.isEmpty()) {
+    private void passAround(Segment segment) throws IOException {
+        if (segment.bad().isEmpty()) {
             throw new KafkaStorageException(segment + " reads differently each time");
         }
-        BadStretch last = bad.get(bad.size() - 1);
-        endsInDamage = last.behindPosition() >= segment.sizeBytes();
-        if (endsInDamage && next.isEmpty()) {
-            throw new KafkaStorageException(
-                    segment + " is damaged at position " + last.position() + ": " + last.what());
-        }
+        endsInDamage = hasBadEnd(segment);
         segment.scanSound(0, this::passRun);
     }
 

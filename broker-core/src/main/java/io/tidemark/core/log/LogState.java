@@ -29,7 +29,8 @@ final class LogState {
     final SegmentSpace space;
     final Scheduler scheduler;
     final ProducerStates producers;
-    final LogHealth health = new LogHealth();
+    final GapBound gaps;
+    final LogHealth health;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<Runnable> putOff = new ArrayDeque<>();
@@ -42,7 +43,9 @@ final class LogState {
     private volatile boolean closed;
 
     /** A log that nobody knows yet, as it was loaded. */
-    LogState(LogContext context, LogView view, ProducerStates producers) {
+    LogState(LogContext context, LogView view, ProducerStates producers, GapBound gaps) {
+        this.gaps = gaps;
+        this.health = new LogHealth(gaps);
         this.partition = context.partition();
         this.space = context.space();
         this.scheduler = context.scheduler();
@@ -149,6 +152,7 @@ final class LogState {
     void markClosed() {
         requireLocked();
         closed = true;
+        gaps.close();
     }
 
     /** Throws if the log is fenced by a storage failure, or closed. */

@@ -46,11 +46,12 @@ final class LogTruncator {
 
     LogEnd truncateTo(long offset) {
         while (true) {
+            long truncations = state.truncations();
             LogView view = state.view();
             if (offset >= view.end().offset()) {
                 return view.end();
             }
-            Cut cut = offset < view.startOffset() ? new Cut(null, 0, offset) : find(view, offset);
+            Cut cut = offset < view.startOffset() ? new Cut(null, 0, offset) : find(view, offset, truncations);
             Optional<LogEnd> end = cut == null ? Optional.empty() : apply(view, cut);
             if (end.isPresent()) {
                 return end.get();
@@ -68,9 +69,15 @@ final class LogTruncator {
     }
 
     /** Null if the log changed meanwhile. */
-    private @Nullable Cut find(LogView view, long offset) {
+    private @Nullable Cut find(LogView view, long offset, long truncations) {
         Segment segment = view.segments().startFor(offset);
         try {
+            // A cut that went by a wrong base offset would end the log in a false gap, which nobody fetches.
+            boolean hasRested = segment != view.segments().active() || segment.base() < state.firstFreshOffset();
+            if (hasRested
+                    && examiner.diagnose(view, segment, offset, truncations).isNews()) {
+                return null;
+            }
             LogDamage ahead = state.health.notBefore(segment, offset);
             if (ahead != null && ahead.covers(offset)) {
                 return new Cut(segment, ahead.position(), Math.max(ahead.firstBadOffset(), view.startOffset()));
@@ -134,6 +141,10 @@ final class LogTruncator {
 
     private void cutAt(LogView view, Segment segment, Cut cut) throws IOException {
         long endOffset = cut.endOffset();
+        if (endOffset == view.startOffset()) {
+            // The start may lie inside the batch that goes.
+            state.gaps.raiseTo(endOffset);
+        }
         Collection<Segment> removed = view.segments().from(segment.base() + 1);
         LeaderEpochHistory epochs = view.epochs().truncatedFromEnd(endOffset);
         LogEnd end = new LogEnd(endOffset, segment.startPosition() + cut.position(), epochBefore(view, segment, cut));
@@ -195,6 +206,7 @@ final class LogTruncator {
         state.countTruncation();
         state.health.emptied();
         state.committedBound(offset);
+        state.gaps.raiseTo(offset);
         parts.deletion.discardFromTheEnd(removed);
         publishEmpty(Segment.create(state.space, offset, 0), offset);
         state.producers.clear();

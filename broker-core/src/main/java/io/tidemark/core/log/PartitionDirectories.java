@@ -3,7 +3,6 @@ package io.tidemark.core.log;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.runtime.KafkaStorageException;
-import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,9 +58,14 @@ final class PartitionDirectories {
     }
 
     private void sortPartition(TopicPartition partition, Path path) {
-        Optional<TopicId> topicId = new PartitionMetadataFile(io, path).read();
-        if (topicId.isPresent()) {
-            logs.add(new FoundLog(directory, partition, topicId.get(), path));
+        Optional<PartitionMetadataFile.Content> metadata = new PartitionMetadataFile(io, path).read();
+        if (metadata.isPresent()) {
+            logs.add(new FoundLog(
+                    directory,
+                    partition,
+                    metadata.get().topicId(),
+                    path,
+                    metadata.get().denseFrom()));
         } else if (partition.topic().startsWith(".")) {
             // A topic may be called so, but so may what desktops and file systems leave at the root of a disk.
             LOG.warn("{} does not say that it is a partition's directory and is left alone", path);

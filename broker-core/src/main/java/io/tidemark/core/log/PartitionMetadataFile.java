@@ -8,15 +8,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code partition.metadata} of a partition directory: to which topic of that name the data belongs.
+ * The file {@code partition.metadata} of a partition directory: to which topic of that name the data belongs, and its
+ * {@link GapBound} with the CRC-32C of the digits. Where that line is missing or damaged the bound is unknown.
  *
  * <pre>
  * version: 0
  * topic_id: 0123456789abcdef0123456789abcdef
+ * dense_from: 0 629e1ae0
  * </pre>
  *
  * <p>Written first, and durable with the force of the directory that follows the first segment: before any record.
@@ -27,30 +32,47 @@ final class PartitionMetadataFile {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMetadataFile.class);
     private static final String VERSION_LINE = "version: 0";
     private static final String TOPIC_ID_KEY = "topic_id: ";
+    private static final Pattern DENSE_FROM = Pattern.compile("dense_from: (\\d{1,18}) .*");
 
     private final AtomicFile file;
+
+    /** What the file says; {@code denseFrom} may be {@link GapBound#UNKNOWN}. */
+    record Content(TopicId topicId, long denseFrom) {}
 
     PartitionMetadataFile(Files io, Path partitionDirectory) {
         this.file = new AtomicFile(io, partitionDirectory, FILE_NAME);
     }
 
-    void write(TopicId topicId) throws IOException {
-        String text = VERSION_LINE + "\n" + TOPIC_ID_KEY + topicId + "\n";
+    void write(TopicId topicId, long denseFrom) throws IOException {
+        String text = VERSION_LINE + "\n" + TOPIC_ID_KEY + topicId + "\n" + lineOf(denseFrom) + "\n";
         file.replace(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The topic id; empty if the file is missing or says something else. */
-    Optional<TopicId> read() {
+    /** Empty if the file is missing or says something else. */
+    Optional<Content> read() {
         return file.read().flatMap(this::parse);
     }
 
-    private Optional<TopicId> parse(byte[] content) {
+    private static String lineOf(long denseFrom) {
+        CRC32C crc = new CRC32C();
+        crc.update(Long.toString(denseFrom).getBytes(StandardCharsets.UTF_8));
+        return "dense_from: " + denseFrom + " " + Long.toHexString(crc.getValue());
+    }
+
+    private static long denseFromIn(String line) {
+        Matcher matcher = DENSE_FROM.matcher(line);
+        long offset = matcher.matches() ? Long.parseLong(matcher.group(1)) : GapBound.UNKNOWN;
+        return line.equals(lineOf(offset)) ? offset : GapBound.UNKNOWN;
+    }
+
+    private Optional<Content> parse(byte[] content) {
         List<String> lines = new String(content, StandardCharsets.UTF_8).lines().toList();
         try {
-            if (lines.size() == 2
+            if (lines.size() >= 2
                     && lines.get(0).equals(VERSION_LINE)
                     && lines.get(1).startsWith(TOPIC_ID_KEY)) {
-                return Optional.of(TopicId.parse(lines.get(1).substring(TOPIC_ID_KEY.length())));
+                TopicId topicId = TopicId.parse(lines.get(1).substring(TOPIC_ID_KEY.length()));
+                return Optional.of(new Content(topicId, denseFromIn(lines.get(lines.size() - 1))));
             }
         } catch (IllegalArgumentException e) {
             LOG.debug("not a topic id", e);

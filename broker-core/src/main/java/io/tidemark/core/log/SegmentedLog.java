@@ -59,9 +59,10 @@ final class SegmentedLog implements Log {
             LogView view,
             ProducerStates producers,
             LeaderEpochHistory writtenEpochs,
-            ProducerSnapshots snapshots) {
+            ProducerSnapshots snapshots,
+            GapBound gaps) {
         this.context = context;
-        this.state = new LogState(context, view, producers);
+        this.state = new LogState(context, view, producers, gaps);
         LeaderEpochCheckpoint epochFile =
                 new LeaderEpochCheckpoint(context.space().io(), context.space().directory());
         DelayedDeletion deletion = new DelayedDeletion(state);

@@ -3,14 +3,12 @@ package io.tidemark.core.log;
 import static io.tidemark.core.log.LogRig.append;
 import static io.tidemark.core.log.LogRig.read;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.config.RetentionConfig;
 import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.SimDisk;
-import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
@@ -168,23 +166,22 @@ final class DamagedStartTest {
         assertThat(log.end().offset()).isEqualTo(RECORDS);
     }
 
-    // S48, DESIGN 3: nobody could say where a log goes on whose last batch cannot be read; the file is left alone
-    // Fails if: LogSegments lets the last segment end in a damage
+    // S48, DESIGN 3: nobody could say where a log goes on whose last batch cannot be read; it is cut there
+    // Fails if: LogLoader lets the last segment end in a damage
     @Test
-    void shouldNotStartWithALogWhoseLastBatchIsDamagedAfterACleanStop() throws Exception {
+    void shouldRecoverALogWhoseLastBatchIsDamagedAfterACleanStop() throws Exception {
         // given
         LogRig rig = filled();
         rig.directories.closeCleanly();
         Path active = FIRST_SEGMENT.resolveSibling("00000000000000000022.log");
         FileBytes.flip(disk, active, 10 * BATCH_BYTES + 8, 1 << 6);
-        long sizeBytes = disk.size(active);
 
-        // when / then
-        assertThatThrownBy(rig::start)
-                .isInstanceOf(KafkaStorageException.class)
-                .hasMessageContaining(active.toString())
-                .hasMessageContaining("position 2000");
-        assertThat(disk.size(active)).isEqualTo(sizeBytes);
+        // when
+        rig.start();
+
+        // then
+        assertThat(disk.size(active)).isEqualTo(10L * BATCH_BYTES);
+        assertThat(rig.log().damage()).isEmpty();
     }
 
     // I2, I3: the epoch of a log whose last headers cannot be read is the one that was recorded, by one or the other

@@ -125,7 +125,7 @@ final class LogDirectoriesTest {
 
         // then
         assertThat(new String(content, StandardCharsets.UTF_8))
-                .isEqualTo("version: 0\ntopic_id: 00000000000000010000000000000002\n");
+                .isEqualTo("version: 0\ntopic_id: 00000000000000010000000000000002\ndense_from: 0 629e1ae0\n");
         rig.crash();
         assertThat(rig.directories.find(LogRig.PARTITION).orElseThrow().topicId())
                 .isEqualTo(LogRig.TOPIC_ID);
@@ -324,7 +324,7 @@ final class LogDirectoriesTest {
         SimDisk disk = rig.disk;
         Path copy = Path.of("/other").resolve(LogRig.PARTITION.toString());
         disk.createDirectory(copy);
-        new PartitionMetadataFile(disk, copy).write(LogRig.TOPIC_ID);
+        new PartitionMetadataFile(disk, copy).write(LogRig.TOPIC_ID, 0);
 
         // when / then
         LogDirectories.Settings settings =

@@ -187,6 +187,9 @@ final class LogLoaderTest {
         rig.directories.closeCleanly();
         FileBytes.append(
                 rig.io, file(9, ".log"), Batches.at(5, 0, Batches.ofCount(1)).array());
+        // One batch alone may have a flipped bit.
+        FileBytes.append(
+                rig.io, file(9, ".log"), Batches.at(6, 0, Batches.ofCount(1)).array());
 
         // when / then
         assertThatThrownBy(rig::start)

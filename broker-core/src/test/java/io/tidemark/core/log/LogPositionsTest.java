@@ -24,6 +24,8 @@ final class LogPositionsTest {
         SegmentedLog log = filled();
         assertThat(log.positionOf(2)).isEqualTo(200);
         assertThat(log.positionOf(5)).isEqualTo(500);
+        log.committedBound(2);
+        log.advanceStartOffset(2);
         rig.directories.closeCleanly();
         for (String name : rig.io.list(rig.partitionDirectory())) {
             if (name.startsWith("00000000000000000000.")) {

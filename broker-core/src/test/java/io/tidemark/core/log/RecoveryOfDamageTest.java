@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a recovery makes of bits that have turned in batches that were whole. */
@@ -67,8 +68,10 @@ final class RecoveryOfDamageTest {
     }
 
     // Fails if: LogRecovery.check removes the stamp with every cut
-    @Test
-    void shouldKeepTheStampWhenTheLastBatchIsTorn() throws IOException {
+    @ParameterizedTest
+    @EnumSource(FlushMode.class)
+    void shouldKeepTheStampOfATornLastBatchInSyncModeOnly(FlushMode mode) throws IOException {
+        rig.config = rig.config.with(rig.config.flush().withMode(mode));
         try (FileHandle file = rig.disk.openForAppend(segment)) {
             file.truncate(3L * BATCH_BYTES - 1);
         }
@@ -76,7 +79,7 @@ final class RecoveryOfDamageTest {
         rig.crash();
 
         assertThat(rig.log().end().offset()).isEqualTo(2);
-        assertThat(stamp.read().value()).isPresent();
+        assertThat(stamp.read().value().isPresent()).isEqualTo(mode == FlushMode.SYNC);
     }
 
     // Fails if: LogRecovery.check does not look behind a header that ends its scan

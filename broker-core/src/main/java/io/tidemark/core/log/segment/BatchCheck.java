@@ -36,6 +36,9 @@ final class BatchCheck {
         if (batch.baseOffset() < 0 || batch.baseOffset() <= before) {
             return "offsets do not rise: behind " + before + " comes " + batch;
         }
+        if (before != UNKNOWN && batch.baseOffset() > Math.max(before + 1, expected.denseFrom())) {
+            return "offsets are missing where the log is dense: behind " + before + " comes " + batch;
+        }
         if (batch.lastOffsetDelta() < 0
                 || batch.recordCount() < 0
                 || batch.recordCount() > batch.lastOffsetDelta() + 1L) {

@@ -10,4 +10,9 @@ public interface BatchExpectation {
 
     /** Whether a missing offset calls for a closer look: so far nothing says that the log was ever compacted. */
     boolean isGapless();
+
+    /** A gap that ends above this offset is damage; by default none is. */
+    default long denseFrom() {
+        return Long.MAX_VALUE;
+    }
 }

@@ -132,7 +132,7 @@ public final class Segment {
     }
 
     /** Durably ends the file with a byte that is no batch, so that it counts as cut short whatever its indexes say. */
-    void markTorn() throws IOException {
+    public void markTorn() throws IOException {
         try (FileHandle file = space.io().openForAppend(files.log())) {
             file.append(ByteBuffer.allocate(1));
             file.force();
