@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Names, and cuts of bytes that the delegate has, go through at once. A file of which more than the limit is
  * held is passed on without a force, as a kernel writes back.
  */
-public final class HoldingFiles implements Files {
-    private final Files delegate;
+public final class HoldingFiles extends ForwardingFiles {
     private final long limitBytesPerFile;
 
     /** Files that are open or hold bytes, by their current path. Guarded by itself. */
@@ -28,7 +27,7 @@ public final class HoldingFiles implements Files {
      * @param limitBytesPerFile most bytes of one file that are held in memory
      */
     public HoldingFiles(Files delegate, long limitBytesPerFile) {
-        this.delegate = delegate;
+        super(delegate);
         this.limitBytesPerFile = limitBytesPerFile;
     }
 
@@ -86,21 +85,6 @@ public final class HoldingFiles implements Files {
     }
 
     @Override
-    public boolean exists(Path path) {
-        return delegate.exists(path);
-    }
-
-    @Override
-    public boolean isDirectory(Path path) {
-        return delegate.isDirectory(path);
-    }
-
-    @Override
-    public List<String> list(Path directory) throws IOException {
-        return delegate.list(directory);
-    }
-
-    @Override
     public void rename(Path from, Path to) throws IOException {
         Path source = from.normalize();
         Path target = to.normalize();
@@ -138,28 +122,8 @@ public final class HoldingFiles implements Files {
     }
 
     @Override
-    public void createDirectory(Path directory) throws IOException {
-        delegate.createDirectory(directory);
-    }
-
-    @Override
-    public void forceDirectory(Path directory) throws IOException {
-        delegate.forceDirectory(directory);
-    }
-
-    @Override
     public long freeSpaceBytes(Path path) throws IOException {
         return Math.max(0, delegate.freeSpaceBytes(path) - heldBytes());
-    }
-
-    @Override
-    public long totalSpaceBytes(Path path) throws IOException {
-        return delegate.totalSpaceBytes(path);
-    }
-
-    @Override
-    public DirectoryLock lock(Path file) throws IOException {
-        return delegate.lock(file);
     }
 
     private Optional<HeldFile> held(Path file) {

@@ -1,0 +1,84 @@
+package io.tidemark.core.io;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The base of decorators that change few operations. Default methods are not forwarded, so they go through the overrides. */
+public abstract class ForwardingFiles implements Files {
+    protected final Files delegate;
+
+    protected ForwardingFiles(Files delegate) {
+        this.delegate = delegate;
+    }
+
+    @Override
+    public FileHandle openForRead(Path file) throws IOException {
+        return delegate.openForRead(file);
+    }
+
+    @Override
+    public FileHandle openForAppend(Path file) throws IOException {
+        return delegate.openForAppend(file);
+    }
+
+    @Override
+    public MappedFile mapReadOnly(Path file) throws IOException {
+        return delegate.mapReadOnly(file);
+    }
+
+    @Override
+    public long size(Path file) throws IOException {
+        return delegate.size(file);
+    }
+
+    @Override
+    public boolean exists(Path path) {
+        return delegate.exists(path);
+    }
+
+    @Override
+    public boolean isDirectory(Path path) {
+        return delegate.isDirectory(path);
+    }
+
+    @Override
+    public List<String> list(Path directory) throws IOException {
+        return delegate.list(directory);
+    }
+
+    @Override
+    public void rename(Path from, Path to) throws IOException {
+        delegate.rename(from, to);
+    }
+
+    @Override
+    public void delete(Path path) throws IOException {
+        delegate.delete(path);
+    }
+
+    @Override
+    public void createDirectory(Path directory) throws IOException {
+        delegate.createDirectory(directory);
+    }
+
+    @Override
+    public void forceDirectory(Path directory) throws IOException {
+        delegate.forceDirectory(directory);
+    }
+
+    @Override
+    public long freeSpaceBytes(Path path) throws IOException {
+        return delegate.freeSpaceBytes(path);
+    }
+
+    @Override
+    public long totalSpaceBytes(Path path) throws IOException {
+        return delegate.totalSpaceBytes(path);
+    }
+
+    @Override
+    public DirectoryLock lock(Path file) throws IOException {
+        return delegate.lock(file);
+    }
+}
