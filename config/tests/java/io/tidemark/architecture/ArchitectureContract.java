@@ -65,8 +65,13 @@ public abstract class ArchitectureContract {
         check(noClasses()
                 .that(not(Bans.SYSTEM_SHELLS))
                 .should()
-                .accessTargetWhere(Bans.CLOCK_READ.or(Bans.SLEEP).or(Bans.CHANCE))
+                .accessTargetWhere(Bans.CLOCK_READ.or(Bans.SLEEP))
                 .because("time, scheduling and randomness are passed in (DESIGN section 2, rule 2)"));
+        check(noClasses()
+                .that(not(Bans.SYSTEM_SHELLS.or(resideInAPackage("io.tidemark.chaos.."))))
+                .should()
+                .accessTargetWhere(Bans.CHANCE)
+                .because("randomness is passed in; only the chaos harness draws its own"));
     }
 
     @Test

@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 final class Bans {
     /** The only classes that may read a clock, sleep or roll dice: they implement the ports. */
     static final DescribedPredicate<JavaClass> SYSTEM_SHELLS = resideInAPackage("io.tidemark.core.runtime..")
-            .or(resideInAPackage("io.tidemark.chaos.."))
             .or(resideInAPackage("io.tidemark.runtime..")
                     .and(outermostNamed("named System*", name -> name.startsWith("System"))))
             .as("the system shells");

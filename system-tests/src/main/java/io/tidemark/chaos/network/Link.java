@@ -48,6 +48,12 @@ final class Link {
         }
     }
 
+    /** Waits for the next {@link #heal}, at most so long; may return early. */
+    @SuppressWarnings("WaitNotInLoop") // the caller loops
+    synchronized void awaitHeal(long timeoutMs) throws InterruptedException {
+        wait(timeoutMs);
+    }
+
     /** Takes the link for a packet and answers when it arrives. Above TCP a lost packet is a late one. */
     synchronized long arrivalNs(int bytes, long nowNs) {
         long sentNs = nowNs;

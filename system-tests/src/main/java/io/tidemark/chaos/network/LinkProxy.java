@@ -1,5 +1,6 @@
 package io.tidemark.chaos.network;
 
+import io.tidemark.runtime.Clock;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,7 @@ final class LinkProxy implements AutoCloseable {
     private final Link forth;
     private final Link back;
     private final Executor threads;
+    private final Clock clock;
     private final Semaphore places = new Semaphore(MAX_CONNECTIONS);
     private final Semaphore released = new Semaphore(0);
     private @Nullable ServerSocket port;
@@ -36,12 +38,13 @@ final class LinkProxy implements AutoCloseable {
     }
 
     /** @param threads interrupting them ends the connections */
-    LinkProxy(InetSocketAddress address, Upstream upstream, Link forth, Link back, Executor threads) {
+    LinkProxy(InetSocketAddress address, Upstream upstream, Link forth, Link back, Executor threads, Clock clock) {
         this.address = address;
         this.upstream = upstream;
         this.forth = forth;
         this.back = back;
         this.threads = threads;
+        this.clock = clock;
     }
 
     InetSocketAddress address() {
@@ -88,8 +91,8 @@ final class LinkProxy implements AutoCloseable {
             far.connect(upstream.address());
             near.setTcpNoDelay(true);
             far.setTcpNoDelay(true);
-            start(() -> new Relay(near, far, forth).run(), far);
-            new Relay(far, near, back).run();
+            start(() -> new Relay(near, far, forth, clock).run(), far);
+            new Relay(far, near, back, clock).run();
             if (!far.isClosed()) {
                 // Whoever sees this connection end may dial at once to learn whether the process died.
                 upstream.probe();

@@ -1,6 +1,8 @@
 package io.tidemark.chaos.network;
 
 import io.tidemark.chaos.model.Host;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -30,6 +32,7 @@ public final class ProxyNetwork implements Network {
     private static final int MAX_TAKEN_PORTS = 100;
     private static final long PROBE_INTERVAL_MS = 20;
 
+    private final Clock clock = new SystemClock();
     private final Random random;
     private final Map<List<Host>, Link> links = new ConcurrentHashMap<>();
     private final Map<InetSocketAddress, Upstream> upstreams = new ConcurrentHashMap<>();
@@ -68,7 +71,8 @@ public final class ProxyNetwork implements Network {
         }
         LinkProxy proxy = upstream.proxies()
                 .computeIfAbsent(
-                        from, any -> new LinkProxy(freeAddress(), upstream, link(from, to), link(to, from), threads));
+                        from,
+                        any -> new LinkProxy(freeAddress(), upstream, link(from, to), link(to, from), threads, clock));
         proxy.adjustPort();
         return proxy.address();
     }

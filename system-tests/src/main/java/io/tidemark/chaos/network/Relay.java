@@ -1,5 +1,6 @@
 package io.tidemark.chaos.network;
 
+import io.tidemark.runtime.Clock;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -20,6 +21,7 @@ final class Relay {
     private final Socket from;
     private final Socket to;
     private final Link link;
+    private final Clock clock;
     private final byte[] buffer = new byte[PACKET_BYTES];
     private final Deque<Packet> underWay = new ArrayDeque<>();
     private int bytesUnderWay;
@@ -27,10 +29,11 @@ final class Relay {
 
     private record Packet(ByteBuffer bytes, long arrivalNs) {}
 
-    Relay(Socket from, Socket to, Link link) {
+    Relay(Socket from, Socket to, Link link, Clock clock) {
         this.from = from;
         this.to = to;
         this.link = link;
+        this.clock = clock;
     }
 
     /** Returns when the sender has ended and all that it sent has arrived. */
@@ -41,12 +44,12 @@ final class Relay {
                 receive(0);
                 continue;
             }
-            long leftNs = link.isDegraded() ? first.arrivalNs() - System.nanoTime() : 0;
+            long leftNs = link.isDegraded() ? first.arrivalNs() - clock.monotonicNs() : 0;
             int waitMs = (int) Math.min(MAX_WAIT_MS, TimeUnit.NANOSECONDS.toMillis(leftNs) + 1);
             if (leftNs <= 0) {
                 deliver(underWay.remove().bytes().array());
             } else if (ended || bytesUnderWay + PACKET_BYTES > WINDOW_BYTES) {
-                Thread.sleep(waitMs);
+                link.awaitHeal(waitMs);
             } else {
                 receive(waitMs);
             }
@@ -62,7 +65,7 @@ final class Relay {
             ended = count < 0;
             if (!ended) {
                 underWay.add(new Packet(
-                        ByteBuffer.wrap(Arrays.copyOf(buffer, count)), link.arrivalNs(count, System.nanoTime())));
+                        ByteBuffer.wrap(Arrays.copyOf(buffer, count)), link.arrivalNs(count, clock.monotonicNs())));
                 bytesUnderWay += count;
             }
         } catch (IOException e) {
