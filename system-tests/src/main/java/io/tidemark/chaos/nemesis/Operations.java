@@ -81,7 +81,9 @@ final class Operations {
                 strike,
                 "set " + change + " of " + topic.name(),
                 confirmed,
-                () -> alter(strike, topic.configs(), added));
+                // Set again first: to unset a key that is not there is refused, and either call may have gone
+                // unanswered.
+                () -> alter(strike, Map.ofEntries(change), List.of()) && alter(strike, topic.configs(), added));
     }
 
     static Optional<ActiveFault> reassign(Strike strike) {
