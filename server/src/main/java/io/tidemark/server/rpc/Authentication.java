@@ -1,7 +1,6 @@
 package io.tidemark.server.rpc;
 
 import io.grpc.Attributes;
-import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -21,6 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Judges each connection's certificate once, and lets no call of any service begin on a connection that failed. */
 final class Authentication extends ServerTransportFilter implements ServerInterceptor {
+    /** For a plaintext listener: every caller is anonymous. */
+    static final ServerInterceptor NONE = new ServerInterceptor() {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            return Contexts.interceptCall(Caller.ANONYMOUS.context(), call, headers, next);
+        }
+    };
+
     private static final Attributes.Key<Caller> CALLER = Attributes.Key.create("tidemark-caller");
     private static final Attributes.Key<String> REFUSAL = Attributes.Key.create("tidemark-refusal");
 
@@ -68,7 +76,7 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Caller caller = call.getAttributes().get(CALLER);
         if (caller != null) {
-            return Contexts.interceptCall(Context.current().withValue(Caller.KEY, caller), call, headers, next);
+            return Contexts.interceptCall(caller.context(), call, headers, next);
         }
         StatusRuntimeException refusal =
                 Errors.unauthenticated(String.valueOf(call.getAttributes().get(REFUSAL)));

@@ -14,7 +14,7 @@ final class Caller {
     /** Where nobody is authenticated. */
     static final Caller ANONYMOUS = new Caller(new Principal("anonymous"), null, why -> {});
 
-    static final Context.Key<Caller> KEY = Context.keyWithDefault("tidemark-caller", ANONYMOUS);
+    private static final Context.Key<Caller> KEY = Context.key("tidemark-caller");
 
     private final Principal principal;
     private final @Nullable Supplier<AclPolicy> policy;
@@ -27,9 +27,18 @@ final class Caller {
         this.onRefusal = onRefusal;
     }
 
-    /** To be asked on the call's own thread, before the service method returns. */
+    /** To be asked on the call's own thread; throws {@link IllegalStateException} elsewhere, so that a mistake allows nothing. */
     static Caller current() {
-        return KEY.get();
+        Caller caller = KEY.get();
+        if (caller == null) {
+            throw new IllegalStateException("no call is under way on this thread");
+        }
+        return caller;
+    }
+
+    /** The thread's context with this caller as the {@link #current} one. */
+    Context context() {
+        return Context.current().withValue(KEY, this);
     }
 
     Principal principal() {

@@ -124,7 +124,7 @@ final class GrpcListener {
                 .keepAliveTime(ListenerSettings.KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(ListenerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .addTransportFilter(connections);
-        spec.guard().ifPresent(guard -> guard.secure(builder));
+        spec.guard().ifPresentOrElse(guard -> guard.secure(builder), () -> builder.intercept(Authentication.NONE));
         for (BindableService service : services) {
             ServerServiceDefinition bound = service.bindService();
             builder.addService(UnreadableMessages.refusedBy(

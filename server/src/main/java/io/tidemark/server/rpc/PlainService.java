@@ -162,7 +162,8 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
 
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> answers) {
-        Subscriber subscriber = new Subscriber(answers, subscriptions, context.streams(), subscribeMeter, subscribers);
+        Subscriber subscriber = new Subscriber(
+                answers, subscriptions, context.streams(), subscribeMeter, subscribers, Caller.current());
         subscriber.begin();
         return subscriber.requests();
     }

@@ -58,7 +58,7 @@ final class Subscriber implements OpenStream {
     private final RequestMeter meter;
     private final AtomicInteger reading;
     private final long begunAtNs;
-    private final Caller caller = Caller.current();
+    private final Caller caller;
 
     private SubscribePort.@Nullable Reading source;
     private Cancellable startTimer = () -> {};
@@ -75,13 +75,15 @@ final class Subscriber implements OpenStream {
             SubscribePort port,
             OpenStreams streams,
             RequestMeter meter,
-            AtomicInteger reading) {
+            AtomicInteger reading,
+            Caller caller) {
         this.call = (ServerCallStreamObserver<SubscribeResponse>) answers;
         this.port = port;
         this.loop = port.loop();
         this.streams = streams;
         this.meter = meter;
         this.reading = reading;
+        this.caller = caller;
         this.begunAtNs = meter.nowNs();
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -59,12 +60,14 @@ final class PlainServiceTest {
     }
 
     private void publish() {
-        service.publish(
-                PublishRequest.newBuilder()
-                        .setTopic("a")
-                        .setValue(ByteString.copyFromUtf8("v"))
-                        .build(),
-                call);
+        Caller.ANONYMOUS
+                .context()
+                .run(() -> service.publish(
+                        PublishRequest.newBuilder()
+                                .setTopic("a")
+                                .setValue(ByteString.copyFromUtf8("v"))
+                                .build(),
+                        call));
     }
 
     private Status.Code code() {
@@ -139,5 +142,12 @@ final class PlainServiceTest {
         assertThat(code()).isEqualTo(Status.Code.INTERNAL);
         assertThat(budget.bytes()).isZero();
         service.stopPublishing(Duration.ofDays(1));
+    }
+
+    @Test
+    void shouldServeNobodyOffACallsThread() {
+        assertThatThrownBy(() -> service.publishStream(new FakeCall<>()))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessage("no call is under way on this thread");
     }
 }

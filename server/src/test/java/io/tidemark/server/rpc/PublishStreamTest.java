@@ -35,7 +35,11 @@ final class PublishStreamTest {
             new NoSubscriptions(),
             new StreamContext(streams, budget, new RequestMeters(new SimpleMeterRegistry(), clock)),
             scheduler);
-    private final StreamObserver<PublishRequest> records = service.publishStream(call);
+    private final StreamObserver<PublishRequest> records;
+
+    PublishStreamTest() throws Exception {
+        records = Caller.ANONYMOUS.context().call(() -> service.publishStream(call));
+    }
 
     /** A record that the port has. */
     private record Taken(Plain.Publication publication, Consumer<Plain.Outcome> answer) {

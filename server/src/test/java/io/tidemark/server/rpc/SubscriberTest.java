@@ -36,7 +36,8 @@ final class SubscriberTest {
                 port,
                 streams,
                 new RequestMeters(new SimpleMeterRegistry(), new ManualClock()).of("Subscribe"),
-                reading);
+                reading,
+                Caller.ANONYMOUS);
         subscriber.begin();
         return subscriber.requests();
     }
@@ -258,7 +259,8 @@ final class SubscriberTest {
                 port,
                 streams,
                 new RequestMeters(new SimpleMeterRegistry(), new ManualClock()).of("Subscribe"),
-                reading);
+                reading,
+                Caller.ANONYMOUS);
 
         // when
         subscriber.begin();
