@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -77,10 +78,7 @@ final class PerfConsume implements Callable<Integer> {
                 Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls())) {
             shown.onInterrupt(measurement::tell);
             assign(consumer, found);
-            boolean warm = read(consumer, measurement, warmUp);
-            measurement.begin();
-            boolean done = warm && read(consumer, measurement, records);
-            measurement.fail(done ? 0 : records - measurement.done());
+            measure(() -> consumer.poll(cluster.timeout()), measurement, warmUp, records);
             shown.end();
             measurement.tell();
         }
@@ -96,18 +94,35 @@ final class PerfConsume implements Callable<Integer> {
         consumer.assign(offsets);
     }
 
-    /** Reads at least {@code count} records, or until none comes within the timeout; answers which. */
-    private boolean read(Consumer consumer, Measurement measurement, long count) {
-        while (measurement.done() < count) {
-            List<ConsumerRecord> polled = consumer.poll(cluster.timeout());
-            if (polled.isEmpty()) {
-                return false;
-            }
-            measurement.read(
-                    polled.size(),
-                    polled.stream().mapToLong(PerfConsume::sizeBytes).sum());
+    /** Measures at least {@code records} after exactly {@code warmUp}. An empty poll ends it, and what is missing has failed. */
+    static void measure(Supplier<List<ConsumerRecord>> poll, Measurement measurement, long warmUp, long records) {
+        List<ConsumerRecord> last = read(poll, measurement, warmUp);
+        long surplus = measurement.done() - warmUp;
+        measurement.begin();
+        if (surplus >= 0) {
+            count(last.subList(last.size() - (int) surplus, last.size()), measurement);
+            read(poll, measurement, records);
         }
-        return true;
+        measurement.fail(Math.max(0, records - measurement.done()));
+    }
+
+    /** Reads until {@code wanted} records are counted or a poll is empty; answers the last poll. */
+    private static List<ConsumerRecord> read(
+            Supplier<List<ConsumerRecord>> poll, Measurement measurement, long wanted) {
+        List<ConsumerRecord> polled = List.of();
+        while (measurement.done() < wanted) {
+            polled = poll.get();
+            if (polled.isEmpty()) {
+                break;
+            }
+            count(polled, measurement);
+        }
+        return polled;
+    }
+
+    private static void count(List<ConsumerRecord> polled, Measurement measurement) {
+        measurement.read(
+                polled.size(), polled.stream().mapToLong(PerfConsume::sizeBytes).sum());
     }
 
     private static long sizeBytes(ConsumerRecord record) {

@@ -5,10 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.cli.Output;
+import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.LogRecord;
 import io.tidemark.runtime.Clock;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The keys are a contract: comparisons read them. */
 final class MeasurementTest {
@@ -94,5 +102,23 @@ final class MeasurementTest {
                         "time        1.00 s",
                         "rate        1,000 records/s",
                         "throughput  2.00 MB/s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 12, 0", "2, 10, 0", "4, 8, 2", "5, 7, 3", "13, 0, 10"})
+    void shouldMeasureEveryRecordThatIsReadAfterTheWarmUp(long warmUp, long done, long failed) {
+        // given: three polls of four records
+        ConsumerRecord record =
+                new ConsumerRecord(new TopicPartition("t", 0), new LogRecord(0, 0, null, null, List.of()), 0);
+        Iterator<List<ConsumerRecord>> polls =
+                Collections.nCopies(3, Collections.nCopies(4, record)).iterator();
+        Measurement measurement = measurement(Output.Format.json);
+
+        // when
+        PerfConsume.measure(() -> polls.hasNext() ? polls.next() : List.of(), measurement, warmUp, 10);
+
+        // then
+        assertThat(measurement.done()).isEqualTo(done);
+        assertThat(measurement.failed()).isEqualTo(failed);
     }
 }
