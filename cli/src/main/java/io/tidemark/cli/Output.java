@@ -25,6 +25,8 @@ public final class Output {
         json,
         /** One line per thing that was found. */
         jsonl,
+        /** What {@code json} holds, as a YAML document. */
+        yaml,
         /** The name of each thing, one per line, for shells. */
         name
     }
@@ -61,7 +63,7 @@ public final class Output {
     public <T> void list(Listing<T> listing, Collection<T> items) {
         switch (format) {
             case table -> listing.table(items, headers).forEach(out::println);
-            case json -> {
+            case json, yaml -> {
                 JsonArray all = new JsonArray();
                 items.forEach(item -> all.add(listing.json(item)));
                 json(all);
@@ -94,7 +96,7 @@ public final class Output {
                 head.forEach(out::println);
                 list(listing, parts);
             }
-            case json, jsonl -> json(json);
+            case json, jsonl, yaml -> json(json);
             case name -> list(listing, parts);
             default -> throw new IllegalStateException(format.toString());
         }
@@ -142,7 +144,7 @@ public final class Output {
     private void one(JsonObject json, String name, Supplier<List<String>> lines) {
         switch (format) {
             case table -> lines.get().forEach(out::println);
-            case json, jsonl -> json(json);
+            case json, jsonl, yaml -> json(json);
             case name -> out.println(name);
             default -> throw new IllegalStateException(format.toString());
         }
@@ -150,7 +152,7 @@ public final class Output {
     }
 
     private void json(JsonElement element) {
-        out.println(Json.text(element));
+        out.println(format == Format.yaml ? Yaml.text(element) : Json.text(element));
     }
 
     /** Loaded when JSON is first written: who asks for a table does not wait for it. */

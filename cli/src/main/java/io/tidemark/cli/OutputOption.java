@@ -14,7 +14,7 @@ public final class OutputOption {
             paramLabel = "FORMAT",
             defaultValue = "table",
             description =
-                    "table for people; json (one line for all), jsonl (one line each) or name for programs; default"
+                    "table for people; json (one line for all), jsonl (one line each), yaml or name for programs; default"
                             + " ${DEFAULT-VALUE}")
     private Output.Format format = Output.Format.table;
 

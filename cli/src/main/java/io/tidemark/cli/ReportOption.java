@@ -10,7 +10,8 @@ public final class ReportOption {
     public enum Choice {
         table(Output.Format.table),
         json(Output.Format.json),
-        jsonl(Output.Format.jsonl);
+        jsonl(Output.Format.jsonl),
+        yaml(Output.Format.yaml);
 
         private final Output.Format format;
 
@@ -26,7 +27,7 @@ public final class ReportOption {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table for people; json or jsonl (the same, one line) for programs; default ${DEFAULT-VALUE}")
+            description = "table for people; json, jsonl (the same) or yaml for programs; default ${DEFAULT-VALUE}")
     private Choice choice = Choice.table;
 
     @Option(names = "--no-headers", description = "tables without their first line; default: with it")

@@ -3,6 +3,7 @@ package io.tidemark.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -121,5 +122,26 @@ final class OutputTest {
         // then
         assertThat(out).hasToString("");
         assertThat(err).hasToString("a warning\n");
+    }
+
+    @Test
+    void shouldWriteYamlThatKeepsTheTypesOfJson() {
+        String json = "{name:'no', on:null, rate:1.5E7, moves:[{to:[1,2], from:[]},{}], 'a: b':'x\\n\\u0085'}";
+
+        output(Output.Format.yaml).sentence(JsonParser.parseString(json).getAsJsonObject(), "", "");
+
+        assertThat(out).hasToString("""
+                ---
+                name: "no"
+                "on": null
+                rate: 15000000
+                moves:
+                  - to:
+                      - 1
+                      - 2
+                    from: []
+                  - {}
+                "a: b": "x\\n\\u0085"
+                """);
     }
 }

@@ -50,7 +50,7 @@ final class TidemarkTest {
                 "consume orders -n -1",
                 "consume orders --output name",
                 "produce orders -o name",
-                "topic list -o yaml",
+                "topic list -o xml",
                 "topic list --timeout 0",
                 "topic create orders -p -1",
                 "topic alter orders",
@@ -99,8 +99,7 @@ final class TidemarkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"topic create", "topic list -o yaml", "consume orders -o json", "topic crate", "log dump x"})
+    @ValueSource(strings = {"topic create", "topic list -o xml", "consume orders -o json", "topic crate", "log dump x"})
     void shouldSayWhatToDoNext(String arguments) {
         // when
         run(arguments.split(" ", -1));
