@@ -91,7 +91,7 @@ public final class Admin implements AutoCloseable {
 
     /** Creates a topic; answers its id when it is durable. */
     public CompletableFuture<String> createTopic(Wire.TopicCreation topic) {
-        return change(AdminRequests.createTopic(topic));
+        return change(AdminRequests.createTopic(topic, cluster.randomness().nextLong()));
     }
 
     /**

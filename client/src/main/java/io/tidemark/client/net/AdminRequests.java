@@ -50,8 +50,8 @@ import java.util.TreeMap;
 public final class AdminRequests {
     private AdminRequests() {}
 
-    /** Answers the topic's id. */
-    public static AdminRequest<?, ?, String> createTopic(Wire.TopicCreation topic) {
+    /** Answers the topic's id. {@code requestId} is random, or 0 for none. */
+    public static AdminRequest<?, ?, String> createTopic(Wire.TopicCreation topic, long requestId) {
         return new AdminRequest<>(
                 AdminServiceGrpc.getCreateTopicMethod(),
                 CreateTopicRequest.newBuilder()
@@ -59,6 +59,7 @@ public final class AdminRequests {
                         .setPartitions(topic.partitions())
                         .setReplicationFactor(topic.replicationFactor())
                         .putAllConfigs(topic.configs())
+                        .setRequestId(requestId)
                         .addAllAssignment(AdminMapper.replicaLists(topic.assignment()))
                         .setValidateOnly(topic.effect() == Wire.Effect.SAID)
                         .build(),

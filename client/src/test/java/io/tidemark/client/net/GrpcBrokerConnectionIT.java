@@ -193,8 +193,8 @@ final class GrpcBrokerConnectionIT {
     }
 
     private static CompletableFuture<Reply<String>> create(BrokerConnection at) {
-        return call(answer ->
-                at.admin(AdminRequests.createTopic(new Wire.TopicCreation("orders", 1, 1, new TreeMap<>())), answer));
+        return call(answer -> at.admin(
+                AdminRequests.createTopic(new Wire.TopicCreation("orders", 1, 1, new TreeMap<>()), 0), answer));
     }
 
     private static CompletableFuture<Reply<List<Wire.ProduceResult>>> produce(BrokerConnection at, int sizeBytes) {

@@ -157,7 +157,7 @@ public sealed interface ClusterEvent {
     /**
      * Answered by {@link Answer.TopicCreated}.
      *
-     * @param topicId a fresh random one
+     * @param topicId a fresh random one; attempts of the same creation share its low half
      * @param random chooses where the round-robin assignment starts
      */
     record TopicCreationRequested(long token, TopicSpec spec, TopicId topicId, long random, Effect effect)

@@ -49,6 +49,12 @@ final class TopicChange {
     /** Creates a topic: every replica is in sync from the start, the first assigned leads in leader epoch 0. */
     void onCreate(ClusterDraft draft, TopicCreationRequested request) {
         TopicSpec wanted = withDefaults(draft, request.spec());
+        Topic existing = draft.topics.now().get(wanted.name());
+        if (existing != null && existing.id().low() == request.topicId().low()) {
+            // An earlier attempt created it, and its answer was lost.
+            draft.reply(request.token(), new Answer.TopicCreated(existing.id()));
+            return;
+        }
 
         SortedMap<Integer, String> racks = racks(draft.view());
         Optional<Answer.Refused> refusal =

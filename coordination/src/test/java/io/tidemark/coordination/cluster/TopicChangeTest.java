@@ -53,6 +53,17 @@ final class TopicChangeTest {
         }
 
         @Test
+        void shouldAnswerARepeatedCreationWithTheTopicThatItMade() {
+            create("t", 1, 1, Map.of());
+            TopicId second = new TopicId(TOPIC_ID.high() + 1, TOPIC_ID.low());
+
+            Decision again = cluster.on(new TopicCreationRequested(TOKEN, spec("t", 1, 1, Map.of()), second, 0));
+
+            assertThat(answer(again)).isEqualTo(new Answer.TopicCreated(TOPIC_ID));
+            assertThat(again.writes()).isEmpty();
+        }
+
+        @Test
         void shouldUseDefaultsForWhatIsLeftOpen() {
             create("t", 0, 0, Map.of());
             assertThat(cluster.state().topics().get("t").partitions()).hasSize(1);
@@ -91,7 +102,7 @@ final class TopicChangeTest {
         })
         void shouldRefuseWithAClearError(String name, int partitions, int factor, String key, ErrorCode error) {
             // given
-            create("there", 1, 1, Map.of());
+            cluster.on(new TopicCreationRequested(TOKEN, spec("there", 1, 1, Map.of()), new TopicId(41, 42), 0));
 
             // when
             Decision decision = create(name, partitions, factor, key.isEmpty() ? Map.of() : Map.of(key, "0"));

@@ -5,6 +5,7 @@ import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
+import io.tidemark.wire.v1.DeleteTopicResponse;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
@@ -66,6 +67,13 @@ final class AdminCall<Q, A extends Message> {
 
     private void finish(A message) {
         ErrorCode error = AdminMapper.error(message);
+        if (mayBeDone && message instanceof DeleteTopicResponse && error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+            // The name is free, which is all that a deletion promises.
+            @SuppressWarnings("unchecked") // A is that type
+            A deleted = (A) DeleteTopicResponse.getDefaultInstance();
+            caller.answer(deleted, ErrorCode.NONE);
+            return;
+        }
         boolean ownEffect = mayBeDone && error != ErrorCode.NONE;
         String text =
                 AdminMapper.errorMessage(message) + " (an earlier attempt of this call may have been carried out)";

@@ -147,7 +147,9 @@ public final class ControllerCalls {
                 request.getReplicationFactor(),
                 new TreeMap<>(request.getConfigsMap()),
                 AdminMapper.assignment(request.getAssignmentList()));
-        TopicId id = TopicId.random(context.randomness());
+        TopicId drawn = TopicId.random(context.randomness());
+        // Half of the id stays random: no caller, and no late attempt, can give a topic the id of another.
+        TopicId id = request.getRequestId() == 0 ? drawn : new TopicId(drawn.high(), request.getRequestId());
         long start = context.randomness().nextLong();
         return token ->
                 new ClusterEvent.TopicCreationRequested(token, spec, id, start, effect(request.getValidateOnly()));

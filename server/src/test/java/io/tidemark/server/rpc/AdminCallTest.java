@@ -12,11 +12,15 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
+import io.tidemark.wire.v1.DeleteTopicRequest;
+import io.tidemark.wire.v1.DeleteTopicResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class AdminCallTest {
     private static final ControllerCall<CreateTopicRequest, CreateTopicResponse> CREATE =
@@ -36,10 +40,10 @@ final class AdminCallTest {
 
     /** Answers attempts by a script, the last line of it for ever. */
     private static final class Route implements AdminRoute {
-        private final Deque<Forwarded<CreateTopicResponse>> script = new ArrayDeque<>();
+        private final Deque<Forwarded<?>> script = new ArrayDeque<>();
         private int attempts;
 
-        @SuppressWarnings("unchecked") // Only topics are created here.
+        @SuppressWarnings("unchecked") // The script fits the call.
         @Override
         public <Q, A extends Message> void forward(
                 ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> answer) {
@@ -136,5 +140,28 @@ final class AdminCallTest {
         // then
         assertThat(route.attempts).isEqualTo(1);
         assertThat(scheduler.size()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, NONE", "false, UNKNOWN_TOPIC_OR_PARTITION"})
+    void shouldTakeAMissingTopicAsDeletedOnlyAfterALostAttempt(boolean lost, ErrorCode expected) {
+        // given
+        var delete =
+                ControllerCalls.find(AdminServiceGrpc.getDeleteTopicMethod()).orElseThrow();
+        route.script.add(lost ? LOST : NOBODY);
+        route.script.add(new Forwarded.Answered<>(delete.refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no topic")));
+        FakeCall<DeleteTopicResponse> deletion = new FakeCall<>();
+        RequestMeters meters = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock());
+        var caller = new UnaryAnswer<>(deletion, meters.of("DeleteTopic"));
+
+        // when
+        var operation = AdminOperation.ofController(delete, route);
+        new AdminCall<>(operation, DeleteTopicRequest.getDefaultInstance(), caller, scheduler).attempt();
+        scheduler.advance(Duration.ofSeconds(1));
+
+        // then
+        assertThat(deletion.sent)
+                .extracting(sent -> ErrorCodes.fromWire(sent.getError()))
+                .containsExactly(expected);
     }
 }

@@ -65,7 +65,7 @@ final class ClientRun {
         SortedMap<String, String> configs = new TreeMap<>();
         configs.put("min.insync.replicas", "2");
         Reply<String> created = ask((broker, answer) -> broker.admin(
-                AdminRequests.createTopic(new Wire.TopicCreation(TOPIC, PARTITIONS, BROKERS, configs)), answer));
+                AdminRequests.createTopic(new Wire.TopicCreation(TOPIC, PARTITIONS, BROKERS, configs), 0), answer));
         assertThat(created).isInstanceOf(Reply.Value.class);
         for (int number = 0; number < PARTITIONS; number++) {
             int partition = number;
