@@ -86,7 +86,7 @@ final class Expectations {
     /** The broker finds the damage and cuts it out: at its start, or later as a follower outside the ISR (S5). */
     static Optional<String> isCutOut(FaultSpan fault, String log) {
         Pattern cut = Pattern.compile("[ /]" + Pattern.quote(damaged(fault))
-                + "(/\\d+\\.log is cut|: a hole between| was committed up to| is fetched again from)");
+                + "(/\\d+\\.log is cut|: a hole between| ends at| was committed up to| is fetched again from)");
         return unless(cut.matcher(log).find(), fault, "never reported that it cut the damage out");
     }
 
