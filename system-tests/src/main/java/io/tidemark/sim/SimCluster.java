@@ -161,7 +161,7 @@ public final class SimCluster {
 
     /** One bit of a sealed segment of the broker's replica turns over; empty if it has none with anything in it. */
     public Optional<FlippedBit> flipBit(int id) {
-        Optional<FlippedBit> flipped = host(id).flipBit(PARTITION);
+        Optional<FlippedBit> flipped = host(id).flipBit(PARTITION, cleanup);
         flipped.ifPresent(bit -> checks.damaged(id, PARTITION, bit.batchOffset()));
         return flipped;
     }

@@ -10,6 +10,7 @@ import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.sim.check.Cleanup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -231,12 +232,12 @@ public final class SimHost implements NetworkPeer {
     }
 
     /**
-     * Turns one bit over in a sealed segment of the partition. Base offsets and leader epochs are spared: the format has no
-     * checksum over them, so nobody can tell a wrong one that fits its neighbours.
+     * Turns one bit over in a sealed segment of the partition. Leader epochs are spared, and base offsets of a compacted log:
+     * the format has no checksum over them, so nobody can tell a wrong one that fits its neighbours.
      *
      * @return where; empty if there is no such segment with anything in it
      */
-    Optional<FlippedBit> flipBit(TopicPartition partition) {
+    Optional<FlippedBit> flipBit(TopicPartition partition, Cleanup cleanup) {
         flips++;
         SeededRandomness chance = around.world().fork("disk/" + id + "/flip/" + flips);
         Path directory = logDirectory().resolve(partition.toString());
@@ -246,7 +247,7 @@ public final class SimHost implements NetworkPeer {
                 return Optional.empty();
             }
             Path file = directory.resolve(chance.pick(sealed));
-            FlippedBit flipped = checkedByte(file, chance.nextInt((int) disk.size(file)));
+            FlippedBit flipped = checkedByte(file, chance.nextInt((int) disk.size(file)), cleanup);
             disk.corrupt(file, flipped.position(), 1 << chance.nextInt(BITS_OF_A_BYTE));
             around.world().note(() -> "a bit is turned over on broker " + id + ": " + flipped);
             return Optional.of(flipped);
@@ -256,7 +257,7 @@ public final class SimHost implements NetworkPeer {
     }
 
     /** The byte, or one under the CRC in its place, with its batch as far as the batches before it can be read. */
-    private FlippedBit checkedByte(Path file, int position) throws IOException {
+    private FlippedBit checkedByte(Path file, int position, Cleanup cleanup) throws IOException {
         ByteBuffer content = ByteBuffer.allocate((int) disk.size(file));
         try (FileHandle handle = disk.openForRead(file)) {
             handle.readFully(content, 0);
@@ -273,7 +274,7 @@ public final class SimHost implements NetworkPeer {
             start = (int) next;
         }
         int inside = position - start;
-        boolean isSpared = inside < RecordBatch.LENGTH_AT
+        boolean isSpared = (cleanup == Cleanup.COMPACT && inside < RecordBatch.LENGTH_AT)
                 || (inside >= RecordBatch.ENTRY_OVERHEAD_BYTES && inside < RecordBatch.MAGIC_AT);
         return new FlippedBit(file, isSpared ? position + RecordBatch.ATTRIBUTES_AT : position, offset);
     }
