@@ -63,6 +63,13 @@ public record ClusterPlan(
         jvmOptions = List.copyOf(jvmOptions);
     }
 
+    /** Throws {@link IllegalArgumentException} unless the user of that name may make this cluster. */
+    public void requireRights(String user) {
+        if (!user.equals("root") && (network == NetworkKind.NETNS || disks == DiskKind.MOUNTED)) {
+            throw new IllegalArgumentException("--network netns and --disks mounted need root; the defaults do not");
+        }
+    }
+
     /** The hosts of one role, by id. */
     public List<Host> hosts(Host.Role role) {
         if (role == Host.Role.CLIENT) {

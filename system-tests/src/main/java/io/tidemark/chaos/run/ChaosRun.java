@@ -40,7 +40,7 @@ public final class ChaosRun {
      * Carries a schedule out on the distribution in {@code home}. Both paths are absolute.
      *
      * @param progress gets a line for each step
-     * @throws IllegalArgumentException if {@code home} is no distribution or the folder is not empty
+     * @throws IllegalArgumentException if {@code home} is no distribution, the folder is not empty or root is needed
      * @throws IllegalStateException if the cluster does not start
      * @throws UncheckedIOException if the machine refuses something
      */
@@ -54,6 +54,7 @@ public final class ChaosRun {
             throw new IllegalArgumentException(
                     home + " is not an unpacked distribution: it has no bin/tidemark-server");
         }
+        schedule.cluster().requireRights(System.getProperty("user.name"));
         try (Recording recording = Recording.begin(folder, schedule.info(), new SystemClock());
                 Testbed testbed = Testbed.open(folder, schedule.cluster(), schedule.seed());
                 Cluster cluster = new Cluster(home, schedule.cluster(), testbed, recording)) {

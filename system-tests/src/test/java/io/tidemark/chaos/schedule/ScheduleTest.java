@@ -69,6 +69,16 @@ final class ScheduleTest {
         assertThatThrownBy(() -> new Fault(Nemesis.KILL, Target.NOBODY, 0, 1)).hasMessage("kill needs a target");
     }
 
+    @Test
+    void shouldAskForRootOnlyWhereItIsNeeded() {
+        ClusterPlan mounted =
+                new ClusterPlan(3, 3, CLUSTER.network(), ClusterPlan.DiskKind.MOUNTED, Map.of(), List.of());
+        CLUSTER.requireRights("nobody");
+        mounted.requireRights("root");
+
+        assertThatThrownBy(() -> mounted.requireRights("nobody")).hasMessageContaining("need root");
+    }
+
     private static Stream<Round> mixedRounds() {
         return IntStream.range(0, SEEDS).boxed().flatMap(seed -> tenMinutes(Scenario.RANDOM, seed).rounds().stream());
     }
