@@ -102,6 +102,7 @@ public final class Main {
 
     /** Starts the broker; it stops when the process is asked to. Its threads are daemons, so this one stays. */
     private static void serve(BrokerConfig config, Platform platform) throws StartFailure, InterruptedException {
+        Preload.run();
         Broker broker = Broker.start(config, platform, Runtime.getRuntime()::halt);
         Runtime.getRuntime().addShutdownHook(new Thread(broker::stop, "tidemark-shutdown"));
         ServiceManager.registering();
