@@ -52,6 +52,8 @@ final class LogRoller {
     void restartBelow(long base) throws IOException {
         swap.settle();
         LogView view = state.view();
+        // The start may not be recorded yet, and the next load would miss what goes here.
+        state.gaps.raiseTo(base);
         deletion.discardFromTheEnd(view.segments().all());
         snapshots.deleteAll();
         state.producers.clear();

@@ -133,6 +133,11 @@ final class LogTruncator {
 
     private void lowerRecorded(long offset) {
         try {
+            LogView view = state.lastView();
+            if (offset < view.segments().first().base()) {
+                // Once the recorded start is lower, only the epoch file says that no first segment was lost.
+                parts.epochWriter.write(view.epochs());
+            }
             parts.recoveryPoints.beforeTruncation(state.partition, offset);
         } catch (KafkaStorageException e) {
             throw state.fenceUnlocked("truncate", e);

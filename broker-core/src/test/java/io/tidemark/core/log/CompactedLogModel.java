@@ -281,6 +281,7 @@ final class CompactedLogModel implements ModelRun.Model {
     @Override
     public void check(SeededRandomness random) {
         cleaner.requireHealthy();
+        assertThat(log.damage()).isEmpty();
         assertThat(log.startOffset()).isEqualTo(start);
         NavigableMap<Long, Entry> found = read();
         found.forEach(

@@ -49,6 +49,14 @@ final class FaultScenarios {
                 log.restartAfterKill();
                 log.read();
             }),
+            new Scenario("start again below what retention has just taken", log -> {
+                log.append(8);
+                log.force();
+                log.retain(500);
+                log.truncate(1);
+                log.append(1);
+                log.read();
+            }),
             new Scenario("delete records and records of them", log -> {
                 log.append(6);
                 log.force();

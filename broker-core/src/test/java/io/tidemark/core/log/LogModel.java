@@ -418,6 +418,7 @@ final class LogModel implements ModelRun.Model {
         assertThat(log.end().offset()).isEqualTo(end);
         assertThat(log.startOffset()).isEqualTo(start);
         assertThat(readAll()).isEqualTo(visible);
+        assertThat(log.damage()).isEmpty();
         if (visible.isEmpty()) {
             assertThat(log.end().lastEpoch())
                     .as("of a batch below the start, if any")

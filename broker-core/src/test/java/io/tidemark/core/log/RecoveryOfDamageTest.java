@@ -1,10 +1,13 @@
 package io.tidemark.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.core.checkpoint.BrokerEpochFile;
 import io.tidemark.core.checkpoint.BrokerEpochStamp;
 import io.tidemark.core.config.FlushMode;
+import io.tidemark.core.io.FaultFiles;
+import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
@@ -54,6 +57,29 @@ final class RecoveryOfDamageTest {
 
         assertThat(rig.log().end()).isEqualTo(new LogEnd(1, BATCH_BYTES, 0));
         assertThat(stamp.read().value()).isEmpty();
+    }
+
+    // Fails if: LogRecovery.check cuts the contradicting batch in the first pass
+    @Test
+    void shouldStillDistrustAnEpochAfterACrashAtAnyStepOfTheRecovery() throws IOException {
+        boolean wasInterrupted = true;
+        for (long call = 1; wasInterrupted; call++) {
+            LogRig crashing = new LogRig();
+            LogRig.append(crashing.leader(), 0, Batches.join(Batches.of("v"), Batches.of("v"), Batches.of("v")));
+            crashing.disk.corrupt(segment, BATCH_BYTES + EPOCH_AT, 1);
+            crashing.disk.processCrash();
+            FaultPlan plan = FaultPlan.failCall(call);
+            FaultFiles failing = new FaultFiles(crashing.disk, plan, delay -> {});
+            Throwable failure = catchThrowable(() -> new LogRig(crashing.config, crashing.disk, failing));
+            wasInterrupted = !plan.hits().isEmpty();
+            if (!wasInterrupted && failure != null) {
+                throw new AssertionError("a start without a fault", failure);
+            }
+
+            crashing.crash();
+
+            assertThat(crashing.log().end()).as("after %s", plan.hits()).isEqualTo(new LogEnd(1, BATCH_BYTES, 0));
+        }
     }
 
     // Fails if: LogRecovery.check leaves the stamp

@@ -76,6 +76,21 @@ final class SingleDamageTest {
         inEachSegment("the deletion", (rig, file) -> rig.disk.delete(file));
     }
 
+    // Fails if: LogTruncator.find does not examine the place
+    @Test
+    void shouldNotTruncateIntoTheFalseGapOfAWrongBaseOffset() throws IOException {
+        LogRig rig = stopped();
+        rig.start();
+        long base = denseSegments.get(0);
+        rig.disk.corrupt(new SegmentFiles(rig.partitionDirectory(), base).log(), BATCH_BYTES + Long.BYTES - 2, 1);
+
+        LogEnd end = rig.log().truncateTo(base + 3);
+
+        assertThat(end.offset()).isEqualTo(base + 2);
+        fetch(rig.log());
+        assertThat(served(rig.log(), "the cut")).isEqualTo(batches.size());
+    }
+
     // Fails if: PartitionMetadataFile takes a missing bound for 0
     @Test
     void shouldTakeALogWithoutABoundAsItIs() throws IOException {

@@ -86,6 +86,9 @@ final class StartAgainTest {
         long position = log.end().position();
         List<Object> answers = new ArrayList<>();
         whileForcing.add(() -> {
+            if (disk.exists(rig.partitionDirectory().resolve("00000000000000000000.log"))) {
+                return; // The force of the gap bound: nothing has gone yet.
+            }
             answers.add(elsewhere(() -> ask(log, 3)));
             answers.add(elsewhere(() -> log.positionOf(2)));
             answers.add(elsewhere(() -> log.search(new TimeSearch(1, 100, () -> true))));

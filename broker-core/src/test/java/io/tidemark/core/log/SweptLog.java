@@ -383,6 +383,7 @@ final class SweptLog {
         }
         LogRig healed = new LogRig(CONFIG, disk);
         SegmentedLog found = healed.log();
+        assertThat(found.damage()).isEmpty();
         List<Written> batchesFound = HeldBatches.of(found);
         assertThat(found.startOffset()).as("start").isBetween(lowestStart, highestStart);
         assertThat(ever).as("nothing that was never written").containsAll(batchesFound);
