@@ -17,10 +17,14 @@ import java.util.TreeMap;
  */
 public record Schedule(
         Scenario scenario, long seed, long durationMs, int recordsPerSecond, ClusterPlan cluster, List<Round> rounds) {
-    /** Copies the list. */
+    /** Copies the list; throws {@link IllegalArgumentException} for a cluster on which the scenario cannot show its point. */
     public Schedule {
         Objects.requireNonNull(scenario, "unknown scenario");
         Objects.requireNonNull(cluster, "cluster");
+        if (scenario == Scenario.BAD_DISK_NEW_FOLLOWER && cluster.disks() == ClusterPlan.DiskKind.MOUNTED) {
+            throw new IllegalArgumentException(scenario
+                    + " needs --disks injected: on a file system that is really full the cut of a log succeeds");
+        }
         rounds = List.copyOf(rounds);
     }
 

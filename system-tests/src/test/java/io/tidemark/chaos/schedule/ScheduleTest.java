@@ -79,6 +79,15 @@ final class ScheduleTest {
         assertThatThrownBy(() -> mounted.requireRights("nobody")).hasMessageContaining("need root");
     }
 
+    @Test
+    void shouldRefuseToExpectThatACutFailsOnAFullMount() {
+        ClusterPlan mounted =
+                new ClusterPlan(3, 3, CLUSTER.network(), ClusterPlan.DiskKind.MOUNTED, Map.of(), List.of());
+
+        assertThatThrownBy(() -> Scenario.BAD_DISK_NEW_FOLLOWER.schedule(1, Duration.ZERO, List.of(), 400, mounted))
+                .hasMessageContaining("needs --disks injected");
+    }
+
     private static Stream<Round> mixedRounds() {
         return IntStream.range(0, SEEDS).boxed().flatMap(seed -> tenMinutes(Scenario.RANDOM, seed).rounds().stream());
     }
