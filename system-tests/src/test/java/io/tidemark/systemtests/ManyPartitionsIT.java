@@ -38,6 +38,7 @@ final class ManyPartitionsIT {
     private static final int TOPICS = 10;
     private static final int PER_TOPIC = Integer.getInteger("tidemark.partitions", 10_000) / TOPICS;
     private static final int ALL = TOPICS * PER_TOPIC;
+    private static final int FIRST_PARTITIONS = 100;
     private static final String LEADERS = "tidemark_replica_leaders";
     private static final String REPLICAS = "tidemark_replica_partitions";
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -54,6 +55,12 @@ final class ManyPartitionsIT {
         admin = Tidemark.admin(new Admin.Settings(cluster.bootstrapEndpoints(), PATIENCE));
         cluster.start();
         awaitAllBrokers();
+        // The limits are for a cluster in service. Processes that never had a partition load 800 classes for their
+        // first.
+        admin.createTopic(new Wire.TopicCreation("first", FIRST_PARTITIONS, 3, new TreeMap<>()))
+                .join();
+        awaitSum(LEADERS, FIRST_PARTITIONS);
+        admin.deleteTopic("first").join();
         awaitSum(REPLICAS, 0);
     }
 
