@@ -36,6 +36,7 @@ public final class Consumer implements AutoCloseable {
     private final Condition arrived = lock.newCondition();
     private final FetchBuffer buffer = new FetchBuffer();
     private @Nullable RuntimeException failure;
+    private boolean isFailureUntold;
     private boolean closed;
 
     /**
@@ -87,6 +88,7 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * Records that have arrived, in the order of each partition; empty when none came within {@code timeout}.
+     * A partition's failure is thrown by the next poll, and until a seek by each one that has no records of others to give.
      *
      * @throws LogTruncatedException if records that were read are gone
      * @throws TidemarkException if a position cannot be read and the configuration says to fail
@@ -103,7 +105,9 @@ public final class Consumer implements AutoCloseable {
                 }
             }
             RuntimeException broken = failure;
-            if (broken != null && buffer.isEmpty()) {
+            // Not only when nothing is buffered: busy partitions would hide for good that another stands still.
+            if (broken != null && (isFailureUntold || buffer.isEmpty())) {
+                isFailureUntold = false;
                 throw broken;
             }
             records = buffer.poll(MAX_POLL_RECORDS);
@@ -213,6 +217,7 @@ public final class Consumer implements AutoCloseable {
         public void failed(TopicPartition partition, long version, RuntimeException why) {
             guarded(() -> {
                 if (buffer.isCurrent(partition, version)) {
+                    isFailureUntold |= failure == null;
                     failure = why;
                 }
             });

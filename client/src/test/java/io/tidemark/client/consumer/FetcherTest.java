@@ -1,6 +1,7 @@
 package io.tidemark.client.consumer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClusterClient;
@@ -21,7 +22,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -332,6 +335,32 @@ final class FetcherTest {
         // then
         assertThat(brokers.takeFetched()).isEmpty();
         assertThat(buffer.poll(10)).isEmpty();
+    }
+
+    @Test
+    void shouldTellOfATruncationThoughAnotherPartitionHasRecords() {
+        // given
+        brokers.takeFetched();
+        fetcher.close();
+        Consumer consumer = new Consumer(
+                ConsumerConfig.of(List.of(FakeCluster.endpoint(1))),
+                new ClientRuntime(loop, loop, new NoJitter()),
+                brokers,
+                () -> {});
+        consumer.assign(new TreeMap<>(Map.of(FIRST, 50L, SECOND, 60L)));
+        loop.advance(Duration.ofMillis(1));
+        List<Fetched> fetches = brokers.takeFetched();
+
+        // when
+        answer(fetches.get(1), data(SECOND, 60));
+        answer(fetches.get(0), result(FIRST, ErrorCode.NONE, ByteBuffer.allocate(0), 45L));
+
+        // then
+        assertThatThrownBy(() -> consumer.poll(Duration.ZERO)).isInstanceOf(LogTruncatedException.class);
+        assertThat(consumer.poll(Duration.ZERO))
+                .extracting(ConsumerRecord::offset)
+                .containsExactly(60L);
+        assertThatThrownBy(() -> consumer.poll(Duration.ZERO)).isInstanceOf(LogTruncatedException.class);
     }
 
     /** What a consumer does with its lock, on one thread. */
