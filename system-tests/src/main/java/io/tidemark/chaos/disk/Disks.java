@@ -5,11 +5,16 @@ import io.tidemark.chaos.broker.Switches;
 import io.tidemark.chaos.machine.Shell;
 import io.tidemark.chaos.machine.UndoJournal;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.WorkloadPlan;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,17 +88,18 @@ public final class Disks implements AutoCloseable {
      * Turns the kill of a broker that is still down into a power loss. Of what was not forced, a file keeps nothing or, every
      * fourth time, a part; the machine gets a new boot id.
      *
-     * @return what was lost, for a person
+     * @return what segments lost, for a person
      */
     public synchronized String losePower(Host host, RandomGenerator random) {
         ForcedSizes forced = switches(host).forcedSizes();
         switches(host).bootId(UUID.randomUUID());
         return unchecked(() -> {
             long lost = 0;
-            for (Path file : files(host)) {
+            for (Path file : files(logDirectory(host))) {
                 long unforced = Files.size(file) - forced.of(file);
                 if (unforced > 0) {
-                    lost += cutOff(file, random.nextInt(4) == 0 ? 1 + random.nextLong(unforced) : unforced);
+                    long cut = cutOff(file, random.nextInt(4) == 0 ? 1 + random.nextLong(unforced) : unforced);
+                    lost += file.toString().endsWith(".log") ? cut : 0;
                 }
                 forced.forget(file);
             }
@@ -104,27 +110,42 @@ public final class Disks implements AutoCloseable {
     /** Flips one bit in a segment of a broker that is down, and says which; empty if it has no records. */
     public synchronized Optional<String> flipBit(Host host, RandomGenerator random) {
         return anySegment(host, random)
-                .map(segment -> unchecked(() -> {
-                    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-                        long position = random.nextLong(file.length());
-                        int bit = random.nextInt(Byte.SIZE);
-                        file.seek(position);
-                        int flipped = file.read() ^ (1 << bit);
-                        file.seek(position);
-                        file.write(flipped);
-                        return "flipped bit " + bit + " of byte " + position + " of " + run.relativize(segment);
-                    }
-                }));
+                .map(segment -> unchecked(() -> flip(segment, random.nextLong(Files.size(segment)), random)));
     }
 
-    /** Cuts a segment of a broker that is down at any byte, and says where; empty if it has no records. */
+    /** As {@link #flipBit}, in a record in the middle of the partition's oldest segment; empty unless that is sealed. */
+    public synchronized Optional<String> flipSealedBit(Host host, TopicPartition partition, RandomGenerator random) {
+        List<Path> segments = segments(logDirectory(host).resolve(partition.toString()));
+        if (segments.size() < 2) {
+            return Optional.empty();
+        }
+        Path oldest = segments.get(0);
+        return Optional.of(unchecked(() -> flip(oldest, middleBatch(oldest) + RecordBatch.HEADER_BYTES, random)));
+    }
+
+    /**
+     * Cuts a segment of a broker that is down at any byte or, every third time, between two batches, and says where; empty if it
+     * has no records.
+     */
     public synchronized Optional<String> truncate(Host host, RandomGenerator random) {
         return anySegment(host, random)
                 .map(segment -> unchecked(() -> {
-                    long size = Files.size(segment);
-                    long lost = cutOff(segment, 1 + random.nextLong(size));
-                    return "cut " + run.relativize(segment) + " from " + size + " to " + (size - lost) + " bytes";
+                    // A sealed segment of a compacted log may end in a gap, so nothing could tell that it lost whole
+                    // batches.
+                    boolean mayHaveGaps = run.relativize(segment).toString().contains(WorkloadPlan.KEYED);
+                    if (random.nextInt(3) != 0 || mayHaveGaps) {
+                        return cutTo(segment, random.nextLong(Files.size(segment)));
+                    }
+                    List<Long> starts = batchStarts(segment);
+                    return cutTo(segment, starts.get(random.nextInt(starts.size())));
                 }));
+    }
+
+    /** As {@link #truncate}: takes the later half of the batches of the partition's newest segment, and leaves a sound file. */
+    public synchronized Optional<String> loseTail(Host host, TopicPartition partition) {
+        return segments(logDirectory(host).resolve(partition.toString())).stream()
+                .max(Comparator.naturalOrder())
+                .map(newest -> unchecked(() -> cutTo(newest, middleBatch(newest))));
     }
 
     /** Empties the log directory of a broker that is down and marks it as new, as an operator does with a new disk. */
@@ -139,17 +160,60 @@ public final class Disks implements AutoCloseable {
         volumes.values().forEach(Volume::close);
     }
 
-    /** Of a partition's own directory: one that waits for its deletion has a longer name. */
     private Optional<Path> anySegment(Host host, RandomGenerator random) {
-        List<Path> segments = unchecked(() -> files(host)).stream()
-                .filter(file -> file.toString().matches(".*-\\d+/\\d+\\.log")
-                        && file.toFile().length() > 0)
-                .toList();
+        List<Path> segments = segments(logDirectory(host));
         return segments.isEmpty() ? Optional.empty() : Optional.of(segments.get(random.nextInt(segments.size())));
     }
 
-    private List<Path> files(Host host) throws IOException {
-        try (Stream<Path> all = Files.walk(logDirectory(host))) {
+    /** Those with records, of a partition's own directory: one that waits for its deletion has a longer name. */
+    private static List<Path> segments(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        return unchecked(() -> files(directory)).stream()
+                .filter(file -> file.toString().matches(".*-\\d+/\\d+\\.log")
+                        && file.toFile().length() > 0)
+                .toList();
+    }
+
+    private static long middleBatch(Path segment) throws IOException {
+        List<Long> starts = batchStarts(segment);
+        return starts.get(starts.size() / 2);
+    }
+
+    /** Ascending positions, at least 0. Behind an earlier damage they may be any bytes of the file. */
+    private static List<Long> batchStarts(Path segment) throws IOException {
+        List<Long> starts = new ArrayList<>();
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "r")) {
+            long position = 0;
+            while (position + RecordBatch.HEADER_BYTES <= file.length()) {
+                starts.add(position);
+                file.seek(position + RecordBatch.LENGTH_AT);
+                position += RecordBatch.ENTRY_OVERHEAD_BYTES + Integer.toUnsignedLong(file.readInt());
+            }
+        }
+        return starts.isEmpty() ? List.of(0L) : starts;
+    }
+
+    private String flip(Path segment, long position, RandomGenerator random) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            int bit = random.nextInt(Byte.SIZE);
+            file.seek(position);
+            int flipped = file.read() ^ (1 << bit);
+            file.seek(position);
+            file.write(flipped);
+            return "flipped bit " + bit + " of byte " + position + " of " + run.relativize(segment);
+        }
+    }
+
+    private String cutTo(Path segment, long keptBytes) throws IOException {
+        long size = Files.size(segment);
+        cutOff(segment, size - keptBytes);
+        return "cut " + run.relativize(segment) + " from " + size + " to " + keptBytes + " bytes";
+    }
+
+    private static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile).sorted().toList();
         }
     }

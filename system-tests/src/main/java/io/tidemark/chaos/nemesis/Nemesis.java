@@ -3,8 +3,10 @@ package io.tidemark.chaos.nemesis;
 import io.tidemark.chaos.disk.DiskFault;
 import io.tidemark.chaos.model.FaultSpan.Harm;
 import io.tidemark.chaos.model.Host;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The kinds of faults (REQUIREMENTS section 3). */
 public enum Nemesis {
@@ -27,6 +29,8 @@ public enum Nemesis {
     DISK_SLOW(Family.BROKER, "writes and forces are slow"),
     BIT_FLIP(Family.DATA_LOSS, "kill -9, then one bit of a segment is flipped"),
     TRUNCATE(Family.DATA_LOSS, "kill -9, then a segment is cut short"),
+    SEALED_FLIP(Family.DATA_LOSS, "a bit-flip that is aimed at a record in a sealed segment"),
+    LOST_TAIL(Family.DATA_LOSS, "a truncate that is aimed at a log's last batches, and takes them whole"),
     WIPE(Family.DATA_LOSS, "kill -9, then the log directory is emptied"),
     POWER_LOSS(Family.DATA_LOSS, "kill -9, unforced writes are lost, and the boot id changes"),
     SESSION_LOSS(Family.PROCESS, "brokers are cut off from ZooKeeper until their sessions have expired"),
@@ -64,6 +68,13 @@ public enum Nemesis {
         this.description = description;
     }
 
+    /** All but those that are a special case of another, for scripts. */
+    public static List<Nemesis> general() {
+        return Stream.of(values())
+                .filter(each -> each != SEALED_FLIP && each != LOST_TAIL)
+                .toList();
+    }
+
     /** How it is aimed and mixed. */
     public Family family() {
         return family;
@@ -83,7 +94,7 @@ public enum Nemesis {
     public Harm harm() {
         return switch (this) {
             case DISK_FULL, DISK_READ_ONLY, DISK_FAILING -> Harm.FAILING_DISK;
-            case BIT_FLIP, TRUNCATE -> Harm.DAMAGED_FILES;
+            case BIT_FLIP, TRUNCATE, SEALED_FLIP, LOST_TAIL -> Harm.DAMAGED_FILES;
             default -> Harm.NONE;
         };
     }
@@ -110,6 +121,10 @@ public enum Nemesis {
             case DISK_SLOW -> HostFaults.failDisk(strike, DiskFault.SLOW);
             case BIT_FLIP -> HostFaults.damage(strike, (disks, host) -> disks.flipBit(host, strike.random()));
             case TRUNCATE -> HostFaults.damage(strike, (disks, host) -> disks.truncate(host, strike.random()));
+            case SEALED_FLIP ->
+                HostFaults.damage(
+                        strike, (disks, host) -> disks.flipSealedBit(host, strike.partition(), strike.random()));
+            case LOST_TAIL -> HostFaults.damage(strike, (disks, host) -> disks.loseTail(host, strike.partition()));
             case WIPE -> HostFaults.wipe(strike);
             case POWER_LOSS ->
                 HostFaults.damage(strike, (disks, host) -> Optional.of(disks.losePower(host, strike.random())));

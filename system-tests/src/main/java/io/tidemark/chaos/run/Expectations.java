@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -55,6 +56,14 @@ final class Expectations {
                                         fault,
                                         folder.samples(),
                                         folder.run().workload().partitions())));
+            case SILENT_DAMAGE ->
+                harmful.stream()
+                        .flatMap(fault -> Stream.of(
+                                isPassedOver(
+                                        fault,
+                                        folder.samples(),
+                                        folder.run().workload().partitions()),
+                                isCutOut(fault, processLog(folder, fault, fault.healedNanos()))));
             default -> Stream.empty();
         };
         return complaints.flatMap(Optional::stream).toList();
@@ -92,7 +101,7 @@ final class Expectations {
 
     /** In no later epoch does the broker lead with less than was committed before the damage. */
     static Optional<String> isNotElected(FaultSpan fault, List<Sample> samples, List<TopicPartition> partitions) {
-        int key = partitions.stream().map(TopicPartition::toString).toList().indexOf(damaged(fault));
+        int key = damagedKey(fault, partitions);
         int broker = fault.hosts().get(0).id();
         long committed = highest(samples, key, fault.beganNanos(), Sample.Partition::highWatermark);
         long epoch = highest(samples, key, fault.beganNanos(), Sample.Partition::leaderEpoch);
@@ -102,6 +111,23 @@ final class Expectations {
                 .filter(state -> state.leader() == broker && state.leaderEpoch() > epoch)
                 .noneMatch(state -> state.logEndOffset() >= 0 && state.logEndOffset() < committed);
         return unless(passedOver, fault, "was elected without the records up to " + committed);
+    }
+
+    /** The first leader after the damage is another broker: only from such a one can the copy be healed. */
+    static Optional<String> isPassedOver(FaultSpan fault, List<Sample> samples, List<TopicPartition> partitions) {
+        int key = damagedKey(fault, partitions);
+        long epoch = highest(samples, key, fault.beganNanos(), Sample.Partition::leaderEpoch);
+        boolean passedOver = samples.stream()
+                .flatMap(sample -> sample.partition(key).stream())
+                .filter(state -> state.leader() >= 0 && state.leaderEpoch() > epoch)
+                .min(Comparator.comparingInt(Sample.Partition::leaderEpoch))
+                .filter(first -> first.leader() != fault.hosts().get(0).id())
+                .isPresent();
+        return unless(passedOver, fault, "was not passed over for a good copy after leader epoch " + epoch);
+    }
+
+    private static int damagedKey(FaultSpan fault, List<TopicPartition> partitions) {
+        return partitions.stream().map(TopicPartition::toString).toList().indexOf(damaged(fault));
     }
 
     private static Optional<String> unless(boolean met, FaultSpan fault, String complaint) {

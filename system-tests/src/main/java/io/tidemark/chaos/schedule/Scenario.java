@@ -29,6 +29,7 @@ public enum Scenario {
     POWER_LOSS_ASYNC("one and a minority lose power in async mode: nothing is lost"),
     BLACKOUT_ASYNC("all lose power in async mode: records may be lost, the cluster must recover"),
     DAMAGED_REPLICA("bit flips and truncations of one replica are detected, never served, and healed"),
+    SILENT_DAMAGE("a copy without its last batches, or with a flip in a sealed segment, is not elected"),
     PLANTED_HW_TRUNCATION("must fail: replica.truncation=high-watermark"),
     PLANTED_UNCLEAN_ELECTION("must fail: min ISR 1 with unclean election"),
     PLANTED_ACKS_1("must fail: acks=1 is held to the promise of acks=all while leaders die"),
@@ -61,7 +62,7 @@ public enum Scenario {
     /** The nemeses that it chooses from, unless others are named; none if its script is fixed. */
     public List<Nemesis> nemeses() {
         return switch (this) {
-            case RANDOM, EACH_NEMESIS -> List.of(Nemesis.values());
+            case RANDOM, EACH_NEMESIS -> Nemesis.general();
             case SMOKE ->
                 List.of(
                         Nemesis.KILL,
@@ -88,6 +89,8 @@ public enum Scenario {
                 standard.withProducers(ACKS_ALL)
                         .withTopicConfigs(Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
             case PLANTED_HW_TRUNCATION, PLANTED_EARLY_ACK, DAMAGED_REPLICA -> standard.withProducers(ACKS_ALL);
+            // The first segment is sealed between the two rounds.
+            case SILENT_DAMAGE -> standard.withProducers(ACKS_ALL).withTopicConfigs(Map.of("segment.ms", "15000"));
             case PLANTED_ACKS_1, BAD_DISK_NEW_FOLLOWER ->
                 standard.withProducers(List.of(ProducerKind.ACKS_LEADER, ProducerKind.IDEMPOTENT));
             case PLANTED_SKIPPING_CONSUMER -> standard.withConsumers(WorkloadPlan.Consumers.SKIPPING);
@@ -118,6 +121,18 @@ public enum Scenario {
                         NEVER_MS,
                         REBALANCE,
                         "false");
+            // No high watermark tells of the lost end, and neither a recovery nor the scrubber reads the sealed
+            // segment.
+            case SILENT_DAMAGE ->
+                Map.of(
+                        CHECKPOINT_INTERVAL,
+                        NEVER_MS,
+                        "log.flush.offset.checkpoint.interval.ms",
+                        "1000",
+                        "log.scrub.bytes.per.second",
+                        "0",
+                        REBALANCE,
+                        "false");
             // Nothing but the change of role writes to the bad disk.
             case BAD_DISK_NEW_FOLLOWER -> Map.of(CHECKPOINT_INTERVAL, NEVER_MS, LAG_TIME, NEVER_MS, REBALANCE, "false");
             // A leader that is the controller too would take its followers out of the ISR.
@@ -145,6 +160,10 @@ public enum Scenario {
             case BLACKOUT_ASYNC -> powerLosses(Target.ALL);
             case DAMAGED_REPLICA ->
                 List.of(damagedReturnsFirst(Nemesis.BIT_FLIP), damagedReturnsFirst(Nemesis.TRUNCATE));
+            case SILENT_DAMAGE ->
+                List.of(
+                        damagedReturnsFirst(Nemesis.LOST_TAIL).rest(REST_MS).await(Condition.ALL_COMMIT),
+                        damagedReturnsFirst(Nemesis.SEALED_FLIP));
             // I1: followers cut their logs for a new leader, which is lost before they can fetch from it.
             case PLANTED_HW_TRUNCATION ->
                 List.of(strike(Nemesis.PARTITION_PEERS, Target.FOLLOWER)

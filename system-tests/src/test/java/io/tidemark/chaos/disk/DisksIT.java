@@ -8,6 +8,8 @@ import io.tidemark.chaos.machine.UndoJournal;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.core.io.DiskFiles;
 import io.tidemark.core.io.FileHandle;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -41,6 +43,24 @@ final class DisksIT {
 
         assertThat(disks.logDirectory(HOST).toFile().list()).containsExactly("new-log-directory");
         assertThat(other).hasBinaryContent(new byte[100]);
+    }
+
+    @Test
+    void shouldAimAtASealedRecordAndAtWholeLastBatches() throws IOException {
+        Disks disks = Disks.injected(run);
+        TopicPartition partition = new TopicPartition("events", 0);
+        ByteBuffer batches = ByteBuffer.allocate(300);
+        for (int start = 0; start < 300; start += 100) {
+            batches.putInt(start + RecordBatch.LENGTH_AT, 100 - RecordBatch.ENTRY_OVERHEAD_BYTES);
+        }
+        Path oldest = Files.write(segment(disks, HOST), batches.array());
+        assertThat(disks.flipSealedBit(HOST, partition, new Random(1))).isEmpty();
+        Path newest = Files.write(oldest.resolveSibling("3.log"), batches.array());
+
+        assertThat(disks.flipSealedBit(HOST, partition, new Random(1))).isPresent();
+        assertThat(Files.mismatch(oldest, newest)).isEqualTo(100 + RecordBatch.HEADER_BYTES);
+        assertThat(disks.loseTail(HOST, partition)).isPresent();
+        assertThat(newest).hasSize(100);
     }
 
     @Test

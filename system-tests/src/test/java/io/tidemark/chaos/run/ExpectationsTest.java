@@ -67,6 +67,21 @@ final class ExpectationsTest {
                 .isPresent();
     }
 
+    @Test
+    void shouldWantAnotherBrokerToLeadBeforeTheDamagedOneDoesAgain() {
+        List<TopicPartition> partitions = List.of(new TopicPartition("t", 0));
+        Sample before = leads(9, 1, 100);
+        Sample other = new Sample(
+                22, 2, 2, 1, List.of(new Sample.Partition(0, 2, 3, 3, List.of(1, 2), List.of(2), 100, 100)), Map.of());
+
+        assertThat(Expectations.isPassedOver(FAULT, List.of(before, other, leads(23, 4, 100)), partitions))
+                .isEmpty();
+        assertThat(Expectations.isPassedOver(FAULT, List.of(before, leads(21, 2, 100), other), partitions))
+                .isPresent();
+        assertThat(Expectations.isPassedOver(FAULT, List.of(before), partitions))
+                .isPresent();
+    }
+
     private static FaultSpan fault(String detail) {
         return new FaultSpan("any", List.of(BROKER), detail, 10, 20, Harm.NONE);
     }

@@ -37,7 +37,7 @@ final class ScheduleTest {
 
             assertThat(rounds.stream().flatMap(round -> round.faults().stream()).map(Fault::nemesis))
                     .as("seed %d", seed)
-                    .contains(Nemesis.values())
+                    .containsAll(Nemesis.general())
                     .hasSizeGreaterThan(600 / 15);
             assertThat(rounds)
                     .as("seed %d", seed)
