@@ -199,6 +199,11 @@ final class CrashingFiles implements Files {
         }
 
         @Override
+        public void overwrite(ByteBuffer source, long position) throws IOException {
+            changing(met, direct).overwrite(source, position);
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             changing(met, direct).truncate(sizeBytes);
         }

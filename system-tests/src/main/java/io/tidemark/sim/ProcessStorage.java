@@ -12,6 +12,7 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogFlushers;
+import io.tidemark.core.log.StartCheck;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.StorageFailureHandler;
 import io.tidemark.model.BrokerRegistration;
@@ -89,13 +90,20 @@ final class ProcessStorage {
         continuedEpoch = provenEpoch();
         LogDirectories loaded = LogDirectories.load(
                 new LogDirectories.World(
-                        place.files(), threads, threads.randomness().fork("logs"), flushers),
+                        place.files(),
+                        threads,
+                        threads.randomness().fork("logs"),
+                        flushers,
+                        Runnable::run,
+                        () -> Optional.of(place.bootId())),
                 LogDirectories.Settings.of(List.of(place.directory()), settings.log())
                         .withRules(settings.rules()),
                 Runnable::run,
                 LoadProgress.SILENT);
         logs = loaded;
-        if (!reachesCommitted(loaded) || epochFile().read().value().isEmpty()) {
+        boolean isDamaged = StartCheck.findsDamage(
+                loaded.logs(), settings.upkeep().maintenance().scrubStartBytes());
+        if (isDamaged || !reachesCommitted(loaded) || epochFile().read().value().isEmpty()) {
             continuedEpoch = BrokerRegistration.PROVES_NOTHING;
         }
         if (continuedEpoch == BrokerRegistration.PROVES_NOTHING) {

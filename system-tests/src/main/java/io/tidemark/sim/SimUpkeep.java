@@ -14,9 +14,12 @@ public record SimUpkeep(CleanerConfig cleaner, MaintenanceConfig maintenance) {
     private static final int BUFFER_BYTES = 8 * 1024;
     private static final Duration RETENTION_CHECK = Duration.ofMinutes(5);
 
+    /** So little that a start finds some damages and misses others. */
+    private static final int START_CHECK_BYTES = 1024;
+
     /** As operators have it, but for the buffers; and nothing is scrubbed, since it would be all that happens in most runs. */
-    public static final SimUpkeep DEFAULTS =
-            new SimUpkeep(cleaner(Duration.ofSeconds(15)), new MaintenanceConfig(RETENTION_CHECK, 0));
+    public static final SimUpkeep DEFAULTS = new SimUpkeep(
+            cleaner(Duration.ofSeconds(15)), new MaintenanceConfig(RETENTION_CHECK, 0, START_CHECK_BYTES));
 
     /** The same with another sleep of the cleaner ({@code log.cleaner.backoff.ms}). */
     public SimUpkeep withCleanerBackoff(Duration backoff) {

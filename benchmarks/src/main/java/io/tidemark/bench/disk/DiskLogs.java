@@ -1,6 +1,7 @@
 package io.tidemark.bench.disk;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.core.checkpoint.KernelBootId;
 import io.tidemark.core.config.CleanerConfig;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.DiskFiles;
@@ -47,7 +48,13 @@ public final class DiskLogs implements AutoCloseable {
         loops = new SystemEventLoops(clock, this::failed, new LoopMetrics(new SimpleMeterRegistry()));
         flushers = LogFlushers.onLoops(List.of(directory), loops, cause -> failed("flusher", cause));
         logs = LogDirectories.load(
-                new LogDirectories.World(new DiskFiles(), scheduler, new SystemRandomness(), flushers),
+                new LogDirectories.World(
+                        new DiskFiles(),
+                        scheduler,
+                        new SystemRandomness(),
+                        flushers,
+                        Runnable::run,
+                        new KernelBootId(new DiskFiles())),
                 LogDirectories.Settings.of(List.of(directory), config),
                 loading,
                 LoadProgress.SILENT);

@@ -265,7 +265,8 @@ public final class BrokerConfig {
     public MaintenanceConfig maintenance() {
         return new MaintenanceConfig(
                 config.value(BrokerKeys.LOG_RETENTION_CHECK_INTERVAL),
-                config.value(BrokerKeys.LOG_SCRUB_BYTES_PER_SECOND));
+                config.value(BrokerKeys.LOG_SCRUB_BYTES_PER_SECOND),
+                config.value(BrokerKeys.LOG_SCRUB_START_BYTES));
     }
 
     public TopicDefaults topicDefaults() {

@@ -197,6 +197,11 @@ final class BrokerKeys {
                     "log.scrub.bytes.per.second", 0, Long.MAX_VALUE)
             .withDefault("1048576")
             .doc("Rate at which sealed segments are read and checked; 0 for never.");
+    static final ConfigKey<Long> LOG_SCRUB_START_BYTES = ConfigKey.longInteger(
+                    "log.scrub.start.bytes", 0, Long.MAX_VALUE)
+            .withDefault("268435456")
+            .doc(
+                    "How much of its logs a broker checks before it registers; damage found then keeps it from being elected.");
     static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MESSAGES = ConfigKey.longInteger(
                     "log.flush.interval.messages", 1, Long.MAX_VALUE)
             .withDefault(Long.toString(Long.MAX_VALUE))
@@ -316,6 +321,7 @@ final class BrokerKeys {
             LOG_CLEANER_BACKOFF,
             LOG_RETENTION_CHECK_INTERVAL,
             LOG_SCRUB_BYTES_PER_SECOND,
+            LOG_SCRUB_START_BYTES,
             LOG_FLUSH_INTERVAL_MESSAGES,
             LOG_FLUSH_MODE,
             LOG_FLUSH_INTERVAL,

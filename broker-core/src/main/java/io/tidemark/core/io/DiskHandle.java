@@ -58,14 +58,17 @@ final class DiskHandle implements FileHandle {
     private int writeSome(ByteBuffer source) throws IOException {
         int limit = limitToPiece(source, WRITE_PIECE_BYTES);
         try {
-            int written = channel.write(source);
-            if (written <= 0) {
-                throw new IOException("the file system accepts no more bytes");
-            }
-            return written;
+            return progress(channel.write(source));
         } finally {
             source.limit(limit);
         }
+    }
+
+    private static int progress(int writtenBytes) throws IOException {
+        if (writtenBytes <= 0) {
+            throw new IOException("the file system accepts no more bytes");
+        }
+        return writtenBytes;
     }
 
     /** Returns the limit that the buffer had. */
@@ -109,6 +112,20 @@ final class DiskHandle implements FileHandle {
             return channel.size();
         } catch (IOException e) {
             throw named("measure", e);
+        }
+    }
+
+    @Override
+    public void overwrite(ByteBuffer source, long position) throws IOException {
+        try {
+            long at = position;
+            while (source.hasRemaining()) {
+                at += progress(channel.write(source, at));
+            }
+        } catch (NonWritableChannelException e) {
+            throw new IOException("not open for writing: " + path, e);
+        } catch (IOException e) {
+            throw named("overwrite", e);
         }
     }
 

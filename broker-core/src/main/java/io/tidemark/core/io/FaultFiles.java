@@ -183,6 +183,12 @@ public final class FaultFiles implements Files {
         }
 
         @Override
+        public void overwrite(ByteBuffer source, long position) throws IOException {
+            pass(FileOperation.OVERWRITE, path);
+            handle.overwrite(source, position);
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             pass(FileOperation.TRUNCATE, path);
             handle.truncate(sizeBytes);

@@ -19,6 +19,12 @@ public interface FileHandle extends Closeable {
     void append(ByteBuffer... buffers) throws IOException;
 
     /**
+     * Replaces bytes that the file has already, from {@code position} on; the buffer is consumed. Unlike other writes, several
+     * threads may do it at a time, at different places. After a power loss each byte may be the old or the new one.
+     */
+    void overwrite(ByteBuffer source, long position) throws IOException;
+
+    /**
      * Reads at {@code position} until {@code target} is full or the file ends.
      *
      * @return bytes read; 0 at or beyond the end

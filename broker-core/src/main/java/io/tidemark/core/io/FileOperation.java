@@ -19,6 +19,7 @@ public enum FileOperation {
     READ,
     /** The size of a file, by path or by handle. */
     SIZE,
+    OVERWRITE,
     TRUNCATE,
     FORCE,
     CLOSE;

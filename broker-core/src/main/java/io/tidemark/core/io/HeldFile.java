@@ -59,6 +59,15 @@ final class HeldFile {
         return count + fromHeld;
     }
 
+    synchronized void overwrite(FileHandle delegate, ByteBuffer source, long position) throws IOException {
+        int passed = (int) Math.max(0, Math.min(source.remaining(), passedBytes - position));
+        if (passed > 0) {
+            delegate.overwrite(source.slice(source.position(), passed), position);
+            source.position(source.position() + passed);
+        }
+        source.get(held, (int) Math.max(0, position - passedBytes), source.remaining());
+    }
+
     synchronized void truncate(FileHandle delegate, long sizeBytes) throws IOException {
         if (sizeBytes < passedBytes) {
             delegate.truncate(sizeBytes);

@@ -180,6 +180,11 @@ public final class HoldingFiles extends ForwardingFiles {
         }
 
         @Override
+        public void overwrite(ByteBuffer source, long position) throws IOException {
+            entry.file.overwrite(openWriter(), source, position);
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             entry.file.truncate(openWriter(), sizeBytes);
         }

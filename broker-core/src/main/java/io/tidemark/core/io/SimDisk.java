@@ -321,6 +321,14 @@ public final class SimDisk implements Files {
         }
 
         @Override
+        public void overwrite(ByteBuffer source, long position) throws IOException {
+            synchronized (SimDisk.this) {
+                requireWritable();
+                file.overwrite(source, Math.toIntExact(position));
+            }
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             synchronized (SimDisk.this) {
                 requireWritable();

@@ -3,6 +3,7 @@ package io.tidemark.core.io;
 import io.tidemark.runtime.Randomness;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * The content of a simulated file, together with what the disk is sure to hold of it.
@@ -49,6 +50,11 @@ final class SimFile implements SimNode {
         int count = (int) Math.min(target.remaining(), sizeBytes - position);
         target.put(data, (int) position, count);
         return count;
+    }
+
+    void overwrite(ByteBuffer source, int position) {
+        Objects.checkFromIndexSize(position, source.remaining(), sizeBytes);
+        source.get(data, position, source.remaining());
     }
 
     void truncate(int newSizeBytes) {

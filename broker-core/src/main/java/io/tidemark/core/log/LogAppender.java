@@ -157,7 +157,7 @@ final class LogAppender {
         }
         writeRun(segments.active(), batches.slice(runStart, at - runStart), config);
         LogEnd end = endOf(segments.active(), nextOffset, lastEpoch);
-        state.publish(new LogView(segments, end, before.startOffset(), epochs));
+        state.publishEnd(new LogView(segments, end, before.startOffset(), epochs));
     }
 
     private void writeRun(Segment active, ByteBuffer run, LogConfig config) throws IOException {

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param space the partition's directory, and the shared caches
  * @param randomness the jitter of segments
  * @param recoveryPoints told before a truncation cuts below what was recorded as durable
+ * @param witness told of every new end
  * @param flusher of the log directory; asked after appends, as {@link FlushTrigger} decides
  * @param waitingEpochWrites of all logs of the broker
  * @param rules that are kept
@@ -30,6 +31,7 @@ record LogContext(
         Randomness randomness,
         LogConfig config,
         RecoveryPoints recoveryPoints,
+        EndWitness witness,
         LogFlusher flusher,
         AtomicInteger waitingEpochWrites,
         SafetyRules rules) {}

@@ -1,5 +1,6 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.checkpoint.BootId;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.cleaner.CleanerTarget;
@@ -110,11 +111,18 @@ public final class LogDirectories implements LogRegistry {
      * @param randomness the jitter of segments
      * @param flushers of the same directories; closed by their owner, before these
      * @param creating makes new logs; several at a time share their waits for the disk
+     * @param bootId where there is one, a start notices what logs have lost since a kill on the same boot
      */
-    public record World(Files io, Scheduler scheduler, Randomness randomness, LogFlushers flushers, Executor creating) {
-        /** New logs are made one by one, on the caller's thread. */
+    public record World(
+            Files io,
+            Scheduler scheduler,
+            Randomness randomness,
+            LogFlushers flushers,
+            Executor creating,
+            BootId bootId) {
+        /** New logs are made one by one, on the caller's thread; there is no boot id. */
         public World(Files io, Scheduler scheduler, Randomness randomness, LogFlushers flushers) {
-            this(io, scheduler, randomness, flushers, Runnable::run);
+            this(io, scheduler, randomness, flushers, Runnable::run, Optional::empty);
         }
     }
 
@@ -138,6 +146,9 @@ public final class LogDirectories implements LogRegistry {
     public static LogDirectories load(World world, Settings settings, Executor loading, LoadProgress progress) {
         LogDirectories registry = new LogDirectories(world, settings);
         try {
+            world.bootId()
+                    .current()
+                    .ifPresent(boot -> registry.directories.forEach(directory -> directory.witnessEnds(boot)));
             registry.loadAll(loading, progress);
             return registry;
         } catch (RuntimeException e) {
@@ -265,6 +276,7 @@ public final class LogDirectories implements LogRegistry {
         logs.remove(partition);
         Duration delay = log.config().retention().deleteDelay();
         log.closeAtOnce();
+        log.forgetEnd();
         LogDirectory directory = directoryOf(log);
         Path renamed = directory.rename(partition.toString(), PartitionDirectoryName.deleted(partition, topicId));
         scheduler.schedule(delay, () -> directory.deleteTree(renamed));
@@ -329,6 +341,7 @@ public final class LogDirectories implements LogRegistry {
             inside.obsolete().forEach(path -> scheduler.schedule(Duration.ZERO, () -> directory.deleteTree(path)));
         }
         new ParallelLoad(loading, progress).run(found, this::load);
+        directories.forEach(LogDirectory::accountForMissingLogs);
         LOG.info("loaded {} logs from {}", logs.size(), settings.paths());
     }
 
@@ -359,6 +372,7 @@ public final class LogDirectories implements LogRegistry {
                 randomness,
                 config,
                 directory,
+                directory.witnessOf(partition, topicId),
                 flushers.of(directory.path()),
                 waitingEpochWrites,
                 settings.rules());
@@ -366,6 +380,7 @@ public final class LogDirectories implements LogRegistry {
 
     private void setAside(SegmentedLog log) {
         log.closeDurably();
+        log.forgetEnd();
         logs.remove(log.partition());
         LogDirectory directory = directoryOf(log);
         Path stray = directory.rename(

@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -40,6 +41,7 @@ final class LogDirectory implements RecoveryPoints {
     private final LogLoader.Stop stop;
     private SortedMap<TopicPartition, Long> recoveryPoints;
     private SortedMap<TopicPartition, Long> startOffsets;
+    private volatile Optional<LogEnds> ends = Optional.empty();
 
     private LogDirectory(Files io, Path path, Files.DirectoryLock lock) {
         this.io = io;
@@ -90,6 +92,32 @@ final class LogDirectory implements RecoveryPoints {
 
     Path path() {
         return path;
+    }
+
+    /** Keeps a record of where logs end on this boot; before any is loaded. */
+    void witnessEnds(String bootId) {
+        try {
+            ends = Optional.of(LogEnds.open(io, path, bootId));
+        } catch (IOException e) {
+            throw new KafkaStorageException("open", path.resolve(LogEnds.FILE_NAME), e);
+        }
+    }
+
+    EndWitness witnessOf(TopicPartition partition, TopicId topicId) {
+        return ends.map(all -> all.claim(topicId, partition.partition())).orElse(EndWitness.NONE);
+    }
+
+    /** Once all logs are loaded: a directory from which one has vanished proves nothing (I11). */
+    void accountForMissingLogs() {
+        try {
+            for (EndWitness missing : ends.map(LogEnds::claimRest).orElse(List.of())) {
+                LOG.warn("{} had records of {}, which is gone", path, missing);
+                new BrokerEpochFile(io, path).remove();
+                missing.forget();
+            }
+        } catch (IOException e) {
+            throw new KafkaStorageException("write", path.resolve(LogEnds.FILE_NAME), e);
+        }
     }
 
     /** What is known about a log that is about to be loaded. */
@@ -197,6 +225,13 @@ final class LogDirectory implements RecoveryPoints {
 
     /** Lets go of the directory. */
     void release() {
+        try {
+            if (ends.isPresent()) {
+                ends.get().close();
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot close {}", path.resolve(LogEnds.FILE_NAME), e);
+        }
         release(lock, path);
     }
 

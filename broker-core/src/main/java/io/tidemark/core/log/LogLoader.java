@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Sweeps leftovers (S46, S54); after an unclean stop {@linkplain LogRecovery recovers}; rebuilds indexes that are missing or
  * unsound (S8); refuses segments that overlap or hold others' offsets (S16); brings epochs and producer states in line with the
- * batch headers. A log that does not end as was recorded is recovered after a clean stop too, and one that has lost what was durable
- * costs its directory the {@link BrokerEpochFile} (I11).
+ * batch headers. A log that does not end as was recorded is recovered after a clean stop too, and one that has lost what was durable,
+ * or what its {@link EndWitness} saw, costs its directory the {@link BrokerEpochFile} (I11).
  */
 final class LogLoader {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -105,6 +105,7 @@ final class LogLoader {
         }
         LogView view = withLastEpoch(viewOf(found, inFile.isPresent() ? checked.epochs() : LeaderEpochHistory.EMPTY));
         accountForEnd(found.endOffset(), view.end().offset());
+        accountToWitness(view.end());
         if (!view.epochs().equals(written)) {
             epochFile.write(view.epochs());
         }
@@ -160,6 +161,15 @@ final class LogLoader {
         }
     }
 
+    private void accountToWitness(LogEnd end) throws IOException {
+        long written = context.witness().last().map(EndWitness.End::offset).orElse(0L);
+        if (end.offset() < written) {
+            LOG.warn("{} ends at {}, but was written up to {}", space.directory(), end.offset(), written);
+            new BrokerEpochFile(io, context.logDirectory()).remove();
+        }
+        context.witness().record(end);
+    }
+
     private Checked recovered(NavigableSet<Long> bases, LeaderEpochHistory written, long fromOffset)
             throws IOException {
         long checkedFrom = LogRecovery.firstToCheck(bases, fromOffset);
@@ -167,7 +177,8 @@ final class LogLoader {
         LogRecovery.Gaps between = start.stop() == Stop.UNCLEAN_WITHOUT_RECORD
                 ? LogRecovery.Gaps.ARE_NATURAL
                 : LogRecovery.Gaps.MAY_BE_HOLES;
-        LogRecovery.Evidence evidence = new LogRecovery.Evidence(gaps.offset(), start.recoveryPoint(), written);
+        LogRecovery.Evidence evidence = new LogRecovery.Evidence(
+                gaps.offset(), start.recoveryPoint(), written, context.witness().last());
         LogRecovery.Outcome outcome =
                 new LogRecovery(context, snapshots, between, evidence, epochs.latest()).run(bases, checkedFrom);
         for (LogRecovery.Begun begun : outcome.epochs()) {

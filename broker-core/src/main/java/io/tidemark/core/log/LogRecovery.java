@@ -66,8 +66,17 @@ final class LogRecovery {
      *
      * @param denseFrom the {@link GapBound}
      * @param epochs of the epoch file, which is complete below the recovery point
+     * @param witnessed the last end that the {@link EndWitness} saw
      */
-    record Evidence(long denseFrom, long recoveryPoint, LeaderEpochHistory epochs) {}
+    record Evidence(long denseFrom, long recoveryPoint, LeaderEpochHistory epochs, Optional<EndWitness.End> witnessed) {
+        /** No CRC covers a batch's epoch, and the last batch has no successor to contradict it. */
+        boolean witnessedOtherEpochOf(RecordBatch batch) {
+            return witnessed.isPresent()
+                    && witnessed.get().offset() == batch.nextOffset()
+                    && witnessed.get().lastEpoch() != LeaderEpochHistory.NO_EPOCH
+                    && witnessed.get().lastEpoch() != batch.partitionLeaderEpoch();
+        }
+    }
 
     /**
      * What was found.
@@ -231,7 +240,8 @@ final class LogRecovery {
         if (batch.baseOffset() > Math.max(behind, evidence.denseFrom())) {
             return batch + " does not begin at " + behind + ", where the log is dense";
         }
-        if (batch.nextOffset() == evidence.recoveryPoint() && hasOtherEpochThanRecorded(batch)) {
+        if (evidence.witnessedOtherEpochOf(batch)
+                || (batch.nextOffset() == evidence.recoveryPoint() && hasOtherEpochThanRecorded(batch))) {
             return batch + " is not of the recorded epoch";
         }
         if (batch.baseOffset() >= distrustedFrom) {

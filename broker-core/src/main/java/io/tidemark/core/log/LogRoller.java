@@ -54,6 +54,7 @@ final class LogRoller {
         LogView view = state.view();
         // The start may not be recorded yet, and the next load would miss what goes here.
         state.gaps.raiseTo(base);
+        state.witness.forget();
         deletion.discardFromTheEnd(view.segments().all());
         snapshots.deleteAll();
         state.producers.clear();

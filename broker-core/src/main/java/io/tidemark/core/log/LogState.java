@@ -31,6 +31,7 @@ final class LogState {
     final ProducerStates producers;
     final GapBound gaps;
     final LogHealth health;
+    final EndWitness witness;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<Runnable> putOff = new ArrayDeque<>();
@@ -45,6 +46,7 @@ final class LogState {
     /** A log that nobody knows yet, as it was loaded. */
     LogState(LogContext context, LogView view, ProducerStates producers, GapBound gaps) {
         this.gaps = gaps;
+        this.witness = context.witness();
         this.health = new LogHealth(gaps);
         this.partition = context.partition();
         this.space = context.space();
@@ -101,6 +103,12 @@ final class LogState {
     void publish(LogView next) {
         requireLocked();
         view = next;
+    }
+
+    /** As {@link #publish}, of a view with another end: nobody sees an end that the next process would not miss. */
+    void publishEnd(LogView next) throws IOException {
+        witness.record(next.end());
+        publish(next);
     }
 
     long truncations() {

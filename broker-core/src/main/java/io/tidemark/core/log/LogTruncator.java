@@ -157,7 +157,7 @@ final class LogTruncator {
         if (!removed.isEmpty()) {
             state.beforeUnsealing(endOffset);
         }
-        state.publish(new LogView(kept, end, view.startOffset(), epochs));
+        state.publishEnd(new LogView(kept, end, view.startOffset(), epochs));
         state.countTruncation();
         state.health.truncatedAt(segment, cut.position());
         state.committedBound(Math.min(state.committedBound(), endOffset));
@@ -207,6 +207,7 @@ final class LogTruncator {
      */
     private void startAgainAt(long offset) throws IOException {
         Collection<Segment> removed = state.view().segments().all();
+        state.witness.forget();
         publishEmpty(Segment.standIn(state.space, offset), offset);
         state.countTruncation();
         state.health.emptied();

@@ -3,6 +3,7 @@ package io.tidemark.core.log;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.runtime.Invariant;
+import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -355,6 +356,15 @@ final class SegmentedLog implements Log {
         } finally {
             state.unlock();
             cancelTasks();
+        }
+    }
+
+    /** The log is closed and about to leave its directory: the next start is not to miss it. */
+    void forgetEnd() {
+        try {
+            context.witness().forget();
+        } catch (IOException e) {
+            throw new KafkaStorageException("forget the end of", context.space().directory(), e);
         }
     }
 

@@ -65,6 +65,11 @@ public final class MeteredFiles extends ForwardingFiles {
         }
 
         @Override
+        public void overwrite(ByteBuffer source, long position) throws IOException {
+            handle.overwrite(source, position);
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             handle.truncate(sizeBytes);
         }

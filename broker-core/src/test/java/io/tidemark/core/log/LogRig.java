@@ -5,6 +5,7 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** One broker's logs on a simulated disk, with one partition that tests work on. */
 final class LogRig {
@@ -28,6 +30,10 @@ final class LogRig {
     ManualScheduler scheduler;
     LogDirectories directories;
     LogConfig config;
+
+    /** Of the next start. */
+    Optional<String> bootId = Optional.empty();
+
     private final SafetyRules rules;
 
     LogRig() {
@@ -79,8 +85,21 @@ final class LogRig {
         scheduler = new ManualScheduler(clock, (runner, failure) -> failures.add(failure));
         LogDirectories.Settings settings =
                 new LogDirectories.Settings(List.of(DIRECTORY), config, RECORDING_PERIOD, 4, 4, rules);
-        directories = SweptRun.load(
-                this, files -> LogDirectories.load(files, scheduler, settings, Runnable::run, LoadProgress.SILENT));
+        directories = SweptRun.load(this, files -> load(files, settings));
+    }
+
+    private LogDirectories load(Files files, LogDirectories.Settings settings) {
+        if (bootId.isEmpty()) {
+            return LogDirectories.load(files, scheduler, settings, Runnable::run, LoadProgress.SILENT);
+        }
+        LogDirectories.World world = new LogDirectories.World(
+                files,
+                scheduler,
+                new SeededRandomness(1),
+                LogFlushers.onScheduler(settings.paths(), scheduler),
+                Runnable::run,
+                () -> bootId);
+        return LogDirectories.load(world, settings, Runnable::run, LoadProgress.SILENT);
     }
 
     /** The partition's log. */

@@ -7,6 +7,7 @@ import io.tidemark.model.TopicPartition;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +41,8 @@ final class ManyLogsTest {
                 rig.scheduler,
                 new SeededRandomness(1),
                 LogFlushers.onScheduler(paths, rig.scheduler),
-                task -> new Thread(task).start());
+                task -> new Thread(task).start(),
+                Optional::empty);
 
         LogDirectories.load(world, LogDirectories.Settings.of(paths, rig.config), Runnable::run, LoadProgress.SILENT)
                 .createAll(NAMES, LogRig.TOPIC_ID, rig.config);

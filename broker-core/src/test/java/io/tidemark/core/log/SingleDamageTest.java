@@ -23,22 +23,37 @@ import org.junit.jupiter.params.provider.CsvSource;
  * reports it or proves nothing (I11), and a cut and a fetch make it whole.
  */
 @ParameterizedClass
-@CsvSource({"true,false", "false,false", "true,true", "false,true"})
+@CsvSource({
+    "CLEAN,false",
+    "KILLED_IDLE,false",
+    "KILLED_BUSY,false",
+    "CLEAN,true",
+    "KILLED_IDLE,true",
+    "KILLED_BUSY,true"
+})
 final class SingleDamageTest {
     private static final int EPOCH = 5;
     private static final int BATCH_BYTES = batch(0).remaining();
     private static final int SEGMENT_BYTES = 3 * BATCH_BYTES;
 
-    private final boolean isCleanStop;
+    private final Stop stop;
     private final List<Long> batches;
     private final List<Long> denseSegments;
+
+    enum Stop {
+        CLEAN,
+        /** Everything is forced and checkpointed. */
+        KILLED_IDLE,
+        /** The first segment is, and with it where the epoch began; only the record of log ends knows how far the log went. */
+        KILLED_BUSY
+    }
 
     private interface Damage {
         void to(LogRig rig, Path file) throws IOException;
     }
 
-    SingleDamageTest(boolean isCleanStop, boolean isCompacted) {
-        this.isCleanStop = isCleanStop;
+    SingleDamageTest(Stop stop, boolean isCompacted) {
+        this.stop = stop;
         LongStream head = isCompacted ? LongStream.of(0, 8, 14) : LongStream.of(0, 2, 4);
         long next = isCompacted ? 20 : 6;
         this.batches = LongStream.concat(head, LongStream.range(0, 6).map(i -> next + 2 * i))
@@ -107,6 +122,39 @@ final class SingleDamageTest {
                         LogRig.TOPIC_ID, rig.log().end().offset()));
     }
 
+    // Fails if: StartCheck passes over a segment
+    @Test
+    void shouldNoticeAFlippedBitOfAnyByteBeforeAnybodyReads() throws IOException {
+        for (long base : denseSegments) {
+            for (int at = 0; at < SEGMENT_BYTES; at++) {
+                LogRig rig = stopped();
+                rig.disk.corrupt(new SegmentFiles(rig.partitionDirectory(), base).log(), at, 2);
+
+                rig.start();
+
+                assertThat(StartCheck.findsDamage(rig.directories.logs(), Long.MAX_VALUE)
+                                || stamp(rig).read().value().isEmpty())
+                        .as("byte %d of segment %d", at, base)
+                        .isTrue();
+            }
+        }
+    }
+
+    // Fails if: StartCheck ignores its budget, or takes a sound log for damaged
+    @Test
+    void shouldCheckNoMoreThanItsBudgetAtAStart() throws IOException {
+        LogRig rig = stopped();
+        rig.start();
+        assertThat(StartCheck.findsDamage(rig.directories.logs(), Long.MAX_VALUE))
+                .isFalse();
+        rig.disk.corrupt(new SegmentFiles(rig.partitionDirectory(), batches.get(3)).log(), SEGMENT_BYTES - 1, 1);
+
+        assertThat(StartCheck.findsDamage(rig.directories.logs(), SEGMENT_BYTES))
+                .isFalse();
+        assertThat(StartCheck.findsDamage(rig.directories.logs(), 2L * SEGMENT_BYTES))
+                .isTrue();
+    }
+
     private void inEachSegment(String name, Damage damage) throws IOException {
         for (long base : denseSegments) {
             String what = name + " of segment " + base;
@@ -145,10 +193,19 @@ final class SingleDamageTest {
 
     private LogRig stopped() {
         LogRig rig = new LogRig(LogRig.CONFIG.withSegmentBytes(SEGMENT_BYTES).withIndex(BATCH_BYTES + 1, 1_024));
+        if (stop == Stop.KILLED_BUSY) {
+            rig.bootId = Optional.of("boot");
+            rig.crash();
+            rig.log().becomeFollower(EPOCH);
+            batches.subList(0, 4).forEach(offset -> LogRig.copy(rig.log(), EPOCH, batch(offset)));
+            rig.scheduler.advance(LogRig.RECORDING_PERIOD);
+        }
         fetch(rig.log());
         stamp(rig).write(new BrokerEpochStamp(7, "directory", Optional.of("boot"), FlushMode.ASYNC));
-        if (isCleanStop) {
+        if (stop == Stop.CLEAN) {
             rig.directories.closeCleanly();
+        } else if (stop == Stop.KILLED_BUSY) {
+            rig.disk.processCrash();
         } else {
             rig.log().force();
             rig.scheduler.advance(LogRig.RECORDING_PERIOD);

@@ -14,6 +14,7 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogFlushers;
+import io.tidemark.core.log.StartCheck;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.TopicPartition;
 import java.nio.file.Path;
@@ -188,7 +189,10 @@ final class Storage {
         // A recovery that had to cut out a damage has removed the stamp.
         boolean isStamped =
                 epochFiles().stream().allMatch(file -> file.read().value().isPresent());
-        continuedEpoch = isStamped && reachesCommitted(loaded) ? proven : BrokerRegistration.PROVES_NOTHING;
+        boolean isDamaged =
+                StartCheck.findsDamage(loaded.logs(), config.maintenance().scrubStartBytes());
+        continuedEpoch =
+                isStamped && !isDamaged && reachesCommitted(loaded) ? proven : BrokerRegistration.PROVES_NOTHING;
         if (continuedEpoch == BrokerRegistration.PROVES_NOTHING) {
             epochFiles().forEach(BrokerEpochFile::remove);
         }
@@ -202,7 +206,7 @@ final class Storage {
         try {
             return LogDirectories.load(
                     new LogDirectories.World(
-                            files, foundation.logScheduler(), foundation.randomness(), flushers, creators()),
+                            files, foundation.logScheduler(), foundation.randomness(), flushers, creators(), bootId),
                     LogDirectories.Settings.of(
                             paths, config.log(), config.storage().offsetCheckpointInterval()),
                     loading,

@@ -71,6 +71,11 @@ final class PowerLossFiles extends ForwardingFiles {
         }
 
         @Override
+        public void overwrite(ByteBuffer source, long position) throws IOException {
+            handle.overwrite(source, position);
+        }
+
+        @Override
         public void truncate(long sizeBytes) throws IOException {
             handle.truncate(sizeBytes);
             forced.lower(inode, sizeBytes);

@@ -5,7 +5,7 @@ public enum DiskFault {
     /** Nothing grows, and the write that finds it out may be torn. */
     FULL("append:*:short;create-directory:*"),
     /** Nothing can be written, renamed or deleted. */
-    READ_ONLY("lock,open-for-append,append,truncate,rename,delete,create-directory:*"),
+    READ_ONLY("lock,open-for-append,append,overwrite,truncate,rename,delete,create-directory:*"),
     /** Writes are taken, but forces and reads of segments fail. */
     FAILING("force,force-directory:*;read:*.log"),
     /** A write to a segment takes 10 ms, a force 200 ms. */

@@ -53,6 +53,11 @@ final class CountedFile implements FileHandle {
     }
 
     @Override
+    public void overwrite(ByteBuffer source, long position) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void truncate(long sizeBytes) {
         throw new UnsupportedOperationException();
     }
