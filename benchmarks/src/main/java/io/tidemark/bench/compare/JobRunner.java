@@ -31,6 +31,7 @@ final class JobRunner {
     private final Tool tool;
     private final Instruments instruments;
     private final Map<Integer, Long> sparedUntilMs = new TreeMap<>();
+    private int failovers;
 
     /** What a measured client printed, and what the machine did meanwhile. */
     private record Measured(List<String> output, Usage usage) {}
@@ -151,10 +152,12 @@ final class JobRunner {
     }
 
     private Sample failover(Job job, String kind) throws IOException, InterruptedException {
-        createTopic(topic(job), Workload.FAILOVER_PARTITIONS);
+        // A topic that could not be deleted must not fail the later kills of its kind.
+        String topic = topic(job) + "-" + ++failovers;
+        createTopic(topic, Workload.FAILOVER_PARTITIONS);
         contender.brokerPids().keySet().forEach(id -> sparedUntilMs.putIfAbsent(id, 0L));
         Map<String, String> arguments = new TreeMap<>();
-        arguments.put("topic", topic(job));
+        arguments.put("topic", topic);
         arguments.put("replicas", Integer.toString(Workload.REPLICAS));
         arguments.put("case", kind);
         arguments.put("window", Integer.toString(workload.failoverWindowSeconds()));
@@ -167,16 +170,18 @@ final class JobRunner {
             measured = measure(job, contender.probeCommand("failover", arguments), limit);
         } finally {
             restartTheDead();
+            deleteTopic(topic);
         }
-        deleteTopic(topic(job));
         JsonObject told = LastJson.of(measured.output());
-        sparedUntilMs.put(
-                told.get("victim").getAsInt(),
-                told.get("killedAtMs").getAsLong() + contender.betweenDeaths().toMillis());
+        spare(told.get("victim").getAsInt(), told.get("killedAtMs").getAsLong());
         if (told.get("measuredMs").getAsDouble() < 0) {
             throw new JobFailure("nothing was acknowledged after the kill: " + told);
         }
         return sample(job, valuesOf(told, Metric.MEASURED_MS, Metric.FAILED_TRIES), measured.usage());
+    }
+
+    private void spare(int broker, long killedAtMs) {
+        sparedUntilMs.put(broker, killedAtMs + contender.betweenDeaths().toMillis());
     }
 
     private static String byBroker(Map<Integer, Long> numbers) {
@@ -188,6 +193,8 @@ final class JobRunner {
     private void restartTheDead() throws IOException, InterruptedException {
         for (Map.Entry<Integer, Long> broker : new TreeMap<>(contender.brokerPids()).entrySet()) {
             if (instruments.proc().commandLine(broker.getValue()).isEmpty()) {
+                // For a probe that failed, and cannot say when it killed.
+                spare(broker.getKey(), instruments.clock().wallMs());
                 contender.restart(broker.getKey());
             }
         }

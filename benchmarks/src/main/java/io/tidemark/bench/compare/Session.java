@@ -32,7 +32,10 @@ final class Session {
         Runtime.getRuntime().addShutdownHook(killer);
         try {
             contender.start();
-            runner.warmUp();
+            // Kills replace the processes that a warm-up would have warmed.
+            if (!jobs.stream().allMatch(Job::kills)) {
+                runner.warmUp();
+            }
             for (Job job : jobs) {
                 add(samples, runner.run(job));
             }

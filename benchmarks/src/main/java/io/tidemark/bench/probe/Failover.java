@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -63,12 +64,21 @@ final class Failover {
     private final IntConsumer kill;
     private final Map<Integer, Long> sparedUntilMs;
     private final byte[] value;
+    private final LongConsumer park;
 
     /**
      * @param kill ends the broker of an id with SIGKILL
      * @param sparedUntilMs by broker, the Unix time before which it is not killed
+     * @param park waits for that time, at most so many nanoseconds
      */
-    Failover(ProbeTarget target, Clock clock, IntConsumer kill, Map<Integer, Long> sparedUntilMs, byte[] value) {
+    Failover(
+            ProbeTarget target,
+            Clock clock,
+            IntConsumer kill,
+            Map<Integer, Long> sparedUntilMs,
+            byte[] value,
+            LongConsumer park) {
+        this.park = park;
         this.sparedUntilMs = sparedUntilMs;
         this.target = target;
         this.clock = clock;
@@ -89,6 +99,10 @@ final class Failover {
                 .min(Comparator.comparing(this::untilAllowed))
                 .orElseThrow(() -> new IllegalStateException(
                         "no partition of " + topic + " fits the case " + kind + " with controller " + controller));
+        // Before the warm-up, so that the kill meets a busy client in both systems. A park may end early.
+        while (!untilAllowed(aim).isZero()) {
+            park.accept(untilAllowed(aim).toNanos());
+        }
         SinkSettings settings = kind == Case.FOLLOWER ? LONG_ATTEMPTS : SHORT_ATTEMPTS;
         try (RecordSink sink = target.open(settings)) {
             for (int i = 0; i < WARM_UP_RECORDS; i++) {
@@ -96,7 +110,6 @@ final class Failover {
                     breathe();
                 }
             }
-            LockSupport.parkNanos(untilAllowed(aim).toNanos());
             return kind == Case.FOLLOWER
                     ? longestProduce(sink, topic, aim, window)
                     : firstAcknowledgement(sink, topic, aim);

@@ -127,7 +127,8 @@ public final class Probe {
                 clock,
                 this::kill,
                 arguments.byBroker("spared"),
-                payload().get(0));
+                payload().get(0),
+                LockSupport::parkNanos);
         Failover.Outcome outcome = failover.run(
                 Failover.Case.valueOf(arguments.text("case")),
                 arguments.text("topic"),

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 final class FailoverTest {
@@ -82,7 +83,29 @@ final class FailoverTest {
     }
 
     private static Failover.Outcome run(FakeTarget target, Failover.Case kind) throws Exception {
-        return new Failover(target, target.clock, target::kill, Map.of(), new byte[1]).run(kind, "t", 3, WINDOW);
+        return run(target, kind, Map.of());
+    }
+
+    private static Failover.Outcome run(FakeTarget target, Failover.Case kind, Map<Integer, Long> sparedUntilMs)
+            throws Exception {
+        LongConsumer wakesEarly = nanos -> target.clock.advance(Duration.ofSeconds(1));
+        return new Failover(target, target.clock, target::kill, sparedUntilMs, new byte[1], wakesEarly)
+                .run(kind, "t", 3, WINDOW);
+    }
+
+    @Test
+    void shouldWaitForTheBrokerThatMayBeKilledFirst() throws Exception {
+        // given
+        FakeTarget target = new FakeTarget(new ManualClock(), true);
+        long soonerMs = target.clock.wallMs() + Duration.ofHours(1).toMillis();
+        long laterMs = soonerMs + Duration.ofHours(1).toMillis();
+
+        // when
+        run(target, Failover.Case.LEADER, Map.of(1, soonerMs, 3, laterMs));
+
+        // then
+        assertThat(target.killed).containsExactly(1);
+        assertThat(target.clock.wallMs()).isStrictlyBetween(soonerMs, laterMs);
     }
 
     @Test
