@@ -190,14 +190,18 @@ public final class ControllerLoop implements ControllerElection.Listener {
                     }
                     if (loaded instanceof StateLoader.Loaded.State state) {
                         begin(mandate, state);
-                    } else if (loaded instanceof StateLoader.Loaded.Failed failed) {
-                        LOG.error("the controller cannot start: {}", failed.problem());
-                        reload = ports.loop().schedule(RELOAD_PAUSE, () -> {
-                            if (mine == office) {
-                                load(mandate);
-                            }
-                        });
+                        return;
                     }
+                    if (loaded instanceof StateLoader.Loaded.Failed failed) {
+                        LOG.error("the controller cannot start: {}", failed.problem());
+                    } else if (loaded instanceof StateLoader.Loaded.Disconnected lost) {
+                        LOG.warn("the controller cannot start: {}", lost.problem());
+                    }
+                    reload = ports.loop().schedule(RELOAD_PAUSE, () -> {
+                        if (mine == office) {
+                            load(mandate);
+                        }
+                    });
                 })
                 .start();
     }

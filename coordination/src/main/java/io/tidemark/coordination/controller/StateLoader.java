@@ -46,7 +46,7 @@ final class StateLoader {
     private final SortedMap<String, String> carried = new TreeMap<>();
     private NextProducerIds producerIds = NextProducerIds.NONE;
     private VersionedPolicy policy = VersionedPolicy.NONE;
-    private String problem = "";
+    private @Nullable Loaded failure;
     private int open;
 
     /** What was found. */
@@ -56,6 +56,9 @@ final class StateLoader {
 
         /** A read failed, or a node cannot be understood: without it nothing may be decided. */
         record Failed(String problem) implements Loaded {}
+
+        /** The connection or the session was lost meanwhile, which says nothing against the nodes. */
+        record Disconnected(String problem) implements Loaded {}
     }
 
     /** A topic's nodes as they come in. */
@@ -190,7 +193,7 @@ final class StateLoader {
             if (answer.isOk() && names != null) {
                 taker.accept(names);
             } else {
-                fail("cannot list " + path + ": " + answer.kind());
+                fail("cannot list " + path, answer.kind());
             }
             close();
         });
@@ -209,7 +212,7 @@ final class StateLoader {
             if (answer.isOk() && node != null) {
                 take(path, decoder.apply(node.data()), node.stat().version(), taker);
             } else if (answer.kind() != ZkResult.Kind.NO_NODE || missing == Missing.IS_A_PROBLEM) {
-                fail("cannot read " + path + ": " + answer.kind());
+                fail("cannot read " + path, answer.kind());
             }
             close();
         };
@@ -227,13 +230,23 @@ final class StateLoader {
     }
 
     private void fail(String what) {
-        problem = problem.isEmpty() ? what : problem;
+        if (!(failure instanceof Loaded.Failed)) {
+            failure = new Loaded.Failed(what);
+        }
+    }
+
+    private void fail(String what, ZkResult.Kind kind) {
+        if (kind != ZkResult.Kind.CONNECTION_LOST && kind != ZkResult.Kind.SESSION_EXPIRED) {
+            fail(what + ": " + kind);
+        } else if (failure == null) {
+            failure = new Loaded.Disconnected(what + ": " + kind);
+        }
     }
 
     private void close() {
         open--;
         if (open == 0) {
-            done.accept(problem.isEmpty() ? assembled() : new Loaded.Failed(problem));
+            done.accept(failure == null ? assembled() : failure);
         }
     }
 

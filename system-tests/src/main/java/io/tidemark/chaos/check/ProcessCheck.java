@@ -36,10 +36,6 @@ final class ProcessCheck {
             Pattern.compile("storage failure|KafkaStorageException|IOException|FileSystemException|may still claim");
     private static final Pattern OF_DAMAGE = Pattern.compile("damaged|was cut below|cannot be cleaned");
 
-    /** Any fault can bring about an election, and many can cut ZooKeeper off while the winner loads the cluster's state. */
-    private static final Pattern OF_LOST_ZOOKEEPER =
-            Pattern.compile("the controller cannot start: .*: (CONNECTION_LOST|SESSION_EXPIRED)$");
-
     private final RunFolder folder;
     private final Excuses excuses;
 
@@ -79,7 +75,6 @@ final class ProcessCheck {
     /** By host and wording, not by time: the clock that stamps a log is not the history's, and may be made to jump. */
     private boolean isExplained(Host host, String entry) {
         return (OF_FAILING_DISK.matcher(entry).find() && excuses.everHadFailingDisk(host))
-                || (OF_LOST_ZOOKEEPER.matcher(entry).find() && !excuses.faults().isEmpty())
                 || (OF_DAMAGE.matcher(entry).find() && excuses.wasDamagedBefore(host, entry, Long.MAX_VALUE));
     }
 

@@ -356,11 +356,11 @@ final class RunCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CONNECTION_LOST,0", "SESSION_EXPIRED,0", "NO_NODE,1"})
-    void shouldLetANewControllerLoseZooKeeper(String reason, int exitCode) throws IOException {
+    @CsvSource({"WARN,CONNECTION_LOST,0", "ERROR,CONNECTION_LOST,1", "ERROR,NO_NODE,1"})
+    void shouldExcuseNoErrorOfANewController(String level, String reason, int exitCode) throws IOException {
         run.fault("session-loss", ONE, Harm.NONE);
         Files.writeString(
-                run.folder.log(ONE), "10:00 ERROR [a] the controller cannot start: cannot read /a: " + reason);
+                run.folder.log(ONE), "10:00 " + level + " [a] the controller cannot start: cannot read /a: " + reason);
 
         assertThat(run.finish().exitCode()).isEqualTo(exitCode);
     }
