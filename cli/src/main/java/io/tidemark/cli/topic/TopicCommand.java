@@ -110,7 +110,7 @@ public final class TopicCommand {
             if (!dryRun.isAsked()) {
                 confirmation.require(
                         name, "All records of " + name + " will be gone.", "topic " + name + " is not deleted");
-                cluster.ask(what, admin -> admin.deleteTopic(name));
+                cluster.ask(what, admin -> admin.deleteTopic(name, id));
             }
             JsonObject json = new JsonObject();
             json.addProperty("name", name);

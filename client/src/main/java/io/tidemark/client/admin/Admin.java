@@ -107,7 +107,12 @@ public final class Admin implements AutoCloseable {
 
     /** Deletes a topic and its data; answers when its name is free. */
     public CompletableFuture<String> deleteTopic(String topic) {
-        return change(AdminRequests.deleteTopic(topic));
+        return deleteTopic(topic, "");
+    }
+
+    /** The same, and safe to repeat: a topic of that name with another id stays, and counts as unknown. */
+    public CompletableFuture<String> deleteTopic(String topic, String topicId) {
+        return change(AdminRequests.deleteTopic(topic, topicId));
     }
 
     /** Changes a topic's overrides; answers all that it has afterwards, when that is durable. */

@@ -66,11 +66,14 @@ public final class AdminRequests {
                 CreateTopicResponse::getTopicId);
     }
 
-    /** Answers the topic's name. */
-    public static AdminRequest<?, ?, String> deleteTopic(String topic) {
+    /** Answers the topic's name. {@code topicId} is empty for whichever topic has it. */
+    public static AdminRequest<?, ?, String> deleteTopic(String topic, String topicId) {
         return new AdminRequest<>(
                 AdminServiceGrpc.getDeleteTopicMethod(),
-                DeleteTopicRequest.newBuilder().setName(topic).build(),
+                DeleteTopicRequest.newBuilder()
+                        .setName(topic)
+                        .setTopicId(topicId)
+                        .build(),
                 response -> topic);
     }
 

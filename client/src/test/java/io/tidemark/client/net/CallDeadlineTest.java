@@ -37,7 +37,7 @@ final class CallDeadlineTest {
                 to.listOffsets(List.of(new Wire.OffsetQuery(PARTITION, -1, Wire.LogPosition.LATEST)), reply -> {})),
         CREATE(to -> to.admin(
                 AdminRequests.createTopic(new Wire.TopicCreation("orders", 1, 1, new TreeMap<>()), 0), reply -> {})),
-        DELETE(to -> to.admin(AdminRequests.deleteTopic("orders"), reply -> {})),
+        DELETE(to -> to.admin(AdminRequests.deleteTopic("orders", ""), reply -> {})),
         TRANSFER(to -> to.admin(AdminRequests.transferLeader(PARTITION, 1, Wire.Effect.APPLIED), reply -> {})),
         DELETE_RECORDS(to -> to.admin(AdminRequests.deleteRecords(PARTITION, 1), reply -> {}));
 

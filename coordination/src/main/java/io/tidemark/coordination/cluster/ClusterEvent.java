@@ -11,6 +11,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -181,8 +182,16 @@ public sealed interface ClusterEvent {
         }
     }
 
-    /** Answered by {@link Answer.Done} when the topic's nodes are gone and its name is free. */
-    record TopicDeletionRequested(long token, String topic) implements Request {}
+    /**
+     * Answered by {@link Answer.Done} when the topic's nodes are gone and its name is free.
+     *
+     * @param id that the topic must have; empty for whichever has the name
+     */
+    record TopicDeletionRequested(long token, String topic, Optional<TopicId> id) implements Request {
+        public TopicDeletionRequested(long token, String topic) {
+            this(token, topic, Optional.empty());
+        }
+    }
 
     /**
      * Changes a topic's overrides. Answered by {@link Answer.TopicConfigs}.

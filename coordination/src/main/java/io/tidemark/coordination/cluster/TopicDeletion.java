@@ -21,7 +21,13 @@ final class TopicDeletion {
     static void onRequest(ClusterDraft draft, TopicDeletionRequested request) {
         Deletion underWay = draft.deletions.now().get(request.topic());
         Topic topic = draft.topics.now().get(request.topic());
-        if (underWay != null) {
+        Topic named = underWay == null ? topic : underWay.topic();
+        if (named != null && !request.id().map(named.id()::equals).orElse(true)) {
+            draft.refuse(
+                    request.token(),
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "topic " + request.topic() + " has another id now: " + named.id());
+        } else if (underWay != null) {
             List<Long> waiting = new ArrayList<>(underWay.waiting());
             waiting.add(request.token());
             draft.deletions.change().put(request.topic(), new Deletion(underWay.topic(), underWay.pending(), waiting));

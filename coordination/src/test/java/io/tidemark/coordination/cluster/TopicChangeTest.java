@@ -21,6 +21,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -266,6 +267,18 @@ final class TopicChangeTest {
                     .containsExactly(new Command.Reply(1, new Answer.Done()), new Command.Reply(2, new Answer.Done()));
             assertThat(((Answer.Refused) answer(delete("t", 3))).error())
                     .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+
+        @Test
+        void shouldDeleteOnlyTheTopicOfTheGivenId() {
+            create("t", 1, 1, Map.of());
+            Decision other = cluster.on(new TopicDeletionRequested(1, "t", Optional.of(new TopicId(404, 404))));
+
+            assertThat(((Answer.Refused) answer(other)).error()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            assertThat(cluster.state().topics()).containsKey("t");
+
+            cluster.on(new TopicDeletionRequested(2, "t", Optional.of(TOPIC_ID)));
+            assertThat(cluster.state().topics()).doesNotContainKey("t");
         }
 
         private Decision delete(String topic, long token) {

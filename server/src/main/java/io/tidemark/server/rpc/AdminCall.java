@@ -68,7 +68,7 @@ final class AdminCall<Q, A extends Message> {
     private void finish(A message) {
         ErrorCode error = AdminMapper.error(message);
         if (mayBeDone && message instanceof DeleteTopicResponse && error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-            // The name is free, which is all that a deletion promises.
+            // The topic is gone, which is all that a deletion promises.
             @SuppressWarnings("unchecked") // A is that type
             A deleted = (A) DeleteTopicResponse.getDefaultInstance();
             caller.answer(deleted, ErrorCode.NONE);

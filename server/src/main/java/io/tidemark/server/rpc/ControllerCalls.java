@@ -66,7 +66,12 @@ public final class ControllerCalls {
                             .build()),
             ControllerCall.of(
                     AdminServiceGrpc.getDeleteTopicMethod(),
-                    (request, context) -> token -> new ClusterEvent.TopicDeletionRequested(token, request.getName()),
+                    (request, context) -> {
+                        Optional<TopicId> id = Optional.of(request.getTopicId())
+                                .filter(text -> !text.isEmpty())
+                                .map(TopicId::parse);
+                        return token -> new ClusterEvent.TopicDeletionRequested(token, request.getName(), id);
+                    },
                     Answer.Done.class,
                     done -> DeleteTopicResponse.getDefaultInstance()),
             ControllerCall.of(

@@ -199,7 +199,7 @@ final class SimBrokerConnectionTest {
         run.cluster.await(
                 "another leads", () -> run.leader(0).filter(id -> id == other).isPresent(), ClientRun.PATIENCE);
         Reply<String> deleted =
-                run.ask((broker, answer) -> broker.admin(AdminRequests.deleteTopic("no-such-topic"), answer));
+                run.ask((broker, answer) -> broker.admin(AdminRequests.deleteTopic("no-such-topic", ""), answer));
 
         assertThat(moved.orNull()).isPositive();
         assertThat(errorOf(List.of(deleted))).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
