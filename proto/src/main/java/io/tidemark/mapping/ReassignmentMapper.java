@@ -23,6 +23,7 @@ public final class ReassignmentMapper {
                 .setOwner(spec.owner())
                 .setThrottleBytesPerSecond(spec.throttleBytesPerSecond())
                 .setBatchSize(spec.batchSize())
+                .setMovesPerBroker(spec.movesPerBroker())
                 .setWindow(spec.window().text())
                 .addAllMoves(
                         spec.moves().stream().map(ReassignmentMapper::planned).toList());
@@ -56,6 +57,7 @@ public final class ReassignmentMapper {
                     .setState(ReassignmentsResponse.State.valueOf("STATE_" + each.state()))
                     .setThrottleBytesPerSecond(each.throttleBytesPerSecond())
                     .setBatchSize(each.batchSize())
+                    .setMovesPerBroker(each.movesPerBroker())
                     .setWindow(each.window().text())
                     .setBlockedSinceMs(each.blockedSinceMs())
                     .setAcceptedAtMs(each.acceptedAtMs());
@@ -76,6 +78,7 @@ public final class ReassignmentMapper {
                 wire.getOwner(),
                 wire.getThrottleBytesPerSecond(),
                 wire.getBatchSize(),
+                wire.getMovesPerBroker(),
                 DailyWindow.parse(wire.getWindow()),
                 wire.getMovesList().stream().map(ReassignmentMapper::move).toList());
     }
@@ -107,6 +110,7 @@ public final class ReassignmentMapper {
                 AdminMapper.constant(ReassignmentStatus.State.class, wire.getState()),
                 wire.getThrottleBytesPerSecond(),
                 wire.getBatchSize(),
+                wire.getMovesPerBroker(),
                 DailyWindow.parse(wire.getWindow()),
                 wire.getAcceptedAtMs(),
                 wire.getBlockedSinceMs(),

@@ -51,7 +51,7 @@ final class MappersTest {
     @Test
     void shouldCarryRequestsOfReassignments() {
         ReassignmentSpec spec =
-                new ReassignmentSpec("id", "owner", 8, 9, DailyWindow.parse("22:00-06:00"), List.of(MOVE));
+                new ReassignmentSpec("id", "owner", 8, 9, 3, DailyWindow.parse("22:00-06:00"), List.of(MOVE));
         assertThat(ReassignmentMapper.fromWire(ReassignmentMapper.toWire(spec).build()))
                 .isEqualTo(spec);
         for (ReassignmentAction action : List.of(
@@ -74,7 +74,7 @@ final class MappersTest {
                 .toList();
         List<ReassignmentStatus> all = Arrays.stream(ReassignmentStatus.State.values())
                 .map(state -> new ReassignmentStatus(
-                        "id", "owner", state, 1, 2, DailyWindow.parse("01:00-02:30"), 3, 4, moves))
+                        "id", "owner", state, 1, 2, 5, DailyWindow.parse("01:00-02:30"), 3, 4, moves))
                 .toList();
         assertThat(ReassignmentMapper.fromWire(ReassignmentMapper.toWire(all))).isEqualTo(all);
     }

@@ -145,10 +145,12 @@ final class ReassignmentIT {
     private void waitForAWindow() {
         int hour = LocalTime.now(ZoneOffset.UTC).getHour();
         run(ExitCode.OK, "reassign plan set-rf orders=3 --disk-limit 100 -f " + plan);
-        String id = apply(ExitCode.OK, "--force --yes -o name --window " + window(hour + 2, hour + 23))
+        String id = apply(
+                        ExitCode.OK,
+                        "--force --yes -o name --moves-per-broker 2 --window " + window(hour + 2, hour + 23))
                 .strip();
         assertThat(run(ExitCode.TIMED_OUT, "reassign status --watch --interval 600 --timeout 1"))
-                .contains("waiting: 0/4 done");
+                .contains("waiting: 0/4 done", "batch 10 (2 per broker)");
         run(ExitCode.OK, "reassign cancel --yes --wait " + id);
     }
 

@@ -67,7 +67,10 @@ abstract class AlterCommand extends SessionCommand {
             ReassignmentStatus status = session.status(id);
             if (!force) {
                 session.requireEnough(
-                        bytesPerSecond, ClusterLayout.unfinished(status).toList(), status.batchSize());
+                        bytesPerSecond,
+                        ClusterLayout.unfinished(status).toList(),
+                        status.batchSize(),
+                        status.movesPerBroker());
             }
             return alter(
                     session,

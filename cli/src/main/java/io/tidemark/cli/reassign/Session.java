@@ -87,7 +87,7 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
     }
 
     /** Refuses a throttle that is below the floor, or under which the moves would never catch up with their producers. */
-    void requireEnough(long throttleBytesPerSecond, List<PartitionMove> moves, int batchSize) {
+    void requireEnough(long throttleBytesPerSecond, List<PartitionMove> moves, int batchSize, int movesPerBroker) {
         if (throttleBytesPerSecond == ReassignmentSpec.UNTHROTTLED) {
             return;
         }
@@ -101,7 +101,8 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
         ClusterLayout before = layout();
         long startNs = CLOCK.monotonicNs();
         Pause.rest(SAMPLE);
-        long inflow = Math.round(CopyRate.bytesToKeepUp(moves, batchSize, before, layout()) / secondsSince(startNs));
+        int atOnce = movesPerBroker == ReassignmentSpec.UNCAPPED ? batchSize : Math.min(batchSize, movesPerBroker);
+        long inflow = Math.round(CopyRate.bytesToKeepUp(moves, atOnce, before, layout()) / secondsSince(startNs));
         if (throttleBytesPerSecond <= inflow) {
             throw new CommandFailure(
                     ExitCode.REFUSED,

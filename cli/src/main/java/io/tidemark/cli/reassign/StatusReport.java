@@ -7,6 +7,7 @@ import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Units;
 import io.tidemark.client.reassign.CopyProgress;
 import io.tidemark.client.reassign.CopyRate;
+import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import java.util.Collection;
 import java.util.SortedMap;
@@ -70,6 +71,9 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
                 ? ""
                 : "\nthrottle " + Notation.throttle(status().throttleBytesPerSecond()) + ", inflow "
                         + Units.bytes(rate.inflowBytesPerSecond()) + "/s, batch " + status().batchSize()
+                        + (status().movesPerBroker() == ReassignmentSpec.UNCAPPED
+                                ? ""
+                                : " (" + status().movesPerBroker() + " per broker)")
                         + Notation.window(status().window()) + ", owner "
                         + status().owner() + ", accepted " + Notation.time(status().acceptedAtMs());
         output.sentence(json(), status().id(), status().id() + " " + line() + pace);
@@ -130,6 +134,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
         json.addProperty("acceptedAtMs", status.acceptedAtMs());
         json.addProperty("throttleBytesPerSecond", status.throttleBytesPerSecond());
         json.addProperty("batchSize", status.batchSize());
+        json.addProperty("movesPerBroker", status.movesPerBroker());
         json.addProperty(
                 "window", status.window().isAlways() ? null : status.window().text());
         json.addProperty("blockedSinceMs", status.blockedSinceMs() == 0 ? null : status.blockedSinceMs());

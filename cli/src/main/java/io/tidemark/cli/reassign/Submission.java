@@ -43,6 +43,12 @@ final class Submission {
     private int batchSize;
 
     @Option(
+            names = "--moves-per-broker",
+            paramLabel = "N",
+            description = "partitions that one broker sends or receives at once; default 0: as many as --batch")
+    private int movesPerBroker;
+
+    @Option(
             names = "--window",
             paramLabel = "FROM-TO",
             description = "copy only in this part of each day, in UTC, such as 22:00-06:00; default: always")
@@ -69,13 +75,16 @@ final class Submission {
         if (batchSize < 1) {
             throw Arguments.expected("a --batch from 1", String.valueOf(batchSize));
         }
+        if (movesPerBroker < 0) {
+            throw Arguments.expected("a --moves-per-broker from 0", String.valueOf(movesPerBroker));
+        }
         String when = Notation.window(Arguments.window(window));
         if (dryRun.isAsked() || !session.output().isForPrograms()) {
             report(check, layout).print(session.output());
         }
         List<PartitionMove> moves = moves(check);
         if (!force && !moves.isEmpty()) {
-            session.requireEnough(throttle.bytesPerSecond(), moves, batchSize);
+            session.requireEnough(throttle.bytesPerSecond(), moves, batchSize, movesPerBroker);
         }
         if (!dryRun.isAsked()) {
             confirmation.require(effect + ": " + report(check, layout).cost() + when + ".", "nothing is changed");
@@ -144,6 +153,7 @@ final class Submission {
                 System.getProperty("user.name", "unknown"),
                 throttle.bytesPerSecond(),
                 batchSize,
+                movesPerBroker,
                 Arguments.window(window),
                 moves);
     }

@@ -101,7 +101,7 @@ final class Watch {
                 progressOption.start(progressOption.mode(output), () -> Objects.requireNonNull(line.get()))) {
             progress.onInterrupt(() -> output.note("detached; the cluster goes on; re-attach with: " + attach(status)));
             while (!reading.hasEnded() && Session.CLOCK.monotonicNs() - startNs < limitNs) {
-                tellNews(reading.report().status(), told, progress);
+                tellNews(reading.report().progress(), told, progress);
                 output.event(reading.report()::json);
                 long leftSeconds = TimeUnit.NANOSECONDS.toSeconds(limitNs - (Session.CLOCK.monotonicNs() - startNs));
                 Pause.rest(Duration.ofSeconds(Math.max(1, Math.min(intervalSeconds, leftSeconds))));
@@ -117,14 +117,15 @@ final class Watch {
                 }
                 line.set(reading.report().line());
             }
-            tellNews(reading.report().status(), told, progress);
+            tellNews(reading.report().progress(), told, progress);
         }
         return reading.report();
     }
 
     private static void tellNews(
-            ReassignmentStatus status, Map<TopicPartition, ReassignmentStatus.Step> told, Progress progress) {
-        for (ReassignmentStatus.Move move : status.moves()) {
+            CopyProgress copied, Map<TopicPartition, ReassignmentStatus.Step> told, Progress progress) {
+        for (CopyProgress.Move each : copied.moves()) {
+            ReassignmentStatus.Move move = each.status();
             if (told.put(move.move().partition(), move.step()) != move.step()
                     && move.step() != ReassignmentStatus.Step.QUEUED) {
                 progress.step(PartitionName.of(move.move().partition()) + " " + StatusReport.step(move));

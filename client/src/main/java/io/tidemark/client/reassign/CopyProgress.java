@@ -12,6 +12,9 @@ import java.util.TreeMap;
  * @param moves in the order of the reassignment
  */
 public record CopyProgress(ReassignmentStatus status, ClusterLayout layout, List<Move> moves) {
+    /** A new replica that lacks less than this share of the log is catching up. */
+    private static final double TAIL_SHARE = 0.1;
+
     /**
      * One move; a cancelled one has no bytes.
      *
@@ -73,8 +76,13 @@ public record CopyProgress(ReassignmentStatus status, ClusterLayout layout, List
             move.move().adding().forEach(broker -> left.put(broker, bytesLeft(partition, broker)));
         }
         int source = partition.leaderCopy().isPresent() ? partition.state().leader() : -1;
+        boolean catchingUp = move.step() == ReassignmentStatus.Step.COPYING
+                && left.values().stream().allMatch(bytes -> bytes < TAIL_SHARE * partition.sizeBytes());
         return new Move(
-                move, source, partition.sizeBytes() * move.move().adding().size(), left);
+                catchingUp ? new ReassignmentStatus.Move(move.move(), ReassignmentStatus.Step.CATCHING_UP, "") : move,
+                source,
+                partition.sizeBytes() * move.move().adding().size(),
+                left);
     }
 
     /** The copies that are being deleted are the new ones if the partition is at its origin. */

@@ -26,6 +26,7 @@ final class CopyProgressTest {
                 ReassignmentStatus.State.RUNNING,
                 0,
                 1,
+                0,
                 DailyWindow.ALWAYS,
                 0,
                 0,
@@ -42,6 +43,12 @@ final class CopyProgressTest {
                                 "r",
                                 new BrokerReplicas.FollowerLag(2, 0, lagBytes, 0))
                         .layout());
+    }
+
+    @Test
+    void shouldCallTheLastTenthCatchingUp() {
+        assertThat(copying(1_000, 100).moves().get(0).status().step()).isEqualTo(ReassignmentStatus.Step.COPYING);
+        assertThat(copying(1_000, 99).moves().get(0).status().step()).isEqualTo(ReassignmentStatus.Step.CATCHING_UP);
     }
 
     @Test

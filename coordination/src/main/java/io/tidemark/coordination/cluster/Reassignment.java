@@ -116,8 +116,14 @@ public record Reassignment(
     }
 
     Reassignment withThrottle(long bytesPerSecond) {
-        ReassignmentSpec next =
-                new ReassignmentSpec(id(), spec.owner(), bytesPerSecond, spec.batchSize(), spec.window(), spec.moves());
+        ReassignmentSpec next = new ReassignmentSpec(
+                id(),
+                spec.owner(),
+                bytesPerSecond,
+                spec.batchSize(),
+                spec.movesPerBroker(),
+                spec.window(),
+                spec.moves());
         return new Reassignment(next, acceptedAtMs, blockedSinceMs, state, marks, endNumber, chunks, version);
     }
 

@@ -44,8 +44,9 @@ final class ReassignmentAdmission {
         if (!LEGAL_ID.matcher(spec.id()).matches() || spec.owner().length() > LONGEST_OWNER) {
             return Optional.of("an id has 1 to 64 of a-z A-Z 0-9 -, an owner at most " + LONGEST_OWNER + " characters");
         }
-        if (spec.batchSize() < 1 || spec.throttleBytesPerSecond() < 0) {
-            return Optional.of("the batch size is at least 1, and the throttle is not negative");
+        if (spec.batchSize() < 1 || spec.movesPerBroker() < 0 || spec.throttleBytesPerSecond() < 0) {
+            return Optional.of(
+                    "the batch size is at least 1, and neither the throttle nor the moves per broker are negative");
         }
         if (moves.isEmpty()
                 || moves.size() > ReassignmentSpec.MAX_MOVES

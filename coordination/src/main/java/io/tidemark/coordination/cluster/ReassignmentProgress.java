@@ -62,16 +62,15 @@ final class ReassignmentProgress {
         List<Mark> marks = new ArrayList<>(reassignment.marks());
         List<PartitionMove> ready = new ArrayList<>();
         long blockedSinceMs = 0;
-        int room = reassignment.state() == State.RUNNING ? reassignment.spec().batchSize() : 0;
+        MoveBatch batch = new MoveBatch(draft, reassignment.spec());
         for (int index = 0; index < marks.size(); index++) {
             if (marks.get(index).hasEnded()) {
                 continue;
             }
             PartitionMove move = reassignment.spec().moves().get(index);
             MoveSteps.Next next = steps.next(move, marks.get(index), draft.partition(move.partition()));
-            if (next.action().isInBatch()) {
-                room--;
-            } else if (next.action() == MoveSteps.Action.BEGIN && !next.isBlocked()) {
+            batch.count(move, next.action());
+            if (next.action() == MoveSteps.Action.BEGIN && !next.isBlocked()) {
                 ready.add(move);
             }
             if (next.isBlocked()) {
@@ -80,9 +79,12 @@ final class ReassignmentProgress {
             step(draft, move, next.action(), reassignment.rate());
             marks.set(index, marked(next.action(), marks.get(index)));
         }
-        ready.stream()
-                .limit(Math.max(0, room))
-                .forEach(move -> replicas.begin(draft, state(draft, move), move, reassignment.rate()));
+        for (PartitionMove move : ready) {
+            if (reassignment.state() == State.RUNNING && batch.hasRoomFor(move)) {
+                batch.count(move, MoveSteps.Action.COPY);
+                replicas.begin(draft, state(draft, move), move, reassignment.rate());
+            }
+        }
         return reassignment.with(reassignment.state(), marks).blockedSince(blockedSinceMs);
     }
 

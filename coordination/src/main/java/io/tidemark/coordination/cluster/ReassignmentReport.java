@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /** What operators are told of reassignments. Pure. */
 public final class ReassignmentReport {
@@ -36,7 +37,8 @@ public final class ReassignmentReport {
         ReassignmentSpec spec = reassignment.spec();
         MoveSteps steps = new MoveSteps(draft.view());
         List<Move> moves = new ArrayList<>();
-        List<MoveSteps.Next> open = new ArrayList<>();
+        List<Move> open = new ArrayList<>();
+        MoveBatch batch = new MoveBatch(draft, spec);
         for (int index = 0; index < spec.moves().size(); index++) {
             PartitionMove move = spec.moves().get(index);
             Mark mark = reassignment.marks().get(index);
@@ -46,34 +48,45 @@ public final class ReassignmentReport {
                 case CANCELLED -> new MoveSteps.Next(MoveSteps.Action.END_CANCELLED);
                 case TOPIC_DELETED -> new MoveSteps.Next(MoveSteps.Action.ABANDON);
             };
-            moves.add(next.isBlocked() ? new Move(move, Step.BLOCKED, next.obstacle()) : told(move, next.action()));
+            moves.add(
+                    next.isBlocked()
+                            ? new Move(move, Step.BLOCKED, next.obstacle())
+                            : told(draft, move, next.action()));
             if (!mark.hasEnded()) {
-                open.add(next);
+                open.add(moves.get(index));
+                batch.count(move, next.action());
             }
         }
-        boolean blocked = reassignment.state() == State.RUNNING && isStuck(open, spec.batchSize());
+        boolean blocked = reassignment.state() == State.RUNNING && isStuck(open, batch);
         return new ReassignmentStatus(
                 spec.id(),
                 spec.owner(),
                 blocked ? State.BLOCKED : reassignment.state(),
                 spec.throttleBytesPerSecond(),
                 spec.batchSize(),
+                spec.movesPerBroker(),
                 spec.window(),
                 reassignment.acceptedAtMs(),
                 reassignment.blockedSinceMs(),
                 moves);
     }
 
-    /** Whether each move is blocked, or queued behind a batch of blocked ones. */
-    private static boolean isStuck(List<MoveSteps.Next> open, int batchSize) {
-        boolean full = open.stream().filter(next -> next.action().isInBatch()).count() >= batchSize;
-        return open.stream().allMatch(next -> next.isBlocked() || (full && next.action() == MoveSteps.Action.BEGIN));
+    /** Whether each move is blocked, or queued behind blocked ones. */
+    private static boolean isStuck(List<Move> open, MoveBatch batch) {
+        return open.stream()
+                .allMatch(each ->
+                        each.step() == Step.BLOCKED || (each.step() == Step.QUEUED && !batch.hasRoomFor(each.move())));
     }
 
-    private static Move told(PartitionMove move, MoveSteps.Action action) {
+    private static Move told(ClusterDraft draft, PartitionMove move, MoveSteps.Action action) {
         return switch (action) {
             case BEGIN -> new Move(move, Step.QUEUED, "");
-            case COPY, COMPLETE, REVERT -> new Move(move, Step.COPYING, "");
+            case COPY, REVERT -> new Move(move, Step.COPYING, "");
+            case COMPLETE -> {
+                int leader = Objects.requireNonNull(draft.partition(move.partition()))
+                        .leader();
+                yield new Move(move, leader == move.to().get(0) ? Step.IN_SYNC : Step.SWITCHING_LEADER, "");
+            }
             case AWAIT_DELETION -> new Move(move, Step.DELETING_OLD, "");
             case END_DONE -> new Move(move, Step.DONE, "");
             case END_CANCELLED -> new Move(move, Step.CANCELLED, "cancelled by an operator");

@@ -63,7 +63,13 @@ final class ReassignmentNodes {
             return Optional.empty();
         }
         ReassignmentSpec spec = new ReassignmentSpec(
-                id, header.owner(), header.throttleBytesPerSecond(), header.batchSize(), header.window(), moves);
+                id,
+                header.owner(),
+                header.throttleBytesPerSecond(),
+                header.batchSize(),
+                header.movesPerBroker(),
+                header.window(),
+                moves);
         return Optional.of(new Reassignment(
                 spec,
                 header.acceptedAtMs(),
@@ -84,6 +90,7 @@ final class ReassignmentNodes {
                 reassignment.state(),
                 spec.throttleBytesPerSecond(),
                 spec.batchSize(),
+                spec.movesPerBroker(),
                 spec.window(),
                 reassignment.acceptedAtMs(),
                 reassignment.blockedSinceMs(),

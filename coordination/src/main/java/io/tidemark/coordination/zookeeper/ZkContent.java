@@ -59,6 +59,7 @@ public final class ZkContent {
             ReassignmentStatus.State state,
             long throttleBytesPerSecond,
             int batchSize,
+            int movesPerBroker,
             DailyWindow window,
             long acceptedAtMs,
             long blockedSinceMs,

@@ -162,6 +162,7 @@ final class ZkMessages {
                 .setState(header.state().name())
                 .setThrottleBytesPerSecond(header.throttleBytesPerSecond())
                 .setBatchSize(header.batchSize())
+                .setMovesPerBroker(header.movesPerBroker())
                 .setWindow(header.window().text())
                 .setAcceptedAtMs(header.acceptedAtMs())
                 .setBlockedSinceMs(header.blockedSinceMs())
@@ -173,6 +174,7 @@ final class ZkMessages {
 
     static ZkContent.Reassignment reassignment(ReassignmentNode node) {
         require(node.getBatchSize() > 0, "batchSize below 1");
+        require(node.getMovesPerBroker() >= 0, "movesPerBroker below 0");
         require(node.getThrottleBytesPerSecond() >= 0, "a negative throttle");
         require(node.getChunks() > 0 && node.getChunks() <= node.getMarks().length(), "no chunks, or more than moves");
         return new ZkContent.Reassignment(
@@ -180,6 +182,7 @@ final class ZkMessages {
                 ReassignmentStatus.State.valueOf(node.getState()),
                 node.getThrottleBytesPerSecond(),
                 node.getBatchSize(),
+                node.getMovesPerBroker(),
                 DailyWindow.parse(node.getWindow()),
                 node.getAcceptedAtMs(),
                 node.getBlockedSinceMs(),

@@ -103,11 +103,16 @@ final class MoveFixture {
     }
 
     void inSync(int number, List<Integer> brokers) {
+        settle(propose(number, brokers));
+    }
+
+    /** The leader's proposal alone: the step that follows from it is not taken. */
+    Decision propose(int number, List<Integer> brokers) {
         PartitionState now = partition(number);
         List<IsrProposal.ProposedMember> members = brokers.stream()
                 .map(id -> new IsrProposal.ProposedMember(id, cluster.node(id).brokerEpoch()))
                 .toList();
-        ask(new ClusterEvent.IsrProposed(
+        return cluster.on(new ClusterEvent.IsrProposed(
                 TOKEN,
                 now.leader(),
                 cluster.node(now.leader()).brokerEpoch(),

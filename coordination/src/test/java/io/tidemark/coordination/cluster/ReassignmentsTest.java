@@ -38,6 +38,12 @@ class ReassignmentsTest {
         moves.start("r", batchSize, moves.move(0, "45"), moves.move(1, "15"), moves.move(2, "12"));
     }
 
+    private Answer startCapped(int movesPerBroker, PartitionMove... planned) {
+        ReassignmentSpec spec =
+                new ReassignmentSpec("r", "ann", 0, 10, movesPerBroker, DailyWindow.ALWAYS, List.of(planned));
+        return moves.ask(new ClusterEvent.ReassignmentRequested(TOKEN, spec, 0, Effect.APPLIED));
+    }
+
     private void assertRefused(ErrorCode error, Supplier<Answer> request) {
         int before = moves.cluster.writeCount();
         assertThat(request.get())
@@ -111,6 +117,43 @@ class ReassignmentsTest {
 
         moves.delete(0);
         assertThat(moves.steps()).containsExactly(Step.DONE, Step.COPYING, Step.COPYING);
+    }
+
+    @Test
+    void aMoveToABrokerAtItsCapWaitsAndIsPassed() {
+        startCapped(1, moves.move(0, "15"), moves.move(1, "25"), moves.move(2, "32"));
+        moves.alter(new ReassignmentAction.Throttle(5));
+        assertThat(moves.steps()).containsExactly(Step.COPYING, Step.QUEUED, Step.COPYING);
+
+        moves.finish(0);
+        // Broker 2, which is to send, still receives.
+        assertThat(moves.steps()).containsExactly(Step.DONE, Step.QUEUED, Step.COPYING);
+
+        moves.finish(2);
+        assertThat(moves.steps()).containsExactly(Step.DONE, Step.COPYING, Step.DONE);
+    }
+
+    @Test
+    void movesThatWaitForTheBrokerOfABlockedOneBlockTheWhole() {
+        startCapped(1, moves.move(0, "15"), moves.move(1, "21"));
+        moves.cluster.lose(5);
+
+        assertThat(moves.steps()).containsExactly(Step.BLOCKED, Step.QUEUED);
+        assertThat(moves.status().state()).isEqualTo(State.BLOCKED);
+    }
+
+    @Test
+    void aTargetInSyncIsShownUntilTheWriteThatEndsItsMove() {
+        moves.start("r", 2, moves.move(0, "15"), moves.move(1, "52"));
+        moves.propose(0, moves.partition(0).replicas());
+        moves.propose(1, moves.partition(1).replicas());
+
+        assertThat(moves.steps()).containsExactly(Step.IN_SYNC, Step.SWITCHING_LEADER);
+    }
+
+    @Test
+    void aNegativeCapIsRefused() {
+        assertRefused(ErrorCode.INVALID_REQUEST, () -> startCapped(-1, moves.move(0, "15")));
     }
 
     @Test
@@ -243,7 +286,7 @@ class ReassignmentsTest {
 
     private void startWithin(String window) {
         ReassignmentSpec spec =
-                new ReassignmentSpec("r", "ann", 7, 1, DailyWindow.parse(window), List.of(moves.move(0, "13")));
+                new ReassignmentSpec("r", "ann", 7, 1, 0, DailyWindow.parse(window), List.of(moves.move(0, "13")));
         moves.ask(new ClusterEvent.ReassignmentRequested(TOKEN, spec, 0, Effect.APPLIED));
     }
 

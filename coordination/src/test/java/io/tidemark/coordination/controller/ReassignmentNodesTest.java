@@ -42,7 +42,7 @@ final class ReassignmentNodesTest {
                 .mapToObj(number -> Mark.values()[number % Mark.values().length])
                 .toList();
         Reassignment reassignment = new Reassignment(
-                new ReassignmentSpec("r", "ann", 7, 3, DailyWindow.parse("22:00-06:00"), moves),
+                new ReassignmentSpec("r", "ann", 7, 3, 2, DailyWindow.parse("22:00-06:00"), moves),
                 99,
                 100,
                 ReassignmentStatus.State.HARD_PAUSED,
@@ -58,9 +58,14 @@ final class ReassignmentNodesTest {
     }
 
     private StateLoader.Loaded load() {
+        return load(0);
+    }
+
+    private StateLoader.Loaded load(int lostReplies) {
         ManualEventLoops loops = new ManualEventLoops(new ManualScheduler(new ManualClock(0, 0)));
         ManualZkSession session = ensemble.client(loops.open("loader"));
         session.connect();
+        session.loseReplies(lostReplies);
         List<StateLoader.Loaded> loaded = new ArrayList<>();
         new StateLoader(session, new Mandate(1, 0), loaded::add).start();
         loops.runAll();
@@ -78,6 +83,11 @@ final class ReassignmentNodesTest {
 
         ensemble.tree().multi(writer, ReassignmentNodes.remove(written));
         assertThat(ensemble.tree().children(ZkPaths.REASSIGNMENTS).value()).isEmpty();
+    }
+
+    @Test
+    void shouldTellALostConnectionFromABadNode() {
+        assertThat(load(1)).isInstanceOf(StateLoader.Loaded.Disconnected.class);
     }
 
     @Test
