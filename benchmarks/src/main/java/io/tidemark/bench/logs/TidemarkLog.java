@@ -1,6 +1,7 @@
 package io.tidemark.bench.logs;
 
 import io.tidemark.bench.disk.DiskLogs;
+import io.tidemark.core.checkpoint.KernelBootId;
 import io.tidemark.core.config.CleanupPolicy;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.DiskFiles;
@@ -8,6 +9,7 @@ import io.tidemark.core.log.AppendResult;
 import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
+import io.tidemark.core.log.LogFlushers;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.ReadResult;
 import io.tidemark.core.log.cleaner.LogCleaner;
@@ -20,6 +22,7 @@ import io.tidemark.record.DecodeLimits;
 import io.tidemark.record.ProducedLimits;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
+import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -61,9 +64,11 @@ final class TidemarkLog implements MeasuredLog {
             config = config.with(config.compaction().withPolicy(CleanupPolicy.COMPACT));
         }
         HeldTasks tasks = new HeldTasks();
+        DiskFiles files = new DiskFiles();
+        LogFlushers flushers = LogFlushers.onScheduler(List.of(directory), tasks);
         LogDirectories logs = LogDirectories.load(
-                new DiskFiles(),
-                tasks,
+                new LogDirectories.World(
+                        files, tasks, new SystemRandomness(), flushers, Runnable::run, new KernelBootId(files)),
                 LogDirectories.Settings.of(List.of(directory), config),
                 Runnable::run,
                 LoadProgress.SILENT);

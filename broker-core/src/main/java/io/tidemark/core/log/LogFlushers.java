@@ -48,7 +48,7 @@ public final class LogFlushers implements AutoCloseable {
     }
 
     /** Flushers of those log directories without threads of their own: the scheduler works for them, and hears of failures. */
-    static LogFlushers onScheduler(List<Path> directories, Scheduler scheduler) {
+    public static LogFlushers onScheduler(List<Path> directories, Scheduler scheduler) {
         LogFlushers flushers = new LogFlushers(failure -> {
             throw failure;
         });
