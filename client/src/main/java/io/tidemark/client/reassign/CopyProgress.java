@@ -77,6 +77,7 @@ public record CopyProgress(ReassignmentStatus status, ClusterLayout layout, List
         }
         int source = partition.leaderCopy().isPresent() ? partition.state().leader() : -1;
         boolean catchingUp = move.step() == ReassignmentStatus.Step.COPYING
+                && !left.isEmpty()
                 && left.values().stream().allMatch(bytes -> bytes < TAIL_SHARE * partition.sizeBytes());
         return new Move(
                 catchingUp ? new ReassignmentStatus.Move(move.move(), ReassignmentStatus.Step.CATCHING_UP, "") : move,
