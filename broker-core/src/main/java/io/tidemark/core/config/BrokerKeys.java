@@ -201,7 +201,7 @@ final class BrokerKeys {
                     "log.scrub.start.bytes", 0, Long.MAX_VALUE)
             .withDefault("268435456")
             .doc(
-                    "How much of its logs a broker checks before it registers; damage found then keeps it from being elected.");
+                    "How much of its logs a broker checks before it registers; damage found then makes it a new incarnation.");
     static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MESSAGES = ConfigKey.longInteger(
                     "log.flush.interval.messages", 1, Long.MAX_VALUE)
             .withDefault(Long.toString(Long.MAX_VALUE))

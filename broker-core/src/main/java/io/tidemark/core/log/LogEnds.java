@@ -32,7 +32,7 @@ import java.util.zip.CRC32C;
  *   36  zeros          up to 64
  * </pre>
  *
- * <p>Thread-safe. Only the first record of a log takes the monitor.
+ * <p>Thread-safe. Only taking and freeing a slot take the monitor.
  */
 final class LogEnds implements Closeable {
     static final String FILE_NAME = "log-ends";

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogScrub {
     private static final Logger LOG = LoggerFactory.getLogger(LogScrub.class);
-    private static final Scrubbed AT_THE_END = new Scrubbed(Optional.empty(), 0, Optional.empty());
+    private static final Scrubbed AT_THE_END = new Scrubbed(Optional.empty(), 0, Optional.empty(), false);
 
     private final LogState state;
 
@@ -51,13 +51,14 @@ final class LogScrub {
                     view.upperOffset(segment),
                     state.health.expectation(view, state.config())));
             return finding == null || state.truncations() != truncations
-                    ? behind(segment)
+                    ? behind(segment, false)
                     : settled(view, segment, at, finding, truncations);
         } catch (IOException | InvalidBatchException e) {
-            if (state.truncations() == truncations) {
+            boolean isUnreadable = state.truncations() == truncations;
+            if (isUnreadable) {
                 LOG.error("{} cannot be read and is not checked", segment, e);
             }
-            return behind(segment);
+            return behind(segment, isUnreadable);
         }
     }
 
@@ -90,11 +91,11 @@ final class LogScrub {
             isDone = true;
         }
         ScrubPoint goesOn = isDone ? ScrubPoint.frontOf(segment.base() + 1) : next;
-        return new Scrubbed(Optional.of(goesOn), readBytes, found);
+        return new Scrubbed(Optional.of(goesOn), readBytes, found, false);
     }
 
-    private static Scrubbed behind(Segment segment) {
-        return new Scrubbed(Optional.of(ScrubPoint.frontOf(segment.base() + 1)), 0, Optional.empty());
+    private static Scrubbed behind(Segment segment, boolean isUnreadable) {
+        return new Scrubbed(Optional.of(ScrubPoint.frontOf(segment.base() + 1)), 0, Optional.empty(), isUnreadable);
     }
 
     private @Nullable Segment dueFrom(LogView view, long base) {

@@ -55,8 +55,11 @@ public final class LogScrubber implements AutoCloseable {
         this.sliceBytes = bytesPerSecond == 0 ? 0 : Math.max(1, Math.min(MAX_SLICE_BYTES, perPeriod));
     }
 
-    /** Begins at the front of the first log; does nothing at a rate of 0. To be called once. */
+    /** Tells of logs whose damage the start has found, then begins at the front of the first log, unless the rate is 0. To be called once. */
     public void start() {
+        for (Log log : logs.logs()) {
+            log.damage().ifPresent(damage -> loop.execute(() -> listener.found(log.partition(), damage)));
+        }
         if (sliceBytes > 0) {
             loop.scheduleEvery(PERIOD, this::slice);
         }

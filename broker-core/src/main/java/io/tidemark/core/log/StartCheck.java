@@ -19,7 +19,7 @@ public final class StartCheck {
     private StartCheck() {}
 
     /**
-     * Whether any log is known to be damaged after the check, also by its loading. Waits for the disk.
+     * Whether any log is known to be damaged after the check, also by its loading, or cannot be read. Waits for the disk.
      *
      * @param logs loaded, and not yet in use
      * @param budgetBytes to read at most, and one batch ({@code log.scrub.start.bytes})
@@ -27,6 +27,7 @@ public final class StartCheck {
     public static boolean findsDamage(List<Log> logs, long budgetBytes) {
         long leftBytes = budgetBytes;
         int whole = 0;
+        boolean isUnreadable = false;
         for (Log log :
                 logs.stream().sorted(Comparator.comparingLong(Log::sizeBytes)).toList()) {
             Optional<ScrubPoint> next = Optional.of(ScrubPoint.FRONT);
@@ -34,6 +35,7 @@ public final class StartCheck {
                 Scrubbed scrubbed = log.scrub(next.get(), (int) Math.min(leftBytes, SLICE_BYTES));
                 leftBytes -= scrubbed.readBytes();
                 next = scrubbed.next();
+                isUnreadable |= scrubbed.isUnreadable();
             }
             whole += next.isEmpty() ? 1 : 0;
         }
@@ -42,6 +44,6 @@ public final class StartCheck {
                 whole,
                 logs.size(),
                 budgetBytes - leftBytes);
-        return logs.stream().anyMatch(log -> log.damage().isPresent());
+        return isUnreadable || logs.stream().anyMatch(log -> log.damage().isPresent());
     }
 }

@@ -112,6 +112,29 @@ final class LogScrubberTest {
         assertThat(found).containsExactly("orders-0 3", "payments-3 19");
     }
 
+    // Fails if: LogScrubber.start tells nobody of what is known already
+    @Test
+    void shouldTellOnceOfADamageThatTheStartHasFound() throws Exception {
+        fill(rig.leader(), 25);
+        flip(FIRST_SEGMENT, 4 * BATCH_BYTES + 150);
+        StartCheck.findsDamage(rig.directories.logs(), Long.MAX_VALUE);
+
+        scrubber(1 << 20);
+        loops.advance(Duration.ofSeconds(2));
+
+        assertThat(found).containsExactly("orders-0 4");
+    }
+
+    // Fails if: StartCheck takes a segment that was passed over for a sound one
+    @Test
+    void shouldNotVouchAtAStartForWhatCannotBeRead() {
+        fill(rig.leader(), 25);
+        faults.add(FaultRule.parse("read:*.log:times=1"));
+
+        assertThat(StartCheck.findsDamage(rig.directories.logs(), Long.MAX_VALUE))
+                .isTrue();
+    }
+
     // Fails if: LogScrubber.slice ignores what a slice may read
     @Test
     void shouldKeepToItsRate() throws Exception {

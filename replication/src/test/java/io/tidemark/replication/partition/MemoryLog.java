@@ -272,7 +272,7 @@ public final class MemoryLog implements Log {
 
     @Override
     public Scrubbed scrub(ScrubPoint from, int maxBytes) {
-        return new Scrubbed(Optional.empty(), 0, Optional.empty());
+        return new Scrubbed(Optional.empty(), 0, Optional.empty(), false);
     }
 
     @Override
