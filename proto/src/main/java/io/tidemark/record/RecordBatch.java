@@ -191,6 +191,11 @@ public final class RecordBatch {
         return buffer.getLong(start + MAX_TIMESTAMP_AT);
     }
 
+    /** From when a segment ages that begins with this batch: its largest timestamp, or that of the records it has lost; -1 if none. */
+    public long ageTimestampMs() {
+        return recordCount() == 0 ? baseTimestampMs() : maxTimestampMs();
+    }
+
     public long producerId() {
         return buffer.getLong(start + PRODUCER_ID_AT);
     }

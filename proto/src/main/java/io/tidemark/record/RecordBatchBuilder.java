@@ -160,14 +160,6 @@ public final class RecordBatchBuilder {
         return finish(batch.flip(), fits ? codec : Codec.NONE, producer);
     }
 
-    /** A batch that takes one offset and has no record, producer or timestamp. Readers skip it like one that was cleaned. */
-    public static ByteBuffer empty() {
-        RecordBatchBuilder builder =
-                new RecordBatchBuilder(Codec.NONE, 2 * RecordBatch.HEADER_BYTES, 2 * RecordBatch.HEADER_BYTES);
-        builder.tryAppend(NO_TIMESTAMP, null, null, List.of());
-        return BatchCompactor.empty(RecordBatch.at(builder.build(ProducerStamp.NONE), 0));
-    }
-
     private GrowingBuffer compress() {
         GrowingBuffer target = new GrowingBuffer(Math.max(2 * RecordBatch.HEADER_BYTES, records.sizeBytes() / 2));
         target.buffer().position(RecordBatch.HEADER_BYTES);

@@ -70,7 +70,8 @@ public interface Log {
     AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch);
 
     /**
-     * Appends batches with the offsets and epochs that the leader gave them (S19).
+     * Appends batches with the offsets and epochs that the leader gave them (S19). Of a {@link io.tidemark.record.Placeholder}
+     * in which the log ends it takes the rest.
      *
      * <p>Refuses, without writing anything: a bad CRC or torn batch (CORRUPT_MESSAGE), a batch whose last offset is below
      * the end or offsets that do not rise (INVALID_RECORD), a batch of an epoch above {@code leaderEpoch} or below the last one

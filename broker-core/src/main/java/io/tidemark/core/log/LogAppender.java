@@ -13,10 +13,12 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.record.BatchValidation;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.InvalidBatchException;
+import io.tidemark.record.Placeholder;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,9 +75,13 @@ final class LogAppender {
         }
         LogView before = state.view();
         RecordBatch first = view.iterator().next();
-        long minOffset = mayStartBelowEnd(first, before)
-                ? first.baseOffset()
-                : before.end().offset();
+        long endOffset = before.end().offset();
+        Optional<Placeholder> begun = Placeholder.in(first).filter(found -> found.straddles(endOffset));
+        if (begun.isPresent()) {
+            // The leader has cleaned records away of which this log has the first ones.
+            return asFollower(withFirst(begun.get().from(endOffset), batches), leaderEpoch);
+        }
+        long minOffset = mayStartBelowEnd(first, before) ? first.baseOffset() : endOffset;
         int maxEpoch = rules.keeps(SafetyRule.BATCH_NOT_ABOVE_FETCH) ? leaderEpoch : Integer.MAX_VALUE;
         BatchValidation validation = BatchValidator.validateReplicated(batches, minOffset, maxEpoch);
         if (!validation.isValid()) {
@@ -88,14 +94,20 @@ final class LogAppender {
             }
             epoch = batch.partitionLeaderEpoch();
         }
-        if (first.baseOffset() < before.end().offset()) {
+        if (first.baseOffset() < endOffset) {
             roller.restartBelow(first.baseOffset());
         }
-        vouchForGaps(view, before.end().offset());
+        vouchForGaps(view, endOffset);
         long firstOffset = first.baseOffset();
         write(batches, view);
         LogEnd end = state.view().end();
         return new Appended(firstOffset, end.offset() - 1, end);
+    }
+
+    /** A copy in which {@code first} takes the place of the first batch, a placeholder too. */
+    private static ByteBuffer withFirst(Placeholder first, ByteBuffer batches) {
+        ByteBuffer copy = ByteBuffer.allocate(batches.remaining()).put(batches.duplicate());
+        return copy.rewind().put(first.bytes()).rewind();
     }
 
     private void vouchForGaps(RecordBatches batches, long endOffset) throws IOException {
@@ -148,7 +160,7 @@ final class LogAppender {
                 writeRun(segments.active(), batches.slice(runStart, at - runStart), config);
                 runStart = at;
                 segments = roller.roll(segments, batch.baseOffset(), endOf(segments.active(), nextOffset, lastEpoch));
-                firstTimestampMs = batch.maxTimestampMs();
+                firstTimestampMs = batch.ageTimestampMs();
             }
             epochs = epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
             nextOffset = batch.nextOffset();
@@ -171,7 +183,7 @@ final class LogAppender {
     }
 
     private static long firstTimestampMs(Segment active, RecordBatches coming) throws IOException {
-        return active.sizeBytes() == 0 ? coming.iterator().next().maxTimestampMs() : active.firstTimestampMs();
+        return active.sizeBytes() == 0 ? coming.iterator().next().ageTimestampMs() : active.firstTimestampMs();
     }
 
     /** The active segment with what is about to be written to it. */

@@ -138,7 +138,6 @@ final class LogCleaning implements CleanableLog {
             if (state.isClosed()) {
                 return Replaced.ABORTED;
             }
-            state.gaps.raiseTo(replacement.endBase());
             if (parts.snapshots.prepareGapBefore(replacement.endBase())) {
                 if (!allowGap(replacement)) {
                     return Replaced.ABORTED;

@@ -5,6 +5,8 @@ import io.tidemark.core.log.segment.SegmentRead;
 import io.tidemark.core.log.segment.Segments;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.record.InvalidBatchException;
+import io.tidemark.record.Placeholder;
+import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Removes the end of a log, or all of it.
  *
  * <p>A batch that straddles the offset goes whole, and the log then ends at its base, so that what was lost below the offset is
- * fetched again; in a gap the log ends at the offset itself (S10).
+ * fetched again; in a gap the log ends at the offset itself (S10), and so it does in a {@link Placeholder}, which is written again, shorter.
  *
  * <p>Order: record a lower recovery point (without the lock), publish the shorter view, count the truncation, change files from
  * the end towards the front, so that a crash at any point leaves a prefix.
@@ -33,10 +35,15 @@ final class LogTruncator {
             ProducerSnapshots snapshots,
             ProducerRebuild rebuild,
             EpochWriter epochWriter,
-            LogForcer forcer) {}
+            LogForcer forcer,
+            LogAppender appender) {}
 
-    /** Where to cut: {@code position} in {@code segment}; null means everything. */
-    private record Cut(@Nullable Segment segment, int position, long endOffset) {}
+    /** Where to cut: {@code position} in {@code segment}, null means everything; and what is appended behind the cut. */
+    private record Cut(@Nullable Segment segment, int position, long endOffset, Optional<Placeholder> rest) {
+        Cut(@Nullable Segment segment, int position, long endOffset) {
+            this(segment, position, endOffset, Optional.empty());
+        }
+    }
 
     LogTruncator(LogState state, Parts parts) {
         this.state = state;
@@ -89,10 +96,16 @@ final class LogTruncator {
             if (!found.isHere()) {
                 return new Cut(segment, view.publishedBytes(segment), offset);
             }
-            Long base = segment.scan(
-                    found.position(), scan -> scan.next() ? scan.header().baseOffset() : Long.valueOf(offset));
-            long endOffset = base == null ? offset : Math.min(base, offset);
-            return new Cut(segment, found.position(), Math.max(endOffset, view.startOffset()));
+            return segment.scan(found.position(), scan -> {
+                RecordBatch batch = scan.next() ? scan.header() : null;
+                long base = batch == null ? offset : Math.min(batch.baseOffset(), offset);
+                long endOffset = Math.max(base, view.startOffset());
+                Optional<Placeholder> rest = Optional.ofNullable(batch)
+                        .flatMap(Placeholder::in)
+                        .filter(straddling -> endOffset < offset)
+                        .map(straddling -> straddling.from(endOffset).through(offset - 1));
+                return new Cut(segment, found.position(), endOffset, rest);
+            });
         } catch (InvalidBatchException e) {
             // Known from now on, a damage is in nobody's way.
             if (!state.view().equals(view) || examiner.learn(view, segment, offset, state.truncations())) {
@@ -120,10 +133,13 @@ final class LogTruncator {
             } else {
                 cutAt(view, segment, cut);
             }
-            LogEnd end = state.view().end();
+            parts.forcer.onTruncated(state.view().end());
+            if (cut.rest().isPresent()) {
+                Placeholder rest = cut.rest().get();
+                parts.appender.asFollower(rest.bytes(), rest.leaderEpoch());
+            }
             parts.epochWriter.onChanged();
-            parts.forcer.onTruncated(end);
-            return Optional.of(end);
+            return Optional.of(state.view().end());
         } catch (IOException | RuntimeException e) {
             throw state.fence("truncate", e);
         } finally {

@@ -89,7 +89,8 @@ final class SegmentedLog implements Log {
                         snapshots,
                         new ProducerRebuild(snapshots),
                         epochWriter,
-                        forcer));
+                        forcer,
+                        appender));
     }
 
     @Override

@@ -128,7 +128,7 @@ final class CleanerForcesTest {
             CleanerRig.write(log, ofProducer(3));
             log.reconfigure(CleanerRig.compacted(1_000));
             rig.tick();
-            assertThat(LogRig.outline(log)).containsExactly("0-0@0", "2-2@0", "3-3@0", "4-4@0");
+            assertThat(LogRig.outline(log)).containsExactly("0-1@0", "2-2@0", "3-3@0", "4-4@0");
             rig.stop();
 
             // when: nothing is left but what the log was forced to keep, and no snapshots

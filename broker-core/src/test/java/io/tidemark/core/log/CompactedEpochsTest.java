@@ -132,7 +132,7 @@ final class CompactedEpochsTest {
         }
     }
 
-    // Fails if: BatchFilter.filter drops the first batch of an epoch
+    // Fails if: SegmentRecopier.remove lets a run go on in the next epoch
     @Test
     void shouldLetAFollowerLearnWhereEpochsBeganWhoseRecordsAreGone() {
         // given: ten records of one key in each of three epochs

@@ -358,7 +358,7 @@ final class LogCleaningTest {
         CleanerRig.write(log, "x=1");
         log.reconfigure(CleanerRig.compacted(1_000));
         rig.tick();
-        assertThat(LogRig.outline(log)).containsExactly("0-0@0", "4-4@0", "5-5@0", "6-6@0");
+        assertThat(LogRig.outline(log)).containsExactly("0-3@0", "4-4@0", "5-5@0", "6-6@0");
 
         // when: nothing but the log is left
         rig.stop();
@@ -457,7 +457,7 @@ final class LogCleaningTest {
         assertThat(CleanerRig.records(log)).containsExactly("8:k=8", "9:k=9");
         rig.advance(Duration.ofMinutes(2));
         assertThat(rig.logs.filesWith(".deleted")).isEmpty();
-        assertThat(LogRig.outline(log)).containsExactly("0-0@0", "8-8@0", "9-9@0");
+        assertThat(LogRig.outline(log)).containsExactly("0-7@0", "8-8@0", "9-9@0");
         assertThat(List.copyOf(log.cleaning().snapshot().orElseThrow().segments()))
                 .extracting(Segment::base)
                 .containsExactly(0L, 9L);

@@ -107,7 +107,11 @@ final class PlantedFaultsTest {
                         "if (offset >= view.end().offset()) {",
                         "if (offset >= view.end().offset() - 1) {",
                         LogFinder.class),
-                fault("LogTruncator", "Math.min(base, offset)", "Math.min(base + 1, offset)", LogFinder.class));
+                fault(
+                        "LogTruncator",
+                        "Math.min(batch.baseOffset(), offset)",
+                        "Math.min(batch.baseOffset() + 1, offset)",
+                        LogFinder.class));
     }
 
     private static List<Fault> faultsOfTheCleaner() {

@@ -8,7 +8,7 @@ import io.tidemark.core.log.LogEnd;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
-import io.tidemark.record.RecordBatchBuilder;
+import io.tidemark.record.Placeholder;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Became.Change;
@@ -327,7 +327,7 @@ final class Replica {
         LogEnd epochStart = log.becomeLeader(state.leaderEpoch());
         if (isInGap(epochStart)) {
             // Followers advance by batches only, and must get here to join the in-sync set.
-            log.appendAsLeader(RecordBatchBuilder.empty(), state.leaderEpoch());
+            log.appendAsLeader(Placeholder.unassigned().bytes(), state.leaderEpoch());
         }
         highWatermark.locate(log.positionOf(highWatermark.offset()));
         LeaderRole role = new LeaderRole(state, epochStart, highWatermark, settings, nowNs);

@@ -17,18 +17,13 @@ import org.jspecify.annotations.Nullable;
  * batch (KAFKA-4529, KAFKA-8522). Below the end of the map a record without a key goes.
  *
  * <p>A batch without any record left stays, empty, if it is its producer's last one: it holds the sequence number that the
- * producer goes on from. So does the first batch of a leader epoch: a follower learns where epochs begin from the batches that it
- * copies, and one that took an epoch for later than it is would, as a leader, let others keep records that were never committed (I2).
- * For one thread.
+ * producer goes on from. For one thread.
  */
 final class BatchFilter {
     private final CleanableLog.Source source;
     private final OffsetMap map;
     private final Bounds bounds;
     private final CleaningStats stats;
-
-    /** Of the batch that was seen last. */
-    private int epoch = -1;
 
     /**
      * Where and when.
@@ -65,10 +60,8 @@ final class BatchFilter {
         this.stats = stats;
     }
 
-    /** What is left of the batch; to be asked about the batches of a log in order, from its first one on. */
+    /** What is left of the batch. */
     Filtered filter(RecordBatch batch) {
-        boolean beginsEpoch = batch.partitionLeaderEpoch() > epoch;
-        epoch = batch.partitionLeaderEpoch();
         if (batch.baseOffset() >= bounds.endOffset()) {
             return Filtered.asIs(batch);
         }
@@ -82,7 +75,7 @@ final class BatchFilter {
         }
         stats.records(batch.recordCount(), kept.size());
         if (kept.isEmpty()) {
-            return beginsEpoch || isProducersLast(batch) ? emptied(batch) : Filtered.NOTHING;
+            return isProducersLast(batch) ? emptied(batch) : Filtered.NOTHING;
         }
         OptionalLong horizonMs = hasTombstone ? OptionalLong.of(horizonMs(batch)) : OptionalLong.empty();
         horizonMs.ifPresent(stats::tombstonesUntil);

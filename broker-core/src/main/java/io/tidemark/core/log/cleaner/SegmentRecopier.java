@@ -3,7 +3,7 @@ package io.tidemark.core.log.cleaner;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentFiles;
-import io.tidemark.record.BatchCompactor;
+import io.tidemark.record.Placeholder;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes what is left of neighbouring segments into one new segment. For one thread.
  *
- * <p>The last batch stays, empty if it must be: the new segment is never empty and ends where the old ones did, so that a follower
- * that reads it gets to its end, and a recovery sees no hole behind it.
+ * <p>Each run of removed batches leaves one {@link Placeholder}, so the new segment covers the offsets that the old ones did and
+ * makes no gap. A run ends with its leader epoch: a follower learns where epochs begin from the batches that it copies, and one that
+ * took an epoch for later than it is would, as a leader, let others keep records that were never committed (I2).
  */
 final class SegmentRecopier {
     private static final int MAX_UNFORCED_BYTES = 4 << 20;
@@ -28,7 +29,7 @@ final class SegmentRecopier {
     private final CleaningStats stats;
     private final ByteBuffer out;
     private @Nullable Segment destination;
-    private @Nullable ByteBuffer heldBack;
+    private @Nullable Placeholder removed;
     private boolean changed;
     private int unforcedBytes;
 
@@ -82,37 +83,42 @@ final class SegmentRecopier {
     }
 
     private void copyChunk() throws IOException {
-        RecordBatch dropped = null;
         for (RecordBatch batch : reader.batches()) {
             reader.giveWay(batch);
             BatchFilter.Filtered left = filter.filter(batch);
             ByteBuffer bytes = left.bytes();
-            changed |= left.fate() == BatchFilter.Fate.CHANGED;
             if (bytes == null) {
-                changed |= dropped != null || batch.recordCount() > 0;
-                dropped = batch;
+                remove(batch);
             } else {
-                changed |= dropped != null || heldBack != null;
-                dropped = null;
-                heldBack = null;
+                changed |= left.fate() == BatchFilter.Fate.CHANGED;
+                endRun();
                 write(bytes);
             }
         }
-        if (dropped != null) {
-            changed |= heldBack != null;
-            heldBack = dropped.recordCount() > 0 ? BatchCompactor.empty(dropped) : copyOf(dropped);
+    }
+
+    private void remove(RecordBatch batch) throws IOException {
+        Placeholder run = removed;
+        if (run != null && run.leaderEpoch() == batch.partitionLeaderEpoch()) {
+            removed = run.through(batch.lastOffset());
+            changed = true;
+        } else {
+            endRun();
+            removed = Placeholder.standingFor(batch);
+            changed |= Placeholder.in(batch).isEmpty();
         }
     }
 
-    private static ByteBuffer copyOf(RecordBatch batch) {
-        return ByteBuffer.allocate(batch.sizeBytes()).put(batch.bytes()).flip();
+    private void endRun() throws IOException {
+        Placeholder run = removed;
+        if (run != null) {
+            write(run.bytes());
+            removed = null;
+        }
     }
 
     private void finish() throws IOException {
-        ByteBuffer last = heldBack;
-        if (last != null) {
-            write(last);
-        }
+        endRun();
         flush();
         Segment written = destination();
         written.seal();

@@ -198,7 +198,7 @@ public final class Segment {
     }
 
     private static long timestampOfNext(BatchScan scan) throws IOException {
-        return scan.next() ? scan.header().maxTimestampMs() : TimeIndex.Entry.NONE.timestampMs();
+        return scan.next() ? scan.header().ageTimestampMs() : TimeIndex.Entry.NONE.timestampMs();
     }
 
     /**
@@ -249,7 +249,7 @@ public final class Segment {
         writer().append(batches.duplicate());
         for (RecordBatch batch : RecordBatches.of(batches)) {
             if (position == 0) {
-                firstTimestampMs = batch.maxTimestampMs();
+                firstTimestampMs = batch.ageTimestampMs();
             }
             indexes.add(batch, position, config);
             position += batch.sizeBytes();
