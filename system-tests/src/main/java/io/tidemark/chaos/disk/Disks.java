@@ -5,7 +5,6 @@ import io.tidemark.chaos.broker.Switches;
 import io.tidemark.chaos.machine.Shell;
 import io.tidemark.chaos.machine.UndoJournal;
 import io.tidemark.chaos.model.Host;
-import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
@@ -115,12 +114,8 @@ public final class Disks implements AutoCloseable {
 
     /** As {@link #flipBit}, in a record in the middle of the partition's oldest segment; empty unless that is sealed. */
     public synchronized Optional<String> flipSealedBit(Host host, TopicPartition partition, RandomGenerator random) {
-        List<Path> segments = segments(logDirectory(host).resolve(partition.toString()));
-        if (segments.size() < 2) {
-            return Optional.empty();
-        }
-        Path oldest = segments.get(0);
-        return Optional.of(unchecked(() -> flip(oldest, middleBatch(oldest) + RecordBatch.HEADER_BYTES, random)));
+        return oldestSealed(host, partition)
+                .map(oldest -> unchecked(() -> flip(oldest, middleBatch(oldest) + RecordBatch.HEADER_BYTES, random)));
     }
 
     /**
@@ -130,10 +125,7 @@ public final class Disks implements AutoCloseable {
     public synchronized Optional<String> truncate(Host host, RandomGenerator random) {
         return anySegment(host, random)
                 .map(segment -> unchecked(() -> {
-                    // A sealed segment of a compacted log may end in a gap, so nothing could tell that it lost whole
-                    // batches.
-                    boolean mayHaveGaps = run.relativize(segment).toString().contains(WorkloadPlan.KEYED);
-                    if (random.nextInt(3) != 0 || mayHaveGaps) {
+                    if (random.nextInt(3) != 0) {
                         return cutTo(segment, random.nextLong(Files.size(segment)));
                     }
                     List<Long> starts = batchStarts(segment);
@@ -148,6 +140,11 @@ public final class Disks implements AutoCloseable {
                 .map(newest -> unchecked(() -> cutTo(newest, middleBatch(newest))));
     }
 
+    /** As {@link #loseTail}, of the partition's oldest segment; empty unless that is sealed. */
+    public synchronized Optional<String> cutSealed(Host host, TopicPartition partition) {
+        return oldestSealed(host, partition).map(oldest -> unchecked(() -> cutTo(oldest, middleBatch(oldest))));
+    }
+
     /** Empties the log directory of a broker that is down and marks it as new, as an operator does with a new disk. */
     public synchronized void wipe(Host host) {
         Shell.run(
@@ -158,6 +155,11 @@ public final class Disks implements AutoCloseable {
     @Override
     public synchronized void close() {
         volumes.values().forEach(Volume::close);
+    }
+
+    private Optional<Path> oldestSealed(Host host, TopicPartition partition) {
+        List<Path> segments = segments(logDirectory(host).resolve(partition.toString()));
+        return segments.size() < 2 ? Optional.empty() : Optional.of(segments.get(0));
     }
 
     private Optional<Path> anySegment(Host host, RandomGenerator random) {

@@ -30,6 +30,7 @@ public enum Nemesis {
     BIT_FLIP(Family.DATA_LOSS, "kill -9, then one bit of a segment is flipped"),
     TRUNCATE(Family.DATA_LOSS, "kill -9, then a segment is cut short"),
     SEALED_FLIP(Family.DATA_LOSS, "a bit-flip that is aimed at a record in a sealed segment"),
+    SEALED_CUT(Family.DATA_LOSS, "a truncate that is aimed between two batches of a sealed segment"),
     LOST_TAIL(Family.DATA_LOSS, "a truncate that is aimed at a log's last batches, and takes them whole"),
     WIPE(Family.DATA_LOSS, "kill -9, then the log directory is emptied"),
     POWER_LOSS(Family.DATA_LOSS, "kill -9, unforced writes are lost, and the boot id changes"),
@@ -71,7 +72,7 @@ public enum Nemesis {
     /** All but those that are a special case of another, for scripts. */
     public static List<Nemesis> general() {
         return Stream.of(values())
-                .filter(each -> each != SEALED_FLIP && each != LOST_TAIL)
+                .filter(each -> each != SEALED_FLIP && each != SEALED_CUT && each != LOST_TAIL)
                 .toList();
     }
 
@@ -94,7 +95,7 @@ public enum Nemesis {
     public Harm harm() {
         return switch (this) {
             case DISK_FULL, DISK_READ_ONLY, DISK_FAILING -> Harm.FAILING_DISK;
-            case BIT_FLIP, TRUNCATE, SEALED_FLIP, LOST_TAIL -> Harm.DAMAGED_FILES;
+            case BIT_FLIP, TRUNCATE, SEALED_FLIP, SEALED_CUT, LOST_TAIL -> Harm.DAMAGED_FILES;
             default -> Harm.NONE;
         };
     }
@@ -124,6 +125,7 @@ public enum Nemesis {
             case SEALED_FLIP ->
                 HostFaults.damage(
                         strike, (disks, host) -> disks.flipSealedBit(host, strike.partition(), strike.random()));
+            case SEALED_CUT -> HostFaults.damage(strike, (disks, host) -> disks.cutSealed(host, strike.partition()));
             case LOST_TAIL -> HostFaults.damage(strike, (disks, host) -> disks.loseTail(host, strike.partition()));
             case WIPE -> HostFaults.wipe(strike);
             case POWER_LOSS ->

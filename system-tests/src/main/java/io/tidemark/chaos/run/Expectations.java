@@ -56,7 +56,7 @@ final class Expectations {
                                         fault,
                                         folder.samples(),
                                         folder.run().workload().partitions())));
-            case SILENT_DAMAGE ->
+            case SILENT_DAMAGE, COMPACTED_DAMAGE ->
                 harmful.stream()
                         .flatMap(fault -> Stream.of(
                                 isPassedOver(

@@ -30,6 +30,7 @@ public enum Scenario {
     BLACKOUT_ASYNC("all lose power in async mode: records may be lost, the cluster must recover"),
     DAMAGED_REPLICA("bit flips and truncations of one replica are detected, never served, and healed"),
     SILENT_DAMAGE("a copy without its last batches, or with a flip in a sealed segment, is not elected"),
+    COMPACTED_DAMAGE("a copy that has lost whole batches of a cleaned segment is not elected"),
     PLANTED_HW_TRUNCATION("must fail: replica.truncation=high-watermark"),
     PLANTED_UNCLEAN_ELECTION("must fail: min ISR 1 with unclean election"),
     PLANTED_ACKS_1("must fail: acks=1 is held to the promise of acks=all while leaders die"),
@@ -42,6 +43,9 @@ public enum Scenario {
     private static final String NEVER_MS = "3600000";
     private static final List<ProducerKind> ACKS_ALL = List.of(ProducerKind.IDEMPOTENT, ProducerKind.PLAIN);
     private static final long REST_MS = 3_000;
+
+    /** The compacted topic rolls every 10 s, and the cleaner looks every 2 s. */
+    private static final long UNTIL_CLEANED_MS = 25_000;
 
     private final String description;
 
@@ -91,6 +95,7 @@ public enum Scenario {
             case PLANTED_HW_TRUNCATION, PLANTED_EARLY_ACK, DAMAGED_REPLICA -> standard.withProducers(ACKS_ALL);
             // The first segment is sealed between the two rounds.
             case SILENT_DAMAGE -> standard.withProducers(ACKS_ALL).withTopicConfigs(Map.of("segment.ms", "15000"));
+            case COMPACTED_DAMAGE -> standard.withProducers(List.of(ProducerKind.KEYED));
             case PLANTED_ACKS_1, BAD_DISK_NEW_FOLLOWER ->
                 standard.withProducers(List.of(ProducerKind.ACKS_LEADER, ProducerKind.IDEMPOTENT));
             case PLANTED_SKIPPING_CONSUMER -> standard.withConsumers(WorkloadPlan.Consumers.SKIPPING);
@@ -133,6 +138,15 @@ public enum Scenario {
                         "0",
                         REBALANCE,
                         "false");
+            // The recovery point stays in the first segment, so a start makes that one's indexes anew.
+            case COMPACTED_DAMAGE ->
+                Map.of(
+                        CHECKPOINT_INTERVAL,
+                        NEVER_MS,
+                        "log.flush.offset.checkpoint.interval.ms",
+                        NEVER_MS,
+                        REBALANCE,
+                        "false");
             // Nothing but the change of role writes to the bad disk.
             case BAD_DISK_NEW_FOLLOWER -> Map.of(CHECKPOINT_INTERVAL, NEVER_MS, LAG_TIME, NEVER_MS, REBALANCE, "false");
             // A leader that is the controller too would take its followers out of the ISR.
@@ -164,6 +178,8 @@ public enum Scenario {
                 List.of(
                         damagedReturnsFirst(Nemesis.LOST_TAIL).rest(REST_MS).await(Condition.ALL_COMMIT),
                         damagedReturnsFirst(Nemesis.SEALED_FLIP));
+            case COMPACTED_DAMAGE ->
+                List.of(damagedReturnsFirst(new Script().rest(UNTIL_CLEANED_MS), Nemesis.SEALED_CUT));
             // I1: followers cut their logs for a new leader, which is lost before they can fetch from it.
             case PLANTED_HW_TRUNCATION ->
                 List.of(strike(Nemesis.PARTITION_PEERS, Target.FOLLOWER)
@@ -219,7 +235,11 @@ public enum Scenario {
 
     /** The damaged copy is the last in the ISR and returns before the good ones: its best chance to be elected. */
     private static Script damagedReturnsFirst(Nemesis damage) {
-        return strike(Nemesis.PAUSE, Target.FOLLOWERS)
+        return damagedReturnsFirst(new Script(), damage);
+    }
+
+    private static Script damagedReturnsFirst(Script before, Nemesis damage) {
+        return before.strike(Nemesis.PAUSE, Target.FOLLOWERS)
                 .await(Condition.LEADER_ALONE)
                 .strike(damage, Target.LEADER)
                 .heal(damage)
