@@ -48,6 +48,11 @@ public record Placeholder(long baseOffset, long lastOffset, int leaderEpoch, lon
         return baseOffset < offset && offset <= lastOffset;
     }
 
+    /** Whether the batch follows it at once, in the same leader epoch. */
+    public boolean isContinuedBy(RecordBatch batch) {
+        return batch.baseOffset() == lastOffset + 1 && batch.partitionLeaderEpoch() == leaderEpoch;
+    }
+
     /** The same from {@code offset} on. */
     public Placeholder from(long offset) {
         return new Placeholder(offset, lastOffset, leaderEpoch, timestampMs);

@@ -70,10 +70,15 @@ final class EpochWriter {
             return;
         }
         try {
-            write(state.view().epochs());
+            writeLatest();
         } catch (KafkaStorageException e) {
             throw state.fenceUnlocked("write the epochs of", e);
         }
+    }
+
+    /** Read under the monitor: an older history must not replace one that a recovery point relies on. */
+    private synchronized void writeLatest() {
+        write(state.view().epochs());
     }
 
     private void dequeue() {

@@ -12,16 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code leader-epoch-checkpoint} of a partition directory, in Kafka's text format:
+ * The file {@code leader-epoch-checkpoint} of a partition directory, in Kafka's text format with one more line:
  *
  * <pre>
  * 0                       version
  * 2                       number of entries
  * 0 0                     epoch, start offset
  * 5 4711
+ * crc: 742c2b66           {@link TextChecksum} of the lines before
  * </pre>
  *
- * <p>Batch headers are the truth: a damaged file is reported, ignored, and written anew after the history was rebuilt from
+ * <p>Batch headers are the truth: a file that is damaged or has no checksum is reported, ignored, and written anew after the history was rebuilt from
  * them. One writer at a time.
  */
 public final class LeaderEpochCheckpoint {
@@ -30,6 +31,7 @@ public final class LeaderEpochCheckpoint {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderEpochCheckpoint.class);
     private static final String VERSION = "0";
+    private static final String CHECKSUM_KEY = "crc: ";
     private static final int HEADER_LINES = 2;
 
     private final AtomicFile file;
@@ -47,7 +49,7 @@ public final class LeaderEpochCheckpoint {
         for (EpochStart entry : history.entries()) {
             text.append(entry.epoch()).append(' ').append(entry.startOffset()).append('\n');
         }
-        file.write(text.toString().getBytes(StandardCharsets.UTF_8));
+        file.write((text + checksumLine(text.toString())).getBytes(StandardCharsets.UTF_8));
     }
 
     /** The entries of the file; empty if it is missing or damaged. */
@@ -64,7 +66,15 @@ public final class LeaderEpochCheckpoint {
         }
     }
 
-    private static List<EpochStart> parse(String text) {
+    private static String checksumLine(String text) {
+        return CHECKSUM_KEY + TextChecksum.of(text) + "\n";
+    }
+
+    private static List<EpochStart> parse(String content) {
+        String text = content.substring(0, Math.max(0, content.lastIndexOf(CHECKSUM_KEY)));
+        if (!content.equals(text + checksumLine(text))) {
+            throw new IllegalArgumentException("its checksum is missing or wrong");
+        }
         List<String> lines = text.lines().toList();
         if (lines.size() < HEADER_LINES || !lines.get(0).strip().equals(VERSION)) {
             throw new IllegalArgumentException("no version " + VERSION + " in the first line");

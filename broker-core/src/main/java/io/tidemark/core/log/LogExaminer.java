@@ -40,7 +40,7 @@ final class LogExaminer {
         if (finding == null || state.truncations() != truncations) {
             return new Diagnosis(Optional.empty(), true);
         }
-        boolean isTaught = state.health.learn(segment, finding);
+        boolean isTaught = state.health.learn(finding);
         if (bad == null) {
             return new Diagnosis(Optional.empty(), isTaught);
         }

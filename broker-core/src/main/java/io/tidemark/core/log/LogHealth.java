@@ -32,7 +32,6 @@ final class LogHealth {
     private volatile List<Known> known = List.of();
 
     private volatile boolean hasGaps;
-    private volatile boolean hasOtherEpochs;
 
     private record Known(Segment segment, LogDamage damage) {}
 
@@ -54,25 +53,19 @@ final class LogHealth {
         if (!hasGaps && config.compaction().policy().compacts()) {
             hasGaps = true;
         }
-        return new Expectation(hasOtherEpochs ? LeaderEpochHistory.EMPTY : view.epochs(), !hasGaps, gaps.offset());
+        return new Expectation(view.epochs(), !hasGaps, gaps.offset());
     }
 
     /**
      * Takes over what sound batches say about the log as a whole: that offsets may be missing, for it, or the one it was copied
-     * from, was compacted once; that its history of epochs does not tell.
+     * from, was compacted once.
      *
      * @return whether that is news
      */
-    boolean learn(Segment segment, Examination.Finding finding) {
-        boolean isNews = (finding.foundGaps() && !hasGaps) || (finding.foundOtherEpochs() && !hasOtherEpochs);
-        if (finding.foundOtherEpochs() && !hasOtherEpochs) {
-            LOG.warn("{} has batches of other epochs than its history says; theirs count", segment);
-        }
-        if (finding.foundGaps()) {
+    boolean learn(Examination.Finding finding) {
+        boolean isNews = finding.foundGaps() && !hasGaps;
+        if (isNews) {
             hasGaps = true;
-        }
-        if (finding.foundOtherEpochs()) {
-            hasOtherEpochs = true;
         }
         return isNews;
     }

@@ -76,6 +76,13 @@ final class LogRecovery {
                     && witnessed.get().lastEpoch() != LeaderEpochHistory.NO_EPOCH
                     && witnessed.get().lastEpoch() != batch.partitionLeaderEpoch();
         }
+
+        boolean recordedOtherEpochOf(RecordBatch batch) {
+            int recorded = epochs.epochAt(batch.lastOffset());
+            return batch.nextOffset() <= recoveryPoint
+                    && recorded != LeaderEpochHistory.NO_EPOCH
+                    && recorded != batch.partitionLeaderEpoch();
+        }
     }
 
     /**
@@ -240,8 +247,7 @@ final class LogRecovery {
         if (batch.baseOffset() > Math.max(behind, evidence.denseFrom())) {
             return batch + " does not begin at " + behind + ", where the log is dense";
         }
-        if (evidence.witnessedOtherEpochOf(batch)
-                || (batch.nextOffset() == evidence.recoveryPoint() && hasOtherEpochThanRecorded(batch))) {
+        if (evidence.witnessedOtherEpochOf(batch) || evidence.recordedOtherEpochOf(batch)) {
             return batch + " is not of the recorded epoch";
         }
         if (batch.baseOffset() >= distrustedFrom) {
@@ -254,19 +260,6 @@ final class LogRecovery {
             return batch + " falls below epoch " + lastEpoch;
         }
         return scan.isCrcValid() ? null : "wrong CRC of " + batch;
-    }
-
-    /** The epoch file has no checksum either: it counts unless a snapshot or the batch in front speaks against it. */
-    private boolean hasOtherEpochThanRecorded(RecordBatch batch) throws IOException {
-        int epoch = batch.partitionLeaderEpoch();
-        int recorded = evidence.epochs().epochAt(batch.lastOffset());
-        if (recorded == LeaderEpochHistory.NO_EPOCH || recorded == epoch) {
-            return false;
-        }
-        return snapshots
-                .read(batch.nextOffset())
-                .map(snapshot -> snapshot.lastEpoch() != epoch)
-                .orElse(evidence.epochs().epochAt(behind - 1) == lastEpoch);
     }
 
     /** Whether the batch would fit but for the one before it, which began an epoch. No CRC covers epochs: either may be wrong. */

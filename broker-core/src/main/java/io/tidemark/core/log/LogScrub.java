@@ -69,7 +69,7 @@ final class LogScrub {
 
     private Scrubbed settled(
             LogView view, Segment segment, ScrubPoint at, Examination.Finding finding, long truncations) {
-        state.health.learn(segment, finding);
+        state.health.learn(finding);
         BadStretch bad = finding.bad();
         if (bad == null) {
             ScrubPoint next = new ScrubPoint(segment.base(), finding.nextPosition(), finding.lastOffset());

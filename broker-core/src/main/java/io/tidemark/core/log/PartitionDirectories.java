@@ -1,5 +1,6 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.checkpoint.BrokerEpochFile;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * Sorts what a log directory holds: logs, what is obsolete and may be deleted, and the rest, which is left alone.
  *
  * <p>A partition directory without its metadata was being created when the power went; it holds nothing and is obsolete. If it
- * does hold something it is somebody else's, or somebody has tampered with it: it is set aside.
+ * does hold something it is somebody else's, or damaged: it is set aside, and as the broker may have lost a replica with it, the
+ * {@link BrokerEpochFile} goes first (I11).
  */
 final class PartitionDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDirectories.class);
@@ -70,6 +72,7 @@ final class PartitionDirectories {
             // A topic may be called so, but so may what desktops and file systems leave at the root of a disk.
             LOG.warn("{} does not say that it is a partition's directory and is left alone", path);
         } else if (holdsAnything(path)) {
+            new BrokerEpochFile(io, directory.path()).remove();
             Path stray =
                     directory.rename(partition.toString(), PartitionDirectoryName.stray(partition, "unknown-topic"));
             LOG.error("{} does not say to which topic it belongs and was set aside as {}", path, stray);

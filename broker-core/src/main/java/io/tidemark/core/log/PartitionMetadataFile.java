@@ -10,17 +10,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code partition.metadata} of a partition directory: to which topic of that name the data belongs, and its
- * {@link GapBound} with the CRC-32C of the digits. Where that line is missing or damaged the bound is unknown.
+ * {@link GapBound}, each with its {@link TextChecksum}. Where the last line is missing or damaged the bound is unknown. An id counts
+ * unless its checksum speaks against it.
  *
  * <pre>
  * version: 0
  * topic_id: 0123456789abcdef0123456789abcdef
+ * topic_id_crc: 5cd03e99
  * dense_from: 0 629e1ae0
  * </pre>
  *
@@ -32,6 +33,7 @@ final class PartitionMetadataFile {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMetadataFile.class);
     private static final String VERSION_LINE = "version: 0";
     private static final String TOPIC_ID_KEY = "topic_id: ";
+    private static final String ID_CHECKSUM_KEY = "topic_id_crc: ";
     private static final Pattern DENSE_FROM = Pattern.compile("dense_from: (\\d{1,18}) .*");
 
     private final AtomicFile file;
@@ -44,7 +46,8 @@ final class PartitionMetadataFile {
     }
 
     void write(TopicId topicId, long denseFrom) throws IOException {
-        String text = VERSION_LINE + "\n" + TOPIC_ID_KEY + topicId + "\n" + lineOf(denseFrom) + "\n";
+        String text = VERSION_LINE + "\n" + TOPIC_ID_KEY + topicId + "\n" + checksumLineOf(topicId) + "\n"
+                + lineOf(denseFrom) + "\n";
         file.replace(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -54,9 +57,16 @@ final class PartitionMetadataFile {
     }
 
     private static String lineOf(long denseFrom) {
-        CRC32C crc = new CRC32C();
-        crc.update(Long.toString(denseFrom).getBytes(StandardCharsets.UTF_8));
-        return "dense_from: " + denseFrom + " " + Long.toHexString(crc.getValue());
+        return "dense_from: " + denseFrom + " " + TextChecksum.of(Long.toString(denseFrom));
+    }
+
+    private static String checksumLineOf(TopicId topicId) {
+        return ID_CHECKSUM_KEY + TextChecksum.of(topicId.toString());
+    }
+
+    /** A checksum that was cut short says nothing against the id. */
+    private static boolean contradicts(String line, TopicId topicId) {
+        return line.startsWith(ID_CHECKSUM_KEY) && !checksumLineOf(topicId).startsWith(line);
     }
 
     private static long denseFromIn(String line) {
@@ -72,7 +82,9 @@ final class PartitionMetadataFile {
                     && lines.get(0).equals(VERSION_LINE)
                     && lines.get(1).startsWith(TOPIC_ID_KEY)) {
                 TopicId topicId = TopicId.parse(lines.get(1).substring(TOPIC_ID_KEY.length()));
-                return Optional.of(new Content(topicId, denseFromIn(lines.get(lines.size() - 1))));
+                if (lines.stream().noneMatch(line -> contradicts(line, topicId))) {
+                    return Optional.of(new Content(topicId, denseFromIn(lines.get(lines.size() - 1))));
+                }
             }
         } catch (IllegalArgumentException e) {
             LOG.debug("not a topic id", e);

@@ -132,7 +132,7 @@ final class CompactedEpochsTest {
         }
     }
 
-    // Fails if: SegmentRecopier.remove lets a run go on in the next epoch
+    // Fails if: Placeholder.isContinuedBy does not compare the epochs
     @Test
     void shouldLetAFollowerLearnWhereEpochsBeganWhoseRecordsAreGone() {
         // given: ten records of one key in each of three epochs

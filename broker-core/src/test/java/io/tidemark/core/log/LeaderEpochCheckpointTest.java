@@ -24,7 +24,7 @@ final class LeaderEpochCheckpointTest {
     }
 
     @Test
-    void shouldWriteKafkasTextFormatAndReadItBack() {
+    void shouldWriteKafkasTextFormatWithAChecksumAndReadItBack() {
         // given
         LeaderEpochHistory history = LeaderEpochHistory.EMPTY.assign(0, 0).assign(5, 4_711);
 
@@ -33,7 +33,7 @@ final class LeaderEpochCheckpointTest {
 
         // then
         assertThat(new String(file.read().orElseThrow(), StandardCharsets.UTF_8))
-                .isEqualTo("0\n2\n0 0\n5 4711\n");
+                .isEqualTo("0\n2\n0 0\n5 4711\ncrc: 742c2b66\n");
         assertThat(checkpoint.read()).contains(history.entries());
     }
 
@@ -56,7 +56,7 @@ final class LeaderEpochCheckpointTest {
             })
     void shouldNotHalfTrustADamagedFile(String content) {
         // given
-        file.write(content.getBytes(StandardCharsets.UTF_8));
+        file.write((content + "crc: " + TextChecksum.of(content) + "\n").getBytes(StandardCharsets.UTF_8));
 
         // when / then
         assertThat(checkpoint.read()).isEmpty();

@@ -346,7 +346,7 @@ final class LogCleaningTest {
     }
 
     // DESIGN 5: producer state is rebuilt from the log and stays right
-    // Fails if: BatchFilter.withoutRecords drops every batch.
+    // Fails if: BatchFilter.isProducersLast is false.
     @Test
     void shouldKnowAProducersLastSequenceFromTheCleanedLog() throws Exception {
         // given: all records of producer 7 are replaced by somebody else's

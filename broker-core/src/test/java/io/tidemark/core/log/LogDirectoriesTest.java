@@ -125,7 +125,8 @@ final class LogDirectoriesTest {
 
         // then
         assertThat(new String(content, StandardCharsets.UTF_8))
-                .isEqualTo("version: 0\ntopic_id: 00000000000000010000000000000002\ndense_from: 0 629e1ae0\n");
+                .isEqualTo("version: 0\ntopic_id: 00000000000000010000000000000002\ntopic_id_crc: 22631f10\n"
+                        + "dense_from: 0 629e1ae0\n");
         rig.crash();
         assertThat(rig.directories.find(LogRig.PARTITION).orElseThrow().topicId())
                 .isEqualTo(LogRig.TOPIC_ID);

@@ -39,12 +39,25 @@ final class PlaceholdersTest {
         follower.becomeFollower(1);
     }
 
-    // Fails if: SegmentRecopier.remove lets a run go on in the next epoch
+    // Fails if: Placeholder.isContinuedBy does not compare the epochs
     @Test
     void shouldLeaveOneForEachRunOfRemovedBatchesOfAnEpoch() {
         assertThat(LogRig.outline(leader)).containsExactly("0-2@0", "3-4@1", "5-5@1", "6-6@1", "7-7@1", "8-8@1");
         assertThat(CleanerRig.records(leader)).containsExactly("5:a=0", "7:x=0", "8:b=0");
         assertThat(denseFrom(cleaner.logs)).isZero();
+    }
+
+    // Fails if: Placeholder.isContinuedBy does not compare the offsets
+    @Test
+    void shouldNotHideAGap() {
+        CleanerRig copying = new CleanerRig(followers);
+        List.of(0, 1, 3, 4, 5, 6, 7, 8, 9, 10)
+                .forEach(offset -> LogRig.copy(follower, 1, Batches.at(offset, 1, CleanerRig.batch("x=0"))));
+        follower.committedBound(11);
+
+        copying.tick();
+
+        assertThat(LogRig.outline(follower)).containsExactly("0-1@1", "3-7@1", "8-8@1", "9-9@1", "10-10@1");
     }
 
     // Fails if: LogAppender.asFollower does not shorten the placeholder

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Writes what is left of neighbouring segments into one new segment. For one thread.
  *
  * <p>Each run of removed batches leaves one {@link Placeholder}, so the new segment covers the offsets that the old ones did and
- * makes no gap. A run ends with its leader epoch: a follower learns where epochs begin from the batches that it copies, and one that
+ * neither makes a gap nor hides one. A run ends with its leader epoch: a follower learns where epochs begin from the batches that it copies, and one that
  * took an epoch for later than it is would, as a leader, let others keep records that were never committed (I2).
  */
 final class SegmentRecopier {
@@ -99,7 +99,7 @@ final class SegmentRecopier {
 
     private void remove(RecordBatch batch) throws IOException {
         Placeholder run = removed;
-        if (run != null && run.leaderEpoch() == batch.partitionLeaderEpoch()) {
+        if (run != null && run.isContinuedBy(batch)) {
             removed = run.through(batch.lastOffset());
             changed = true;
         } else {

@@ -71,7 +71,7 @@ public final class LogFinder {
 
     private static boolean mayHold(StoredBatch batch, Sought sought) {
         if (sought instanceof Sought.AtOffset at) {
-            return batch.lastOffset() >= at.offset();
+            return batch.lastOffset() >= at.offset() && (batch.recordCount() > 0 || !batch.isCrcValid());
         }
         return !(sought instanceof Sought.AtTime at) || batch.maxTimestampMs() >= at.timestampMs();
     }

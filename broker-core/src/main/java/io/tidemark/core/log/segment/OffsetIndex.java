@@ -145,6 +145,11 @@ public final class OffsetIndex {
         entries.cutTo(entries.requireActive().floorSlot(BY_OFFSET, offset - base - 1) + 1);
     }
 
+    /** Drops all entries; of an active index. */
+    void clear() throws IOException {
+        entries.cutTo(0);
+    }
+
     /** Writes what is pending; from now on the index is looked up in a mapping. */
     void seal() throws IOException {
         sealedLastPosition = lastPosition();
@@ -174,7 +179,8 @@ public final class OffsetIndex {
     private Hint search(IndexEntries among, long offset) {
         int slot = among.floorSlot(BY_OFFSET, offset - base);
         int nextPosition = slot + 1 < among.count() ? among.intAt(slot + 1, POSITION_AT) : Integer.MAX_VALUE;
-        return slot < 0
+        // A damaged entry may hold any position; the front is always right.
+        return slot < 0 || among.intAt(slot, POSITION_AT) < 0
                 ? new Hint(Hint.NO_ENTRY, 0, nextPosition)
                 : new Hint(base + among.intAt(slot, 0), among.intAt(slot, POSITION_AT), nextPosition);
     }

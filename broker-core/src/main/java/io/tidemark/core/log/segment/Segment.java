@@ -291,7 +291,7 @@ public final class Segment {
         sizeBytes = position;
         bad = bad.stream().filter(stretch -> stretch.position() < position).toList();
         firstTimestampMs = position == 0 ? null : firstTimestampMs;
-        indexes.resume(position, largestFrom(indexes.lastPosition(), largest));
+        new IndexesAfterCut(this, indexes).resume(offset, largest);
     }
 
     /** Hands index entries that are only in memory to the file system. */
@@ -442,21 +442,6 @@ public final class Segment {
         FileHandle handle = space.io().openForAppend(files.log());
         log.pin(handle);
         writer = handle;
-    }
-
-    /** The larger of {@code known} and the timestamps of the batches from {@code position} on. */
-    private TimeIndex.Entry largestFrom(int position, TimeIndex.Entry known) throws IOException {
-        TimeIndex.Entry found = scan(position, CHECK_WINDOW_BYTES, scan -> {
-            TimeIndex.Entry largest = known;
-            while (scan.next()) {
-                largest = largest.orOf(scan.header());
-            }
-            if (scan.fault() != null) {
-                indexes.passDamage(scan.end());
-            }
-            return largest;
-        });
-        return found == null ? known : found;
     }
 
     private Examination.Finding examine(FileHandle file, Examination request) throws IOException {

@@ -17,9 +17,7 @@ final class SegmentExaminer {
     private final BatchCheck check;
     private final Resync resync;
     private long before;
-    private int epochBefore = BatchExpectation.UNKNOWN_EPOCH;
     private boolean foundGaps;
-    private boolean foundOtherEpochs;
     private @Nullable Suspect suspect;
 
     /** Behind the last sound batch. */
@@ -90,21 +88,7 @@ final class SegmentExaminer {
         if (fault == null && !scan.isCrcValid()) {
             fault = "the CRC does not match: " + scan.header();
         }
-        return fault == null ? epochFault(scan) : fault;
-    }
-
-    /** A batch that shares its epoch with the one in front or behind has the right one, whatever the history says. */
-    private @Nullable String epochFault(BatchScan scan) throws IOException {
-        String fault = check.epochFault(scan.header());
-        if (fault == null) {
-            return null;
-        }
-        int epoch = scan.header().partitionLeaderEpoch();
-        boolean isShared = epoch == epochBefore
-                || (resync.isSoundAt(scan.end(), scan.lastOffset())
-                        && resync.sound().partitionLeaderEpoch() == epoch);
-        foundOtherEpochs |= isShared;
-        return isShared ? null : fault;
+        return fault == null ? check.epochFault(scan.header()) : fault;
     }
 
     private void passed(RecordBatch header, int position) {
@@ -112,7 +96,6 @@ final class SegmentExaminer {
         boolean behindGap = before != BatchCheck.UNKNOWN && header.baseOffset() != before + 1;
         suspect = behindGap ? new Suspect(position, before) : null;
         before = header.lastOffset();
-        epochBefore = header.partitionLeaderEpoch();
     }
 
     private boolean isEnough(BatchScan scan) {
@@ -122,13 +105,13 @@ final class SegmentExaminer {
     }
 
     private Examination.Finding sound(int end) {
-        return new Examination.Finding(end, before, foundGaps, foundOtherEpochs, null);
+        return new Examination.Finding(end, before, foundGaps, null);
     }
 
     private Examination.Finding bad(int position, long lastSound, String what) throws IOException {
         Resync.Place next = resync.behind(position, lastSound);
         long first = lastSound == BatchCheck.UNKNOWN ? BatchCheck.UNKNOWN : lastSound + 1;
         BadStretch stretch = new BadStretch(first, next.offset(), position, next.position(), what);
-        return new Examination.Finding(position, lastSound, foundGaps, foundOtherEpochs, stretch);
+        return new Examination.Finding(position, lastSound, foundGaps, stretch);
     }
 }

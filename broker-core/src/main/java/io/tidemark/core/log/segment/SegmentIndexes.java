@@ -209,6 +209,13 @@ final class SegmentIndexes {
         return times.last();
     }
 
+    /** Drops all entries, whatever they say; of an active segment. */
+    void clear() throws IOException {
+        offsets.clear();
+        times.clear();
+        unreadFrom = NOTHING;
+    }
+
     /** Goes on with what a truncation has left. */
     void resume(int logSizeBytes, TimeIndex.Entry largestLeft) {
         largest = largestLeft;

@@ -62,6 +62,9 @@ final class SegmentReader {
         OffsetIndex.Hint hint = indexed.position() < from ? OffsetIndex.Hint.at(from) : indexed;
         int start = hint.position();
         if (start >= request.availableBytes()) {
+            if (hint.lastOffset() != OffsetIndex.Hint.NO_ENTRY) {
+                throw new InvalidBatchException("the index points behind the segment: " + hint);
+            }
             return SegmentRead.none();
         }
         before = start == 0 ? base - 1 : BatchCheck.UNKNOWN;

@@ -1,5 +1,6 @@
 package io.tidemark.core.log.segment;
 
+import io.tidemark.record.Placeholder;
 import java.io.IOException;
 
 /** Looks whether the indexes of a segment that was opened match its batches (S8): by their last entries, with a read or two. */
@@ -17,21 +18,29 @@ final class StoredIndexCheck {
         return isRight(last) && isLargestRight(last);
     }
 
-    /** Whether the batch that an index entry promises is there. */
+    /**
+     * Whether the batch that the entry promises is there, and neither it nor one behind it is later than the time index says: that
+     * is how a time index shows that has lost its last entries.
+     */
     private boolean isRight(OffsetIndex.Hint entry) throws IOException {
-        if (entry.lastOffset() == OffsetIndex.Hint.NO_ENTRY) {
-            return true;
-        }
-        Boolean isThere = segment.scan(
-                entry.position(),
-                Segment.CHECK_WINDOW_BYTES,
-                scan -> scan.next() && scan.lastOffset() == entry.lastOffset());
-        return Boolean.TRUE.equals(isThere);
+        long largestMs = indexes.largest().timestampMs();
+        Boolean isRight = segment.scan(entry.position(), Segment.CHECK_WINDOW_BYTES, scan -> {
+            boolean hasBatch = scan.next();
+            if (entry.lastOffset() != OffsetIndex.Hint.NO_ENTRY
+                    && !(hasBatch && scan.lastOffset() == entry.lastOffset())) {
+                return false;
+            }
+            while (hasBatch && scan.header().maxTimestampMs() <= largestMs) {
+                hasBatch = scan.next();
+            }
+            return !hasBatch;
+        });
+        return Boolean.TRUE.equals(isRight);
     }
 
     /**
-     * Whether the batch with the largest timestamp is where the time index says; without an entry, that the first batch has
-     * none. Whoever deletes by age relies on it.
+     * Whether the batch with the largest timestamp is where the time index says; without an entry, that the first batch, placeholders aside,
+     * has none. Whoever deletes by age relies on it.
      */
     private boolean isLargestRight(OffsetIndex.Hint lastEntry) throws IOException {
         TimeIndex.Entry largest = indexes.largest();
@@ -53,10 +62,14 @@ final class StoredIndexCheck {
     }
 
     private boolean isUndated() throws IOException {
-        Boolean isUndated = segment.scan(
-                0,
-                Segment.CHECK_WINDOW_BYTES,
-                scan -> scan.next() && scan.header().maxTimestampMs() < 0);
+        Boolean isUndated = segment.scan(0, Segment.CHECK_WINDOW_BYTES, scan -> {
+            while (scan.next()) {
+                if (Placeholder.in(scan.header()).isEmpty()) {
+                    return scan.header().maxTimestampMs() < 0;
+                }
+            }
+            return scan.fault() == null;
+        });
         return Boolean.TRUE.equals(isUndated);
     }
 }

@@ -170,6 +170,11 @@ public final class TimeIndex {
         entries.cutTo(entries.requireActive().floorSlot(BY_OFFSET, offset - base - 1) + 1);
     }
 
+    /** Drops all entries; of an active index. */
+    void clear() throws IOException {
+        entries.cutTo(0);
+    }
+
     /** Writes what is pending; from now on the index is looked up in a mapping. */
     void seal() throws IOException {
         entries.seal();

@@ -53,6 +53,7 @@ final class TimeWalk {
             isChecked = isChecked || requireRight(start, scan);
             long found = qualifies(header) ? firstIn(scan) : -1;
             if (found >= 0) {
+                requireChecked(isChecked, start);
                 return TimeRead.found(found);
             }
             if (--untilQuestion == 0) {
@@ -65,7 +66,14 @@ final class TimeWalk {
         if (scan.fault() != null) {
             throw new InvalidBatchException(scan.fault() + " at position " + scan.end());
         }
+        requireChecked(isChecked, start);
         return TimeRead.NOT_HERE;
+    }
+
+    private static void requireChecked(boolean isChecked, SegmentIndexes.TimeStart start) {
+        if (!isChecked) {
+            throw new InvalidBatchException("the indexes promise " + start + ", which the walk has not met");
+        }
     }
 
     /** Whether the walk has met the batch that vouches for its start. */

@@ -12,6 +12,7 @@ import io.tidemark.core.checkpoint.StoredValue;
 import io.tidemark.core.log.Batches;
 import io.tidemark.record.Codec;
 import io.tidemark.record.LogRecord;
+import io.tidemark.record.Placeholder;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatchBuilder;
 import java.io.IOException;
@@ -70,6 +71,17 @@ final class LogFinderTest {
         assertThat(found.record()).map(LogRecord::offset).contains(50L);
     }
 
+    // Fails if: LogFinder.mayHold takes a batch without records
+    @Test
+    void shouldFindTheNextOneOfAnOffsetThatWasCleanedAway() throws IOException {
+        rig.append(file(4, ".log"), new Placeholder(6, 49, 4, 1_000).bytes());
+        rig.append(file(4, ".log"), keyed(50, "k", 5_000));
+
+        FoundRecord found = find(new Sought.AtOffset(20)).orElseThrow();
+
+        assertThat(found.record()).map(LogRecord::offset).contains(50L);
+    }
+
     @Test
     void shouldFindTheFirstRecordThatIsNotOlder() throws IOException {
         // given
@@ -121,7 +133,7 @@ final class LogFinderTest {
     @Test
     void shouldReportEpochsOfFileAndBatches() throws IOException {
         // given
-        rig.write(PARTITION.resolve("leader-epoch-checkpoint"), "0\n3\n0 0\n4 3\n9 6\n");
+        rig.writeEpochs("0\n3\n0 0\n4 3\n9 6\n");
 
         // when
         EpochReport both = EpochReport.read(rig.disk, PARTITION);

@@ -219,7 +219,7 @@ final class LogVerifierTest {
     @Test
     void shouldFindEpochsThatDisagreeWithTheBatches() throws IOException {
         // given: epoch 4 begins one batch late
-        rig.write(PARTITION.resolve("leader-epoch-checkpoint"), "0\n3\n0 0\n4 4\n7 99\n");
+        rig.writeEpochs("0\n3\n0 0\n4 4\n7 99\n");
 
         // when
         rig.verify(PARTITION);
@@ -234,7 +234,7 @@ final class LogVerifierTest {
     @Test
     void shouldTakeAnEpochWithoutBatchesForNatural() throws IOException {
         // given: a leader that wrote nothing, and a log whose start is not recorded here
-        rig.write(PARTITION.resolve("leader-epoch-checkpoint"), "0\n3\n0 1\n4 3\n9 6\n");
+        rig.writeEpochs("0\n3\n0 1\n4 3\n9 6\n");
 
         // when
         rig.verify(PARTITION);

@@ -78,6 +78,13 @@ final class OfflineRig implements LogVerifier.Listener {
         return FileBytes.content(disk, file);
     }
 
+    /** The partition's epoch file: these lines and their checksum. */
+    void writeEpochs(String lines) throws IOException {
+        CRC32C crc = new CRC32C();
+        crc.update(lines.getBytes(StandardCharsets.UTF_8));
+        write(PARTITION.resolve("leader-epoch-checkpoint"), lines + "crc: " + Long.toHexString(crc.getValue()) + "\n");
+    }
+
     void write(Path file, byte[] content) throws IOException {
         FileBytes.write(disk, file, content);
     }

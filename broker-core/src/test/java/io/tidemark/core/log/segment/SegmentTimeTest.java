@@ -120,7 +120,7 @@ final class SegmentTimeTest {
     }
 
     /** Scenario 6: the largest timestamp after a truncation, also where no entry tells it, and after a load. */
-    // Fails if: Segment.truncateTo resumes with largest instead of largestFrom(...)
+    // Fails if: IndexesAfterCut.resume does not look behind the last entry
     @Test
     void shouldKnowItAfterATruncation() throws IOException {
         for (LogConfig config : new LogConfig[] {SPARSE, EVERY_BATCH}) {
