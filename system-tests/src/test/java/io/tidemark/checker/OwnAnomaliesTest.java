@@ -107,6 +107,24 @@ final class OwnAnomaliesTest {
                 .containsExactly("key 1, value 1, writer 3, process 2, offset 5");
     }
 
+    // Fails if: an unknown send that nobody saw excuses the loss of what was sent after it.
+    @Test
+    void shouldMissARecordThatWasSentAfterAnUnknownOneOfItsRecordKey() {
+        // given: 2 may have overwritten 1, and 3 had ended before 4 was sent
+        Story story = new Story()
+                .sends(0, Phase.OK, new Send(0, 1, 0, 7))
+                .sends(1, Phase.INFO, new Send(0, 2, Send.UNKNOWN_OFFSET, 7))
+                .sends(3, Phase.INFO, new Send(0, 3, Send.UNKNOWN_OFFSET, 8))
+                .sends(0, Phase.OK, new Send(0, 4, 3, 8))
+                .sends(0, Phase.OK, new Send(0, 5, 4, 9))
+                .assigned(2, Start.FINAL_READ, 0)
+                .polled(2, 0, 4, 5);
+
+        // when, then
+        assertThat(story.cases(AnomalyKind.ACKED_RECORD_LOST))
+                .containsExactly("key 0, value 4, writer 7, process 2, offset 3");
+    }
+
     // Fails if: compaction is not known of, or excuses the last record of a record key.
     @Test
     void shouldMissInACompactedKeyOnlyTheLastRecordOfARecordKey() {
