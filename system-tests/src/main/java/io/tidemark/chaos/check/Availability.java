@@ -53,7 +53,8 @@ final class Availability {
                     .filter(any -> any.beganNanos() <= overNanos && any.healedNanos() >= fault.beganNanos())
                     .count();
             outages.add(new Outage(
-                    fault.nemesis(),
+                    fault.nemesis()
+                            + (fault.hosts().size() > 1 ? " of " + fault.hosts().size() : ""),
                     nextAckMs,
                     worst(acknowledged -> longestGapMs(acknowledged, fault)),
                     inForce == 1));

@@ -16,8 +16,14 @@ record Excuses(List<FaultSpan> faults) {
     private static final Pattern PARTITION =
             Pattern.compile("(" + WorkloadPlan.EVENTS + "|" + WorkloadPlan.KEYED + ")-\\d+");
 
-    boolean everHadFailingDisk(Host host) {
-        return struck(host, FaultSpan.Harm.FAILING_DISK).findAny().isPresent();
+    /** Whether a process that lived between these times met a failing disk. */
+    boolean livedOnFailingDisk(Host host, long startNanos, long endNanos) {
+        return struck(host, FaultSpan.Harm.FAILING_DISK)
+                .filter(fault -> fault.beganNanos() <= endNanos && startNanos <= fault.healedNanos())
+                // That heal kills the process, and starts one on the mended disk before it is over.
+                .anyMatch(fault -> !fault.nemesis().equals("disk-read-only")
+                        || endNanos <= fault.healedNanos()
+                        || startNanos < fault.beganNanos());
     }
 
     /**

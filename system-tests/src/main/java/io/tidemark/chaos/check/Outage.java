@@ -6,6 +6,7 @@ import java.util.Locale;
 /**
  * What one fault cost the producers, on the partition that it hit hardest. Times are {@link #NEVER} if no record followed.
  *
+ * @param nemesis its name and, if it struck several hosts, their number: {@code kill of 2}
  * @param nextAckMs from the fault to the first acknowledgement of a record that was sent after it
  * @param longestGapMs the longest time without an acknowledgement that began while the fault lasted
  * @param alone whether no other fault was in force meanwhile

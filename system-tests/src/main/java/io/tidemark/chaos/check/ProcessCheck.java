@@ -3,17 +3,18 @@ package io.tidemark.chaos.check;
 import io.tidemark.chaos.check.Finding.Example;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.ProcessExit;
+import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds exits and logged errors that no fault explains. */
@@ -34,18 +35,31 @@ final class ProcessCheck {
 
     private static final Pattern OF_FAILING_DISK =
             Pattern.compile("storage failure|KafkaStorageException|IOException|FileSystemException|may still claim");
-    private static final Pattern OF_DAMAGE = Pattern.compile("damaged|was cut below|cannot be cleaned");
+    private static final Pattern OF_DAMAGE =
+            Pattern.compile("damaged|was cut below|cannot be cleaned|does not say to which topic it belongs");
+    private static final Pattern START = Pattern.compile(Recording.PROCESS_START + "(\\d{1,18})");
+
+    /** The highest number of a log's rolled parts, which is the oldest. */
+    private static final int ROLLED_PARTS = 10;
 
     private final RunFolder folder;
     private final Excuses excuses;
+    private final List<ProcessExit> ends;
+
+    /** When one process lived, on the clock of the history. */
+    private record Life(Host host, long startNanos, long endNanos) {
+        /** Of the lines in front of the first mark: the beginning of a long log is rolled away. */
+        static final long UNKNOWN = -1;
+    }
 
     ProcessCheck(RunFolder folder, Excuses excuses) {
         this.folder = folder;
         this.excuses = excuses;
+        this.ends = folder.exits();
     }
 
     Finding exits() {
-        List<Example> exits = folder.exits().stream()
+        List<Example> exits = ends.stream()
                 .filter(exit -> !exit.requested() || !REQUESTED_STATUSES.contains(exit.status()))
                 .map(exit -> Example.of(exit.timeNanos(), exit.host() + " exited with status " + exit.status())
                         .allowedIf(isExplained(exit)))
@@ -72,40 +86,64 @@ final class ProcessCheck {
         return exit.status() == STORAGE_FAILURE_STATUS && excuses.hadFailingDiskAt(exit.host(), exit.timeNanos());
     }
 
-    /** By host and wording, not by time: the clock that stamps a log is not the history's, and may be made to jump. */
-    private boolean isExplained(Host host, String entry) {
-        return (OF_FAILING_DISK.matcher(entry).find() && excuses.everHadFailingDisk(host))
-                || (OF_DAMAGE.matcher(entry).find() && excuses.wasDamagedBefore(host, entry, Long.MAX_VALUE));
+    /** By process and wording, not by time: the clock that stamps a log is not the history's, and may be made to jump. */
+    private boolean isExplained(Life life, String entry) {
+        long latestStartNanos = life.startNanos() == Life.UNKNOWN ? Long.MAX_VALUE : life.startNanos();
+        return (OF_FAILING_DISK.matcher(entry).find()
+                        && excuses.livedOnFailingDisk(life.host(), life.startNanos(), life.endNanos()))
+                || (OF_DAMAGE.matcher(entry).find() && excuses.wasDamagedBefore(life.host(), entry, latestStartNanos));
     }
 
-    /** From the log, its rolled parts and the process's own output, which all begin with the host's name. */
+    private Life lifeFrom(Host host, long startNanos) {
+        long endNanos = ends.stream()
+                .filter(exit -> exit.host().equals(host) && exit.timeNanos() > startNanos)
+                .mapToLong(ProcessExit::timeNanos)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return new Life(host, startNanos, endNanos);
+    }
+
+    /** From the log's rolled parts, the log and the processes' own output. */
     private List<Example> entries(Host host, Pattern sought) {
         List<Example> errors = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.logs(), host + ".*")) {
-            for (Path file : files) {
-                scan(host, file, sought, errors);
+        Life unknown = new Life(host, Life.UNKNOWN, Long.MAX_VALUE);
+        try {
+            Life life = unknown;
+            for (int part = ROLLED_PARTS; part > 0; part--) {
+                life = scan(life, folder.logs().resolve(host + "." + part + ".log"), sought, errors);
             }
+            scan(life, folder.log(host), sought, errors);
+            scan(unknown, folder.output(host), sought, errors);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the logs of " + host, e);
         }
         return errors;
     }
 
-    private void scan(Host host, Path file, Pattern sought, List<Example> errors) throws IOException {
+    /** Takes the process that wrote the file's first line, and answers the one that wrote its last. */
+    private Life scan(Life first, Path file, Pattern sought, List<Example> errors) throws IOException {
+        if (!Files.exists(file)) {
+            return first;
+        }
+        Life life = first;
         // Latin-1 reads any bytes, also a character that a kill has torn.
         try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
             String line = lines.readLine();
             for (long number = 1; line != null && errors.size() < MAX_ERRORS_PER_BROKER; number++) {
                 String next = lines.readLine();
-                if (sought.matcher(line).lookingAt()) {
+                Matcher start = START.matcher(line);
+                if (start.matches()) {
+                    life = lifeFrom(life.host(), Long.parseLong(start.group(1)));
+                } else if (sought.matcher(line).lookingAt()) {
                     String entry = next != null && EXCEPTION.matcher(next).lookingAt() ? line + ": " + next : line;
                     // No fault explains a flood, and what comes after it is not read.
                     boolean isFlood = errors.size() == MAX_ERRORS_PER_BROKER - 1;
                     errors.add(Example.of(Example.NO_TIME, file.getFileName() + ":" + number + ": " + entry)
-                            .allowedIf(!isFlood && isExplained(host, entry)));
+                            .allowedIf(!isFlood && isExplained(life, entry)));
                 }
                 line = next;
             }
         }
+        return life;
     }
 }

@@ -72,20 +72,33 @@ final class ReplicaCheck {
             long highWatermark = view.replica(key, broker)
                     .map(Sample.Partition::highWatermark)
                     .orElse(0L);
+            int known = damages.size();
             List<BatchMark> marks = read(broker, partition, cleanup);
-            long end = marks.isEmpty() ? 0 : marks.get(marks.size() - 1).lastOffset() + 1;
-            // Replicas that all lack the same records would compare as equal.
-            if (end < highWatermark) {
-                damages.add(Example.of(
-                        Example.NO_TIME,
-                        partition + " on broker " + broker + " ends at " + end + ", below its high watermark "
-                                + highWatermark));
+            // Replicas that all lack the same records would compare as equal. A bad batch is not told again as a gap.
+            if (damages.size() == known) {
+                firstGap(marks, highWatermark)
+                        .ifPresent(gap -> damages.add(
+                                Example.of(Example.NO_TIME, partition + " on broker " + broker + " " + gap)));
             }
             replicas.add(new ReplicaComparison.Replica(broker, 0, highWatermark, marks));
         }
         ReplicaComparison.of(cleanup)
                 .difference(replicas)
                 .ifPresent(text -> differences.add(Example.of(Example.NO_TIME, partition + ": " + text)));
+    }
+
+    /** In a compacted log too: the cleaner leaves a placeholder for what it removes (decision 0007). */
+    private static Optional<String> firstGap(List<BatchMark> marks, long highWatermark) {
+        long end = 0;
+        for (BatchMark mark : marks) {
+            if (end < highWatermark && mark.baseOffset() != end) {
+                return Optional.of("has a batch at offset " + mark.baseOffset() + " where one at " + end + " is due");
+            }
+            end = mark.lastOffset() + 1;
+        }
+        return end < highWatermark
+                ? Optional.of("ends at " + end + ", below its high watermark " + highWatermark)
+                : Optional.empty();
     }
 
     private List<BatchMark> read(int broker, TopicPartition partition, Cleanup cleanup) {

@@ -15,7 +15,7 @@ public final class UnavailabilityTable {
 
     private UnavailabilityTable() {}
 
-    /** One row for each nemesis, by name. */
+    /** One row for each nemesis and number of hosts, by name. */
     public static List<List<String>> rows(List<RunVerdict> verdicts) {
         return verdicts.stream()
                 .flatMap(verdict -> verdict.outages().stream())

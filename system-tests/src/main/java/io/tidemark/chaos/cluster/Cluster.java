@@ -161,7 +161,8 @@ public final class Cluster implements AutoCloseable {
 
     private void requireRunning(Host host) {
         if (server(host).pid().isEmpty()) {
-            throw new IllegalStateException(host + " ended while it started: see " + deployment.output(host));
+            throw new IllegalStateException(
+                    host + " ended while it started: see " + testbed.folder().output(host));
         }
     }
 

@@ -78,12 +78,8 @@ final class Deployment {
         return new ProcessBuilder(command)
                 .directory(root.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(output(host).toFile()));
-    }
-
-    /** Standard output and error of a host's processes. */
-    Path output(Host host) {
-        return testbed.folder().log(host).resolveSibling(host + ".out");
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        testbed.folder().output(host).toFile()));
     }
 
     private List<String> java(Host host, Path logs) {

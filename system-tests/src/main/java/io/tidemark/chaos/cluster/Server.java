@@ -29,6 +29,7 @@ public final class Server {
     /** Null once its end is recorded. Written under the lock. */
     private volatile @Nullable Process process;
 
+    private volatile boolean paused;
     private int holds = 1;
     private long endedNanos;
 
@@ -60,6 +61,25 @@ public final class Server {
         gone.join();
     }
 
+    /**
+     * As {@link #stop}, but a process that is paused, or does not end in time, is killed, and that is no failure.
+     *
+     * @return whether there was a process and it ended without the kill
+     */
+    public boolean stopOrKill(Duration patience) {
+        if (paused || pid().isEmpty()) {
+            kill().join();
+            return false;
+        }
+        CompletableFuture<?> gone = hold(Process::destroy);
+        boolean stopped = Pause.until(gone::isDone, patience);
+        if (!stopped) {
+            signal("KILL");
+        }
+        gone.join();
+        return stopped;
+    }
+
     /** Ends one hold; after the last a process is started, and not waited for. */
     public synchronized void release() {
         reap();
@@ -70,11 +90,13 @@ public final class Server {
 
     /** SIGSTOP, if a process runs. */
     public void pause() {
+        paused = true;
         signal("STOP");
     }
 
     /** SIGCONT, if a process runs. */
     public void resume() {
+        paused = false;
         signal("CONT");
     }
 
@@ -109,6 +131,7 @@ public final class Server {
 
     private void launch() {
         try {
+            recording.starting(host);
             Process started = command.start();
             process = started;
             testbed.journal().adopt(started);

@@ -5,6 +5,8 @@ import io.tidemark.chaos.broker.Switches;
 import io.tidemark.chaos.machine.Shell;
 import io.tidemark.chaos.machine.UndoJournal;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.core.log.segment.OffsetIndex;
+import io.tidemark.core.log.segment.TimeIndex;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
@@ -17,9 +19,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * an {@link UncheckedIOException}.
  */
 public final class Disks implements AutoCloseable {
+    private static final Pattern BESIDE_SEGMENTS =
+            Pattern.compile("\\d+\\.(index|timeindex|snapshot)|leader-epoch-checkpoint|partition\\.metadata");
+
     private final Path run;
     private final @Nullable UndoJournal journal;
     private final Map<Host, Volume> volumes = new HashMap<>();
@@ -106,8 +113,28 @@ public final class Disks implements AutoCloseable {
         });
     }
 
-    /** Flips one bit in a segment of a broker that is down, and says which; empty if it has no records. */
+    /** Gives the machine of a broker that is down a new boot id, as an orderly reboot does: all that was written stays. */
+    public synchronized void reboot(Host host) {
+        ForcedSizes forced = switches(host).forcedSizes();
+        switches(host).bootId(UUID.randomUUID());
+        unchecked(() -> {
+            for (Path file : files(logDirectory(host))) {
+                forced.forget(file);
+            }
+            return host;
+        });
+    }
+
+    /**
+     * Flips one bit in a partition of a broker that is down, and says which; empty if it has no records. One flip in three is
+     * in a file beside the segments. One in three of the others is in the first bytes of a batch, which no checksum covers.
+     */
     public synchronized Optional<String> flipBit(Host host, RandomGenerator random) {
+        return anyFile(host, random).map(file -> unchecked(() -> flip(file, placeToFlip(file, random), random)));
+    }
+
+    /** As {@link #flipBit}, at any byte of a segment. */
+    public synchronized Optional<String> flipSegmentBit(Host host, RandomGenerator random) {
         return anySegment(host, random)
                 .map(segment -> unchecked(() -> flip(segment, random.nextLong(Files.size(segment)), random)));
     }
@@ -119,18 +146,16 @@ public final class Disks implements AutoCloseable {
     }
 
     /**
-     * Cuts a segment of a broker that is down at any byte or, every third time, between two batches, and says where; empty if it
-     * has no records.
+     * Cuts a file of a partition of a broker that is down, and says where; empty if it has no records. One cut in three is of a file
+     * beside the segments. A segment is cut between two batches every third time, an index between two entries every second time.
      */
     public synchronized Optional<String> truncate(Host host, RandomGenerator random) {
-        return anySegment(host, random)
-                .map(segment -> unchecked(() -> {
-                    if (random.nextInt(3) != 0) {
-                        return cutTo(segment, random.nextLong(Files.size(segment)));
-                    }
-                    List<Long> starts = batchStarts(segment);
-                    return cutTo(segment, starts.get(random.nextInt(starts.size())));
-                }));
+        return anyFile(host, random).map(file -> unchecked(() -> cutTo(file, placeToCut(file, random))));
+    }
+
+    /** As {@link #truncate}, of a segment. */
+    public synchronized Optional<String> truncateSegment(Host host, RandomGenerator random) {
+        return anySegment(host, random).map(file -> unchecked(() -> cutTo(file, placeToCut(file, random))));
     }
 
     /** As {@link #truncate}: takes the later half of the batches of the partition's newest segment, and leaves a sound file. */
@@ -164,7 +189,44 @@ public final class Disks implements AutoCloseable {
 
     private Optional<Path> anySegment(Host host, RandomGenerator random) {
         List<Path> segments = segments(logDirectory(host));
-        return segments.isEmpty() ? Optional.empty() : Optional.of(segments.get(random.nextInt(segments.size())));
+        return segments.isEmpty() ? Optional.empty() : Optional.of(pick(segments, random));
+    }
+
+    /** Only of a partition with records: no check would know a scratch topic's name. */
+    private Optional<Path> anyFile(Host host, RandomGenerator random) {
+        return anySegment(host, random).map(segment -> {
+            List<Path> others = unchecked(() -> files(Objects.requireNonNull(segment.getParent()))).stream()
+                    .filter(file ->
+                            BESIDE_SEGMENTS.matcher(file.toFile().getName()).matches()
+                                    && file.toFile().length() > 0)
+                    .toList();
+            return others.isEmpty() || random.nextInt(3) != 0 ? segment : pick(others, random);
+        });
+    }
+
+    private static long placeToFlip(Path file, RandomGenerator random) throws IOException {
+        long size = Files.size(file);
+        if (file.toString().endsWith(".log") && random.nextInt(3) == 0) {
+            // An earlier cut may have left less than a header.
+            return Math.min(size - 1, pick(batchStarts(file), random) + random.nextInt(RecordBatch.MAGIC_AT + 1));
+        }
+        return random.nextLong(size);
+    }
+
+    private static long placeToCut(Path file, RandomGenerator random) throws IOException {
+        String name = file.toString();
+        if (name.endsWith(".log") && random.nextInt(3) == 0) {
+            return pick(batchStarts(file), random);
+        }
+        long place = random.nextLong(Files.size(file));
+        if (name.endsWith("index") && random.nextBoolean()) {
+            return place - place % (name.endsWith(".index") ? OffsetIndex.ENTRY_BYTES : TimeIndex.ENTRY_BYTES);
+        }
+        return place;
+    }
+
+    private static <T> T pick(List<T> choices, RandomGenerator random) {
+        return choices.get(random.nextInt(choices.size()));
     }
 
     /** Those with records, of a partition's own directory: one that waits for its deletion has a longer name. */
@@ -197,21 +259,21 @@ public final class Disks implements AutoCloseable {
         return starts.isEmpty() ? List.of(0L) : starts;
     }
 
-    private String flip(Path segment, long position, RandomGenerator random) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+    private String flip(Path path, long position, RandomGenerator random) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             int bit = random.nextInt(Byte.SIZE);
             file.seek(position);
             int flipped = file.read() ^ (1 << bit);
             file.seek(position);
             file.write(flipped);
-            return "flipped bit " + bit + " of byte " + position + " of " + run.relativize(segment);
+            return "flipped bit " + bit + " of byte " + position + " of " + run.relativize(path);
         }
     }
 
-    private String cutTo(Path segment, long keptBytes) throws IOException {
-        long size = Files.size(segment);
-        cutOff(segment, size - keptBytes);
-        return "cut " + run.relativize(segment) + " from " + size + " to " + keptBytes + " bytes";
+    private String cutTo(Path file, long keptBytes) throws IOException {
+        long size = Files.size(file);
+        cutOff(file, size - keptBytes);
+        return "cut " + run.relativize(file) + " from " + size + " to " + keptBytes + " bytes";
     }
 
     private static List<Path> files(Path directory) throws IOException {

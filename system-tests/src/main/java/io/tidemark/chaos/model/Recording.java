@@ -36,6 +36,9 @@ public final class Recording implements AutoCloseable {
     /** Before the name of a nemesis, the history's note that its fault is over. */
     public static final String STOP = "stop-";
 
+    /** Begins the line of a log, and of an output, at which a process begins; the time of its start follows. */
+    public static final String PROCESS_START = "tidemark-chaos starts a process at ";
+
     /** A safety net: the workload paces itself to stay well below. */
     private static final long MAX_EVENTS = 5_000_000;
 
@@ -96,6 +99,22 @@ public final class Recording implements AutoCloseable {
                 STOP + fault.nemesis(),
                 fault.hosts().stream().map(Host::toString).toList());
         append(RunFolder.FAULTS, fault);
+    }
+
+    /**
+     * Marks where the next process of a host that is down begins to write. Its own first line would not do: it may be killed before
+     * that, and its clock is not the history's.
+     */
+    public void starting(Host host) {
+        // A kill may have torn the last line.
+        String mark = "\n" + PROCESS_START + nowNanos() + "\n";
+        for (Path file : List.of(folder.log(host), folder.output(host))) {
+            try {
+                Files.writeString(file, mark, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot write " + file, e);
+            }
+        }
     }
 
     /** Records the end of a process. */

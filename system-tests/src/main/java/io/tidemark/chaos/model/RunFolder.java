@@ -69,6 +69,11 @@ public record RunFolder(Path root) {
         return logs().resolve(host + ".log");
     }
 
+    /** Standard output and error of all processes of a host. */
+    public Path output(Host host) {
+        return logs().resolve(host + ".out");
+    }
+
     /** The directory under which a host keeps its data. */
     public Path data(Host host) {
         return root.resolve("data").resolve(host.toString());

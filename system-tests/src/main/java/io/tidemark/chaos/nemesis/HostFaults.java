@@ -10,11 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /** Faults of a host's process, clock and disk. */
 final class HostFaults {
     /** Below {@code log.message.timestamp.after.max.ms}, beyond which a broker rightly refuses every record. */
     private static final int MAX_JUMP_SECONDS = 3_000;
+
+    /** A broker that is cut off asks for a hand-over for most of a minute, and the round's other faults would last as long. */
+    private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
 
     private HostFaults() {}
 
@@ -68,12 +72,46 @@ final class HostFaults {
     /** Kills the brokers and alters their files; {@code damage} says what it did. */
     static Optional<ActiveFault> damage(Strike strike, BiFunction<Disks, Host, Optional<String>> damage) {
         strike.cluster().kill(strike.hosts());
+        return down(strike, alter(strike, damage));
+    }
+
+    /** As {@link #damage}, but the brokers end in any way: a start has other evidence of what its logs held after each. */
+    static Optional<ActiveFault> damageAfterAnyEnd(Strike strike, BiFunction<Disks, Host, Optional<String>> damage) {
+        List<String> details = new ArrayList<>();
+        for (Host host : strike.hosts()) {
+            details.add(end(
+                    strike.cluster().server(host),
+                    () -> strike.cluster().testbed().disks().reboot(host),
+                    strike.random()));
+        }
+        details.add(alter(strike, damage));
+        return down(strike, String.join("; ", details));
+    }
+
+    /** Holds the server down, and says how it ended. */
+    static String end(Server server, Runnable reboot, RandomGenerator random) {
+        int way = random.nextInt(3);
+        if (way == 0) {
+            server.kill().join();
+            return "SIGKILL";
+        }
+        if (!server.stopOrKill(STOP_PATIENCE)) {
+            return "SIGKILL, for a clean stop was not possible";
+        }
+        if (way == 1) {
+            return "clean stop";
+        }
+        reboot.run();
+        return "clean stop and a new boot id";
+    }
+
+    private static String alter(Strike strike, BiFunction<Disks, Host, Optional<String>> damage) {
         List<String> details = new ArrayList<>();
         for (Host host : strike.hosts()) {
             details.add(
                     damage.apply(strike.cluster().testbed().disks(), host).orElse(host + " had no records to damage"));
         }
-        return down(strike, String.join("; ", details));
+        return String.join("; ", details);
     }
 
     private static Optional<ActiveFault> down(Strike strike, String detail) {

@@ -3,9 +3,11 @@ package io.tidemark.chaos.nemesis;
 import io.tidemark.chaos.disk.DiskFault;
 import io.tidemark.chaos.model.FaultSpan.Harm;
 import io.tidemark.chaos.model.Host;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The kinds of faults (REQUIREMENTS section 3). */
@@ -27,8 +29,10 @@ public enum Nemesis {
     DISK_READ_ONLY(Family.FAILING_DISK, "the log directory becomes read-only"),
     DISK_FAILING(Family.FAILING_DISK, "forces and reads fail"),
     DISK_SLOW(Family.BROKER, "writes and forces are slow"),
-    BIT_FLIP(Family.DATA_LOSS, "kill -9, then one bit of a segment is flipped"),
-    TRUNCATE(Family.DATA_LOSS, "kill -9, then a segment is cut short"),
+    BIT_FLIP(Family.DATA_LOSS, "a kill, a stop or a reboot, then one bit of a partition's files is flipped"),
+    TRUNCATE(Family.DATA_LOSS, "a kill, a stop or a reboot, then one of a partition's files is cut short"),
+    SEGMENT_FLIP(Family.DATA_LOSS, "a bit-flip that follows a kill and is aimed at a segment"),
+    SEGMENT_CUT(Family.DATA_LOSS, "a truncate that follows a kill and is aimed at a segment"),
     SEALED_FLIP(Family.DATA_LOSS, "a bit-flip that is aimed at a record in a sealed segment"),
     SEALED_CUT(Family.DATA_LOSS, "a truncate that is aimed between two batches of a sealed segment"),
     LOST_TAIL(Family.DATA_LOSS, "a truncate that is aimed at a log's last batches, and takes them whole"),
@@ -71,9 +75,8 @@ public enum Nemesis {
 
     /** All but those that are a special case of another, for scripts. */
     public static List<Nemesis> general() {
-        return Stream.of(values())
-                .filter(each -> each != SEALED_FLIP && each != SEALED_CUT && each != LOST_TAIL)
-                .toList();
+        Set<Nemesis> special = EnumSet.of(SEGMENT_FLIP, SEGMENT_CUT, SEALED_FLIP, SEALED_CUT, LOST_TAIL);
+        return Stream.of(values()).filter(each -> !special.contains(each)).toList();
     }
 
     /** How it is aimed and mixed. */
@@ -95,7 +98,8 @@ public enum Nemesis {
     public Harm harm() {
         return switch (this) {
             case DISK_FULL, DISK_READ_ONLY, DISK_FAILING -> Harm.FAILING_DISK;
-            case BIT_FLIP, TRUNCATE, SEALED_FLIP, SEALED_CUT, LOST_TAIL -> Harm.DAMAGED_FILES;
+            case BIT_FLIP, TRUNCATE, SEGMENT_FLIP, SEGMENT_CUT, SEALED_FLIP, SEALED_CUT, LOST_TAIL ->
+                Harm.DAMAGED_FILES;
             default -> Harm.NONE;
         };
     }
@@ -120,8 +124,14 @@ public enum Nemesis {
             case DISK_READ_ONLY -> HostFaults.failDisk(strike, DiskFault.READ_ONLY);
             case DISK_FAILING -> HostFaults.failDisk(strike, DiskFault.FAILING);
             case DISK_SLOW -> HostFaults.failDisk(strike, DiskFault.SLOW);
-            case BIT_FLIP -> HostFaults.damage(strike, (disks, host) -> disks.flipBit(host, strike.random()));
-            case TRUNCATE -> HostFaults.damage(strike, (disks, host) -> disks.truncate(host, strike.random()));
+            case BIT_FLIP ->
+                HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.flipBit(host, strike.random()));
+            case TRUNCATE ->
+                HostFaults.damageAfterAnyEnd(strike, (disks, host) -> disks.truncate(host, strike.random()));
+            case SEGMENT_FLIP ->
+                HostFaults.damage(strike, (disks, host) -> disks.flipSegmentBit(host, strike.random()));
+            case SEGMENT_CUT ->
+                HostFaults.damage(strike, (disks, host) -> disks.truncateSegment(host, strike.random()));
             case SEALED_FLIP ->
                 HostFaults.damage(
                         strike, (disks, host) -> disks.flipSealedBit(host, strike.partition(), strike.random()));

@@ -4,6 +4,7 @@ import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.FaultSpan.Harm;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.ProcessExit;
+import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.Sample;
 import io.tidemark.chaos.schedule.Scenario;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 final class Expectations {
     private static final int STORAGE_FAILURE_STATUS = 3;
     private static final Pattern SEGMENT = Pattern.compile("([^/ ]+)/\\d{20}\\.log");
-    private static final Pattern PROCESS_START = Pattern.compile("Lifecycle starting foundation");
+    private static final Pattern PROCESS_START = Pattern.compile(Recording.PROCESS_START);
 
     /** The first storage failure of a process follows the news that a log diverges, and is one of that log. */
     private static final Pattern HALT_AT_CUT =
@@ -49,14 +49,7 @@ final class Expectations {
                                 .or(() -> haltsAsNewFollower(fault, processLog(folder, fault, fault.beganNanos()))));
             // In sync mode there may be nothing to take.
             case POWER_LOSS_ASYNC, BLACKOUT_ASYNC -> folder.faults().stream().map(Expectations::takesBytes);
-            case DAMAGED_REPLICA ->
-                harmful.stream()
-                        .map(fault -> isCutOut(fault, processLog(folder, fault, fault.healedNanos()))
-                                .or(() -> isNotElected(
-                                        fault,
-                                        folder.samples(),
-                                        folder.run().workload().partitions())));
-            case SILENT_DAMAGE, COMPACTED_DAMAGE ->
+            case DAMAGED_REPLICA, SILENT_DAMAGE, COMPACTED_DAMAGE ->
                 harmful.stream()
                         .flatMap(fault -> Stream.of(
                                 isPassedOver(
@@ -99,24 +92,10 @@ final class Expectations {
         return unless(cut.matcher(log).find(), fault, "never reported that it cut the damage out");
     }
 
-    /** In no later epoch does the broker lead with less than was committed before the damage. */
-    static Optional<String> isNotElected(FaultSpan fault, List<Sample> samples, List<TopicPartition> partitions) {
-        int key = damagedKey(fault, partitions);
-        int broker = fault.hosts().get(0).id();
-        long committed = highest(samples, key, fault.beganNanos(), Sample.Partition::highWatermark);
-        long epoch = highest(samples, key, fault.beganNanos(), Sample.Partition::leaderEpoch);
-        boolean passedOver = samples.stream()
-                .filter(sample -> sample.broker() == broker)
-                .flatMap(sample -> sample.partition(key).stream())
-                .filter(state -> state.leader() == broker && state.leaderEpoch() > epoch)
-                .noneMatch(state -> state.logEndOffset() >= 0 && state.logEndOffset() < committed);
-        return unless(passedOver, fault, "was elected without the records up to " + committed);
-    }
-
     /** The first leader after the damage is another broker: only from such a one can the copy be healed. */
     static Optional<String> isPassedOver(FaultSpan fault, List<Sample> samples, List<TopicPartition> partitions) {
         int key = damagedKey(fault, partitions);
-        long epoch = highest(samples, key, fault.beganNanos(), Sample.Partition::leaderEpoch);
+        long epoch = highestEpoch(samples, key, fault.beganNanos());
         boolean passedOver = samples.stream()
                 .flatMap(sample -> sample.partition(key).stream())
                 .filter(state -> state.leader() >= 0 && state.leaderEpoch() > epoch)
@@ -139,12 +118,11 @@ final class Expectations {
         return segment.find() ? segment.group(1) : "no partition";
     }
 
-    private static long highest(
-            List<Sample> samples, int key, long untilNanos, ToLongFunction<Sample.Partition> number) {
+    private static long highestEpoch(List<Sample> samples, int key, long untilNanos) {
         return samples.stream()
                 .filter(sample -> sample.timeNanos() <= untilNanos)
                 .flatMap(sample -> sample.partition(key).stream())
-                .mapToLong(number)
+                .mapToLong(Sample.Partition::leaderEpoch)
                 .reduce(-1L, Math::max);
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public enum Scenario {
     RANDOM("a random mix of all nemeses"),
     SMOKE("a random mix of kills, pauses and partitions"),
-    EACH_NEMESIS("every nemesis once and alone, to measure how long each stops writes"),
+    EACH_NEMESIS("every nemesis alone, to measure how long each stops writes"),
     BOUNCE("a leader, the controller and a follower are stopped, then killed: the others carry on"),
     PARTITIONED_FOLLOWER("a follower is cut off: the ISR shrinks, and grows again"),
     FROZEN_LEADER("three times a leader is paused until others have taken over"),
@@ -126,6 +126,8 @@ public enum Scenario {
                         NEVER_MS,
                         REBALANCE,
                         "false");
+            // The good copy is to lead for long enough that a sample sees it.
+            case DAMAGED_REPLICA -> Map.of(REBALANCE, "false");
             // No high watermark tells of the lost end, and neither a recovery nor the scrubber reads the sealed
             // segment.
             case SILENT_DAMAGE ->
@@ -158,7 +160,7 @@ public enum Scenario {
     private List<Script> script(List<Nemesis> nemeses) {
         return switch (this) {
             case RANDOM, SMOKE -> throw new IllegalStateException(this + " has no script");
-            case EACH_NEMESIS -> nemeses.stream().map(Scenario::measured).toList();
+            case EACH_NEMESIS -> nemeses.stream().flatMap(Scenario::measured).toList();
             case BOUNCE ->
                 Stream.of(Nemesis.RESTART, Nemesis.KILL)
                         .flatMap(end -> Stream.of(Target.LEADER, Target.CONTROLLER, Target.FOLLOWER)
@@ -173,7 +175,7 @@ public enum Scenario {
             case POWER_LOSS_ASYNC -> powerLosses(Target.LEADER, Target.MINORITY);
             case BLACKOUT_ASYNC -> powerLosses(Target.ALL);
             case DAMAGED_REPLICA ->
-                List.of(damagedReturnsFirst(Nemesis.BIT_FLIP), damagedReturnsFirst(Nemesis.TRUNCATE));
+                List.of(damagedReturnsFirst(Nemesis.SEGMENT_FLIP), damagedReturnsFirst(Nemesis.SEGMENT_CUT));
             case SILENT_DAMAGE ->
                 List.of(
                         damagedReturnsFirst(Nemesis.LOST_TAIL).rest(REST_MS).await(Condition.ALL_COMMIT),
@@ -204,12 +206,17 @@ public enum Scenario {
     }
 
     /** A silent fault outlasts the session and a client's timeout, or its outage would end with the heal and not the failover. */
-    private static Script measured(Nemesis nemesis) {
+    private static Stream<Script> measured(Nemesis nemesis) {
         long forMs = switch (nemesis) {
             case PAUSE, PARTITION, PARTITION_HALVES -> 15_000;
             default -> nemesis.family() == Nemesis.Family.OPERATION ? 3_000 : 9_000;
         };
-        return strike(nemesis, RandomMix.targets(nemesis).get(0)).rest(forMs);
+        Stream<Target> targets = switch (nemesis) {
+            case KILL -> Stream.of(Target.LEADER, Target.CONTROLLER, Target.MAJORITY, Target.ALL);
+            case ZOOKEEPER_KILL -> Stream.of(Target.ONE, Target.MAJORITY);
+            default -> RandomMix.targets(nemesis).stream().limit(1);
+        };
+        return targets.map(target -> strike(nemesis, target).rest(forMs));
     }
 
     private static Script leadsOn(Nemesis badDisk) {

@@ -50,6 +50,17 @@ final class AvailabilityTest {
                         "| pause | 1 | 7.00 s | 7.00 s | 0 | - | - | - |");
     }
 
+    // Fails if: the kill of one broker and that of several share a row.
+    @Test
+    void shouldTellFaultsApartByTheNumberOfHosts() {
+        FaultSpan both =
+                new FaultSpan("kill", List.of(ScriptedRun.ONE, ScriptedRun.TWO), "", 0, 1, FaultSpan.Harm.NONE);
+
+        assertThat(new Availability(List.of()).outages(List.of(fault(0, 1), both)))
+                .extracting(Outage::nemesis)
+                .containsExactly("kill", "kill of 2");
+    }
+
     private static Write write(int key, Acks acks, Phase outcome, long beganMs, long endedMs) {
         return new Write(key, acks, outcome, 1, beganMs * MS, endedMs * MS);
     }

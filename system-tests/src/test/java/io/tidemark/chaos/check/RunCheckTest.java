@@ -9,6 +9,7 @@ import static io.tidemark.chaos.model.WorkloadPlan.KEYED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.FaultSpan.Harm;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.ProcessExit;
@@ -234,7 +235,7 @@ final class RunCheckTest {
         RunVerdict verdict = run.finish();
 
         assertThat(verdict.findings()).isEmpty();
-        assertThat(verdict.totals().comparedBatches()).isEqualTo(4 + 8);
+        assertThat(verdict.totals().comparedBatches()).isEqualTo(8 * 10 + 1);
     }
 
     @Test
@@ -363,6 +364,87 @@ final class RunCheckTest {
                 run.folder.log(ONE), "10:00 " + level + " [a] the controller cannot start: cannot read /a: " + reason);
 
         assertThat(run.finish().exitCode()).isEqualTo(exitCode);
+    }
+
+    // Fails if: a gap in a compacted log, or one that all replicas have, passes.
+    @ParameterizedTest
+    @CsvSource({EVENTS + ",4", KEYED + ",4", KEYED + ",0"})
+    void shouldFindAGapBelowTheHighWatermark(String topic, long offset) throws IOException {
+        Files.delete(run.store(ONE, topic, offset, 0, "a"));
+        Files.delete(run.store(TWO, topic, offset, 0, "a"));
+
+        assertThat(illegal(run.finish(), "replica-damaged"))
+                .hasSize(2)
+                .allMatch(text -> text.endsWith("where one at " + offset + " is due"));
+    }
+
+    // Fails if: a directory that was set aside counts as the replica, or its report is not excused.
+    @Test
+    void shouldLetADamagedDirectoryBeSetAside() throws IOException {
+        run.fault("bit-flip", ONE, Harm.DAMAGED_FILES);
+        String name = "chaos-events-0.unknown-topic-stray";
+        Files.writeString(
+                Files.createDirectory(run.folder.data(ONE).resolve(name)).resolve("0.log"), "torn");
+        process(
+                "ERROR chaos-events-0/partition.metadata is damaged",
+                "ERROR chaos-events-0 does not say to which topic it belongs and was set aside as " + name);
+
+        assertThat(run.finish().exitCode()).isZero();
+    }
+
+    // Fails if: a bad disk excuses a process that ended before it or started after it, or a silent process shifts the
+    // count.
+    @Test
+    void shouldExcuseStorageErrorsOnlyInAProcessThatMetTheBadDisk() throws IOException {
+        process("ERROR IOException before");
+        process();
+        run.recording.starting(ONE);
+        run.fault("disk-full", ONE, Harm.FAILING_DISK);
+        Files.move(run.folder.log(ONE), run.folder.logs().resolve("broker-1.1.log"));
+        Files.writeString(run.folder.log(ONE), "10:00 ERROR IOException during, and torn");
+        run.recording.exited(new ProcessExit(ONE, run.recording.nowNanos(), 3, false));
+        process("ERROR IOException after");
+
+        assertThat(illegal(run.finish(), "log-error"))
+                .map(text -> text.substring(text.lastIndexOf(' ') + 1))
+                .containsExactlyInAnyOrder("before", "after");
+    }
+
+    // Fails if: the process that the heal of a read-only disk starts is taken to have met the fault.
+    @Test
+    void shouldNotExcuseTheProcessThatAHealStarts() {
+        Excuses excuses =
+                new Excuses(List.of(new FaultSpan("disk-read-only", List.of(ONE), "", 10, 20, Harm.FAILING_DISK)));
+
+        assertThat(excuses.livedOnFailingDisk(ONE, 15, 18)).isTrue();
+        assertThat(excuses.livedOnFailingDisk(ONE, 19, 99)).isFalse();
+    }
+
+    // Fails if: damage excuses what was logged before it, or only what the next process logs.
+    @ParameterizedTest
+    @CsvSource({
+        "WARN  chaos-events-0 was cut below its high watermark,committed-records-cut",
+        "ERROR chaos-events-0 is damaged,log-error"
+    })
+    void shouldLetDamageExcuseOnlyLaterProcesses(String entry, String kind) throws IOException {
+        process(entry + " before");
+        run.fault("bit-flip", ONE, Harm.DAMAGED_FILES);
+        process(entry);
+        process(entry);
+
+        assertThat(illegal(run.finish(), kind)).singleElement().asString().endsWith("before");
+    }
+
+    /** A process of the first broker starts, logs these entries and is killed. */
+    private void process(String... entries) throws IOException {
+        run.pass(1);
+        run.recording.starting(ONE);
+        for (String entry : entries) {
+            Files.writeString(run.folder.log(ONE), "10:00 " + entry + "\n", StandardOpenOption.APPEND);
+        }
+        run.pass(1);
+        run.recording.exited(new ProcessExit(ONE, run.recording.nowNanos(), 137, true));
+        run.pass(1);
     }
 
     private void promise(Promises promises) throws IOException {

@@ -20,6 +20,7 @@ import io.tidemark.history.Step;
 import io.tidemark.history.Step.Send;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Codec;
+import io.tidemark.record.Placeholder;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatchBuilder;
@@ -59,7 +60,7 @@ public final class ScriptedRun {
         producer = new RecordedClient(recording.history(), 0, 2);
         for (Host broker : List.of(ONE, TWO)) {
             for (TopicPartition partition : PLAN.partitions()) {
-                store(broker, partition, STORED_END - 1, 1, "last");
+                fill(broker, partition);
             }
             Files.writeString(folder.log(broker), "10:00 INFO  [main] Broker no ERROR here\n");
         }
@@ -122,6 +123,18 @@ public final class ScriptedRun {
         builder.tryAppend(0, StandardCharsets.UTF_8.encode("key"), StandardCharsets.UTF_8.encode(value), List.of());
         ByteBuffer batch = builder.build(ProducerStamp.NONE);
         RecordBatch.at(batch, batch.position()).assign(offset, epoch);
+        return write(broker, name, offset, batch);
+    }
+
+    /** A segment for each committed offset, so that a test can replace one. */
+    private void fill(Host broker, TopicPartition name) throws IOException {
+        for (long offset = 0; offset < STORED_END - 1; offset++) {
+            write(broker, name, offset, new Placeholder(offset, offset, 0, 0).bytes());
+        }
+        store(broker, name, STORED_END - 1, 1, "last");
+    }
+
+    private Path write(Host broker, TopicPartition name, long offset, ByteBuffer batch) throws IOException {
         byte[] bytes = new byte[batch.remaining()];
         batch.get(bytes);
         Path partition = Files.createDirectories(folder.data(broker).resolve(name.toString()));

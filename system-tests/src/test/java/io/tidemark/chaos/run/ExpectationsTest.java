@@ -2,15 +2,20 @@ package io.tidemark.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.check.ScriptedRun;
 import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.chaos.model.FaultSpan.Harm;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Sample;
+import io.tidemark.chaos.schedule.Scenario;
 import io.tidemark.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ExpectationsTest {
     private static final Host BROKER = new Host(Host.Role.BROKER, 1);
@@ -57,14 +62,20 @@ final class ExpectationsTest {
                 .isPresent();
     }
 
+    // Fails if: a copy with damage in its middle may lead because it is as long as before.
     @Test
-    void shouldLetADamagedCopyLeadOnlyWhenItIsWholeAgain() {
-        List<TopicPartition> partitions = List.of(new TopicPartition("t", 0));
+    void shouldNotLetADamagedReplicaOfFullLengthLead(@TempDir Path directory) throws IOException {
+        ScriptedRun run = new ScriptedRun(directory, ScriptedRun.SHORT);
+        run.sample(1, 1, 1, List.of(1), 5);
+        long nowNanos = run.recording.nowNanos();
+        String detail = "struck chaos-events-0/00000000000000000000.log";
+        run.recording.undone(new FaultSpan("any", List.of(BROKER), detail, nowNanos, nowNanos, Harm.DAMAGED_FILES));
+        run.pass(1);
+        run.sample(2, 1, 2, List.of(1), 5);
+        run.recording.close();
 
-        assertThat(Expectations.isNotElected(FAULT, List.of(leads(9, 1, 100), leads(21, 2, 100)), partitions))
-                .isEmpty();
-        assertThat(Expectations.isNotElected(FAULT, List.of(leads(9, 1, 100), leads(21, 2, 99)), partitions))
-                .isPresent();
+        assertThat(Expectations.unmet(Scenario.DAMAGED_REPLICA, run.folder))
+                .anyMatch(complaint -> complaint.contains("was not passed over"));
     }
 
     @Test

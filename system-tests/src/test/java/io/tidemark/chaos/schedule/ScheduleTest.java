@@ -88,6 +88,15 @@ final class ScheduleTest {
                 .hasMessageContaining("needs --disks injected");
     }
 
+    // Fails if: only the first target of a kill is measured.
+    @Test
+    void shouldMeasureKillsOfTheControllerAndOfMajorities() {
+        assertThat(tenMinutes(Scenario.EACH_NEMESIS, 1).rounds())
+                .flatMap(Round::faults)
+                .map(fault -> fault.nemesis() + " " + fault.target())
+                .contains("kill LEADER", "kill CONTROLLER", "kill MAJORITY", "kill ALL", "zookeeper-kill MAJORITY");
+    }
+
     private static Stream<Round> mixedRounds() {
         return IntStream.range(0, SEEDS).boxed().flatMap(seed -> tenMinutes(Scenario.RANDOM, seed).rounds().stream());
     }
