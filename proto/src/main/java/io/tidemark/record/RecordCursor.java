@@ -40,6 +40,7 @@ final class RecordCursor implements AutoCloseable {
     private final int lastOffsetDelta;
     private final long baseTimestampMs;
     private final RecordInput input;
+    private final RecordGlance glance;
 
     /** Records whose first byte has been read. */
     private int begun;
@@ -61,6 +62,7 @@ final class RecordCursor implements AutoCloseable {
         if (count < 0 || count > limits.maxRecords()) {
             throw new InvalidBatchException(batch + ": the record count must be from 0 to " + limits.maxRecords());
         }
+        this.glance = new RecordGlance(limits.maxRecordBytes());
         this.input = RecordInput.of(batch, window, limits.maxDecompressedBytes());
     }
 
@@ -144,11 +146,23 @@ final class RecordCursor implements AutoCloseable {
     }
 
     private void skip() {
-        begin();
-        if (skipField("key") < 0 && firstWithoutKey < 0) {
+        if (input.pass(glance)) {
+            begun++;
+            noteTimestamp(glance.timestampDelta());
+            noteOffset(glance.offsetDelta());
+            noteKey(glance.hasKey());
+            finishIfLast();
+        } else {
+            begin();
+            noteKey(skipField("key") >= 0);
+            skipBehindKey();
+        }
+    }
+
+    private void noteKey(boolean hasKey) {
+        if (!hasKey && firstWithoutKey < 0) {
             firstWithoutKey = begun - 1;
         }
-        skipBehindKey();
     }
 
     private void skipBehindKey() {
@@ -168,18 +182,25 @@ final class RecordCursor implements AutoCloseable {
         }
         endOfRecord = input.consumedBytes() + size;
         input.readByte();
-        timestampMs = timestamp(input.readVarlong());
+        noteTimestamp(input.readVarlong());
+        noteOffset(input.readVarint());
+        if (input.consumedBytes() > endOfRecord) {
+            throw new InvalidBatchException("length " + size + " is too small");
+        }
+    }
+
+    private void noteTimestamp(long delta) {
+        timestampMs = timestamp(delta);
         largestTimestampMs = Math.max(largestTimestampMs, timestampMs);
         smallestTimestampMs = Math.min(smallestTimestampMs, timestampMs);
-        int delta = input.readVarint();
+    }
+
+    private void noteOffset(int delta) {
         if (delta <= offsetDelta || delta > lastOffsetDelta) {
             throw new InvalidBatchException("offset delta " + delta + " must be above " + offsetDelta
                     + " and at most the batch's last, " + lastOffsetDelta);
         }
         offsetDelta = delta;
-        if (input.consumedBytes() > endOfRecord) {
-            throw new InvalidBatchException("length " + size + " is too small");
-        }
     }
 
     private long timestamp(long delta) {
@@ -196,6 +217,10 @@ final class RecordCursor implements AutoCloseable {
             throw new InvalidBatchException("its fields end " + (input.consumedBytes() - endOfRecord)
                     + " bytes behind the end that its length gives");
         }
+        finishIfLast();
+    }
+
+    private void finishIfLast() {
         if (!hasNext()) {
             finish();
         }

@@ -137,6 +137,11 @@ final class RecordInput implements AutoCloseable {
         }
     }
 
+    /** Passes the next record if it is at hand and {@code glance} takes it; else nothing is read. */
+    boolean pass(RecordGlance glance) {
+        return glance.pass(window);
+    }
+
     private static InvalidBatchException cutOff(int size) {
         return new InvalidBatchException("the records end where " + size + " more bytes were announced");
     }
