@@ -9,14 +9,11 @@ import java.nio.file.Path;
 /** An open file of the default file system. */
 final class DiskHandle implements FileHandle {
     /**
-     * What is read to the heap at once. The JDK puts a direct buffer of that size in between, which it
-     * keeps for the thread: one that is small stays in the processor's cache, and memory outside the heap does not grow with the
-     * largest read or write.
+     * What moves between heap and file at once. The JDK puts a direct buffer of that size in between, which it keeps for the
+     * thread, so memory outside the heap does not grow with the largest read or write. Smaller pieces cost: reads in system
+     * calls, writes in the size of the folios that the page cache takes for them.
      */
-    private static final int READ_PIECE_BYTES = 64 * 1024;
-
-    /** The same for writes, but larger: the size of a write bounds the folios that the page cache takes for it. */
-    private static final int WRITE_PIECE_BYTES = 1024 * 1024;
+    private static final int PIECE_BYTES = 1024 * 1024;
 
     private final Path path;
     private final FileChannel channel;
@@ -56,7 +53,7 @@ final class DiskHandle implements FileHandle {
     }
 
     private int writeSome(ByteBuffer source) throws IOException {
-        int limit = limitToPiece(source, WRITE_PIECE_BYTES);
+        int limit = limitToPiece(source);
         try {
             return progress(channel.write(source));
         } finally {
@@ -72,10 +69,10 @@ final class DiskHandle implements FileHandle {
     }
 
     /** Returns the limit that the buffer had. */
-    private static int limitToPiece(ByteBuffer buffer, int pieceBytes) {
+    private static int limitToPiece(ByteBuffer buffer) {
         int limit = buffer.limit();
         if (!buffer.isDirect()) {
-            buffer.limit(buffer.position() + Math.min(buffer.remaining(), pieceBytes));
+            buffer.limit(buffer.position() + Math.min(buffer.remaining(), PIECE_BYTES));
         }
         return limit;
     }
@@ -98,7 +95,7 @@ final class DiskHandle implements FileHandle {
     }
 
     private int readSome(ByteBuffer target, long position) throws IOException {
-        int limit = limitToPiece(target, READ_PIECE_BYTES);
+        int limit = limitToPiece(target);
         try {
             return channel.read(target, position);
         } finally {

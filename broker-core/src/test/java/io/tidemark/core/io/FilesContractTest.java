@@ -59,17 +59,17 @@ abstract class FilesContractTest {
     @ValueSource(booleans = {false, true})
     void shouldAppendALargeBufferFromWhereItStandsToItsLimit(boolean direct) throws IOException {
         // given
-        byte[] content = new byte[1_000_000];
+        byte[] content = new byte[3_000_000];
         new Random(6).nextBytes(content);
         ByteBuffer source = direct ? ByteBuffer.allocateDirect(content.length) : ByteBuffer.allocate(content.length);
-        source.put(0, content).position(7).limit(700_007);
+        source.put(0, content).position(7).limit(2_700_007);
         try (FileHandle handle = files.openForAppend(path("a"))) {
             // when
             handle.append(source, bytes("end"));
 
             // then
-            assertThat(List.of(source.position(), source.limit())).containsOnly(700_007);
-            ByteBuffer all = ByteBuffer.wrap(content, 7, 700_003).put(700_007, bytes("end"), 0, 3);
+            assertThat(List.of(source.position(), source.limit())).containsOnly(2_700_007);
+            ByteBuffer all = ByteBuffer.wrap(content, 7, 2_700_003).put(2_700_007, bytes("end"), 0, 3);
             assertThat(ByteBuffer.wrap(handle.content(content.length))).isEqualTo(all);
         }
     }
@@ -79,22 +79,22 @@ abstract class FilesContractTest {
     @ValueSource(booleans = {false, true})
     void shouldFillALargeBufferFromWhereItStandsToItsLimit(boolean direct) throws IOException {
         // given
-        byte[] content = new byte[1_000_000];
+        byte[] content = new byte[3_000_000];
         new Random(5).nextBytes(content);
         try (FileHandle handle = files.openForAppend(path("a"))) {
             handle.append(ByteBuffer.wrap(content));
-            ByteBuffer target = direct ? ByteBuffer.allocateDirect(900_000) : ByteBuffer.allocate(900_000);
-            target.position(7).limit(700_007);
+            ByteBuffer target = direct ? ByteBuffer.allocateDirect(2_900_000) : ByteBuffer.allocate(2_900_000);
+            target.position(7).limit(2_700_007);
 
             // when
             int count = handle.read(target, 200_001);
 
             // then
-            assertThat(count).isEqualTo(700_000);
+            assertThat(count).isEqualTo(2_700_000);
             assertThat(target.remaining()).isZero();
-            assertThat(target.limit()).isEqualTo(700_007);
-            assertThat(target.slice(7, count)).isEqualTo(ByteBuffer.wrap(content, 200_001, 700_000));
-            assertThat(handle.read(target.clear(), 500_000)).isEqualTo(500_000);
+            assertThat(target.limit()).isEqualTo(2_700_007);
+            assertThat(target.slice(7, count)).isEqualTo(ByteBuffer.wrap(content, 200_001, 2_700_000));
+            assertThat(handle.read(target.clear(), 500_000)).isEqualTo(2_500_000);
         }
     }
 

@@ -6,24 +6,25 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A part of a file that comes to the heap piece by piece, as it is asked for: who checks the bytes of a long read on the way finds
- * them in the processor's cache. For one thread.
+ * A part of a file that comes to the heap piece by piece, as it is asked for: a read that stops early leaves the rest
+ * uncopied. For one thread.
  */
 final class PiecewiseRead {
-    private static final int PIECE_BYTES = 64 * 1024;
-
     private final FileHandle file;
     private final int start;
+    private final int pieceBytes;
     private final ByteBuffer target;
     private final ByteBuffer bytes;
 
     /**
      * @param start position in the file
      * @param sizeBytes from there on, all of which are published
+     * @param pieceBytes what is read at once, at least
      */
-    PiecewiseRead(FileHandle file, int start, int sizeBytes) {
+    PiecewiseRead(FileHandle file, int start, int sizeBytes, int pieceBytes) {
         this.file = file;
         this.start = start;
+        this.pieceBytes = pieceBytes;
         this.bytes = ByteBuffer.allocate(sizeBytes);
         this.target = bytes.duplicate();
     }
@@ -45,7 +46,7 @@ final class PiecewiseRead {
     ByteBuffer upTo(int neededBytes) throws IOException {
         int have = target.position();
         if (have < neededBytes) {
-            target.limit(Math.min(bytes.limit(), Math.max(neededBytes, have + PIECE_BYTES)));
+            target.limit(Math.min(bytes.limit(), Math.max(neededBytes, have + pieceBytes)));
             file.read(target, start + have);
             if (target.hasRemaining()) {
                 throw new InvalidBatchException("the file ends at " + (start + target.position()) + ", published are "

@@ -24,6 +24,8 @@ final class SegmentReader {
 
     private static final int MAX_LEAD_BYTES = 64 * 1024;
     private static final int LOCATE_WINDOW_BYTES = 4 * 1024;
+    private static final int SMALL_PIECE_BYTES = 64 * 1024;
+    private static final int LARGE_PIECE_BYTES = 1024 * 1024;
 
     private final FileHandle file;
     private final long base;
@@ -77,7 +79,8 @@ final class SegmentReader {
             leadEnd = start;
         }
         long wanted = Math.max(RecordBatch.HEADER_BYTES, (long) leadEnd - start + request.maxBytes());
-        PiecewiseRead bytes = new PiecewiseRead(file, start, (int) Math.min(wanted, request.availableBytes() - start));
+        int sizeBytes = (int) Math.min(wanted, request.availableBytes() - start);
+        PiecewiseRead bytes = new PiecewiseRead(file, start, sizeBytes, pieceBytes());
         int first = firstIn(bytes, start == hint.position() ? hint.lastOffset() : OffsetIndex.Hint.NO_ENTRY);
         if (first < 0) {
             // The header of the target does not lie in the copy: seldom, and only when maxBytes is tiny.
@@ -85,6 +88,11 @@ final class SegmentReader {
             return found == SegmentRead.NOT_HERE ? SegmentRead.none() : firstBatchAlone(found);
         }
         return first == bytes.sizeBytes() ? SegmentRead.none() : cut(bytes, first);
+    }
+
+    /** Large pieces are faster, unless the read may meet its bound in this segment: what lies behind is copied in vain. */
+    private int pieceBytes() {
+        return request.boundOffset() < request.checks().upperOffset() ? SMALL_PIECE_BYTES : LARGE_PIECE_BYTES;
     }
 
     /** As {@link #locate}. Mostly the index points to the batch in front of the target, and the next entry to the target. */

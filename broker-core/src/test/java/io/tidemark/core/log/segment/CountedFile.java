@@ -19,6 +19,10 @@ final class CountedFile implements FileHandle {
         this.content = content;
     }
 
+    int reads() {
+        return reads;
+    }
+
     long readBytes() {
         return readBytes;
     }
