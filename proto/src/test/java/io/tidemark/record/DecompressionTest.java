@@ -78,12 +78,15 @@ final class DecompressionTest {
         byte[] lyingKey = RawBatch.withLength(200 * MEBIBYTE, claims.flip());
         for (byte[] lie : List.of(record, lyingKey)) {
             ByteBuffer bytes = RawBatch.of(codec, 1, lie);
-            // when
-            long before = Allocations.ofThisThreadBytes();
-            // then
-            assertThatExceptionOfType(InvalidBatchException.class)
+            Runnable refusal = () -> assertThatExceptionOfType(InvalidBatchException.class)
                     .isThrownBy(
                             () -> RecordBatch.at(bytes, 0).records().iterator().next());
+            // Loading classes allocates too.
+            refusal.run();
+            // when
+            long before = Allocations.ofThisThreadBytes();
+            refusal.run();
+            // then
             assertThat(Allocations.ofThisThreadBytes() - before).isLessThan(MEBIBYTE);
         }
     }
