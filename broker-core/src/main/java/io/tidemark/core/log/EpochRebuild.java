@@ -20,6 +20,9 @@ final class EpochRebuild {
     private LeaderEpochHistory epochs = LeaderEpochHistory.EMPTY;
     private long behind;
 
+    /** The history without the epoch that the last batch began; the same if it began none. */
+    private LeaderEpochHistory beforeLast = epochs;
+
     private EpochRebuild(long startOffset) {
         this.behind = startOffset;
     }
@@ -41,9 +44,24 @@ final class EpochRebuild {
             RecordBatch batch = scan.header();
             behind = isBehindDamage && scan.position() > 0 ? batch.baseOffset() : behind;
             isBehindDamage = false;
-            epochs = epochs.assign(batch.partitionLeaderEpoch(), behind);
+            note(batch.partitionLeaderEpoch());
             behind = batch.nextOffset();
         }
         return true;
+    }
+
+    /**
+     * An epoch that falls has a flipped bit, or the one in front has. The history contradicts one of the two then, which makes that
+     * batch a damage, and no other.
+     */
+    private void note(int epoch) {
+        boolean isPossible = epoch >= Math.max(0, beforeLast.latest());
+        if (isPossible && epoch < epochs.latest()) {
+            epochs = beforeLast;
+        }
+        beforeLast = epochs;
+        if (isPossible) {
+            epochs = epochs.assign(epoch, behind);
+        }
     }
 }

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * crc: 742c2b66           {@link TextChecksum} of the lines before
  * </pre>
  *
- * <p>Batch headers are the truth: a file that is damaged or has no checksum is reported, ignored, and written anew after the history was rebuilt from
- * them. One writer at a time.
+ * <p>A file that is damaged or has no checksum is reported, ignored, and written anew after the history was rebuilt from the
+ * batch headers. One writer at a time.
  */
 public final class LeaderEpochCheckpoint {
     /** Name of the file. */

@@ -285,7 +285,7 @@ final class LogLoader {
         return new LogView(Segments.of(List.of(active)), end, start.startOffset(), LeaderEpochHistory.EMPTY);
     }
 
-    /** Headers are the truth: a history that does not know the last batch's epoch, or more than the log has, is made anew. */
+    /** A history that does not know the last batch's epoch, or more than the log has, is made anew. */
     private LogView withTrueEpochs(LogView view, int lastEpoch) throws IOException {
         long endOffset = view.end().offset();
         LeaderEpochHistory epochs = view.epochs().truncatedFromEnd(endOffset);

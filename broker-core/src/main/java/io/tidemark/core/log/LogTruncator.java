@@ -1,8 +1,10 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.log.segment.BatchScan;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentRead;
 import io.tidemark.core.log.segment.Segments;
+import io.tidemark.core.runtime.Invariant;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.Placeholder;
@@ -96,16 +98,11 @@ final class LogTruncator {
             if (!found.isHere()) {
                 return new Cut(segment, view.publishedBytes(segment), offset);
             }
-            return segment.scan(found.position(), scan -> {
-                RecordBatch batch = scan.next() ? scan.header() : null;
-                long base = batch == null ? offset : Math.min(batch.baseOffset(), offset);
-                long endOffset = Math.max(base, view.startOffset());
-                Optional<Placeholder> rest = Optional.ofNullable(batch)
-                        .flatMap(Placeholder::in)
-                        .filter(straddling -> endOffset < offset)
-                        .map(straddling -> straddling.from(endOffset).through(offset - 1));
-                return new Cut(segment, found.position(), endOffset, rest);
-            });
+            return segment.scan(
+                    found.position(),
+                    scan -> scan.next()
+                            ? cutOf(view, segment, scan, offset)
+                            : new Cut(segment, found.position(), offset));
         } catch (InvalidBatchException e) {
             // Known from now on, a damage is in nobody's way.
             if (!state.view().equals(view) || examiner.learn(view, segment, offset, state.truncations())) {
@@ -115,6 +112,16 @@ final class LogTruncator {
         } catch (IOException e) {
             throw state.fenceUnlocked("truncate", e);
         }
+    }
+
+    /** In front of the batch that the scan is at, which holds the offset or follows it. */
+    private static Cut cutOf(LogView view, Segment segment, BatchScan scan, long offset) {
+        RecordBatch batch = scan.header();
+        long endOffset = Math.max(Math.min(batch.baseOffset(), offset), view.startOffset());
+        Optional<Placeholder> rest = endOffset < offset
+                ? Placeholder.in(batch).map(whole -> whole.from(endOffset).through(offset - 1))
+                : Optional.empty();
+        return new Cut(segment, scan.position(), endOffset, rest);
     }
 
     /** Cuts, unless something was published since {@code view}. */
@@ -135,8 +142,7 @@ final class LogTruncator {
             }
             parts.forcer.onTruncated(state.view().end());
             if (cut.rest().isPresent()) {
-                Placeholder rest = cut.rest().get();
-                parts.appender.asFollower(rest.bytes(), rest.leaderEpoch());
+                appendAgain(cut.rest().get());
             }
             parts.epochWriter.onChanged();
             return Optional.of(state.view().end());
@@ -145,6 +151,11 @@ final class LogTruncator {
         } finally {
             state.unlock();
         }
+    }
+
+    private void appendAgain(Placeholder rest) throws IOException {
+        AppendResult result = parts.appender.asFollower(rest.bytes(), rest.leaderEpoch());
+        Invariant.check(result instanceof AppendResult.Appended, () -> rest + " was not appended: " + result);
     }
 
     private void lowerRecorded(long offset) {

@@ -68,7 +68,7 @@ final class PartitionDirectories {
                     metadata.get().topicId(),
                     path,
                     metadata.get().denseFrom()));
-        } else if (partition.topic().startsWith(".")) {
+        } else if (partition.topic().startsWith(".") && !io.exists(path.resolve(PartitionMetadataFile.FILE_NAME))) {
             // A topic may be called so, but so may what desktops and file systems leave at the root of a disk.
             LOG.warn("{} does not say that it is a partition's directory and is left alone", path);
         } else if (holdsAnything(path)) {

@@ -8,9 +8,12 @@ import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.LeaderEpochs.EpochStart;
+import io.tidemark.core.log.segment.SegmentFiles;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The epochs of logs whose batches do not tell all: compaction has taken some, or they are damaged. */
 final class CompactedEpochsTest {
@@ -122,6 +125,31 @@ final class CompactedEpochsTest {
         // then
         assertThat(epochs().entries())
                 .containsExactly(new EpochStart(0, 0), new EpochStart(1, 2), new EpochStart(2, 6));
+    }
+
+    // Fails if: EpochRebuild.note assigns every epoch
+    @ParameterizedTest
+    @CsvSource({"1, 4", "2, 7"})
+    void shouldNotLetOneFlippedEpochRewriteTheHistory(int mask, int flippedTo) throws Exception {
+        // given: offset 0 of epoch 0, 1-8 of epoch 5
+        SegmentedLog log = rig.log();
+        for (int i = 0; i < 9; i++) {
+            int epoch = i == 0 ? 0 : 5;
+            log.becomeLeader(epoch);
+            append(log, epoch, Batches.ofSize(BATCH_BYTES));
+        }
+        rig.directories.closeCleanly();
+        loseEpochFile();
+        FileBytes.flip(disk, new SegmentFiles(rig.partitionDirectory(), 3).log(), BATCH_BYTES + 15, mask);
+
+        // when
+        rig.start();
+
+        // then
+        assertThat(epochs().entries())
+                .as("with offset 4 in epoch %d", flippedTo)
+                .containsExactly(new EpochStart(0, 0), new EpochStart(5, 1));
+        assertThat(LogRig.ask(rig.log(), 4)).isInstanceOf(ReadResult.Corrupt.class);
     }
 
     private void flip(long base, int batch) throws Exception {

@@ -188,4 +188,18 @@ final class HostileNamesTest {
                 .satisfies(found -> assertThat(outline(found)).containsExactly("0-2@0"));
         assertThat(rig.io.list(LogRig.DIRECTORY)).contains(".Trash-1000");
     }
+
+    // Fails if: PartitionDirectories takes a damaged directory whose name begins with a dot for a stranger's
+    @Test
+    void shouldSetAsideADamagedLogOfATopicThatBeginsWithADot() throws Exception {
+        TopicPartition partition = new TopicPartition(".orders", 0);
+        Log log = rig.directories.open(partition, LogRig.TOPIC_ID, rig.config);
+        log.becomeLeader(0);
+        append(log, 0, Batches.ofCount(3));
+        rig.disk.corrupt(LogRig.DIRECTORY.resolve(".orders-0").resolve(PartitionMetadataFile.FILE_NAME), 0, 1);
+
+        rig.crash();
+
+        assertThat(rig.io.list(LogRig.DIRECTORY)).contains(".orders-0.unknown-topic-stray");
+    }
 }

@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Compares the epoch file of a partition with the headers of its batches, which are the truth (DESIGN section 3). */
+/** Compares the epoch file of a partition with the headers of its batches (decision 0007). */
 final class EpochCheck implements CrossCheck {
     private static final String NEXT =
-            "batch headers are the truth: the next start rebuilds the file from them; of a running"
-                    + " broker the file follows within a second";
+            "at the end of a log the file may lag, and a running broker or the next start brings it up to date; further in"
+                    + " front a batch is damaged: compare with another replica";
     private static final int NONE = -1;
 
     private final FewFindings findings;

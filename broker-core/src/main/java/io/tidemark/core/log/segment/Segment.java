@@ -187,7 +187,7 @@ public final class Segment {
         return indexes.hasUnreadTimes();
     }
 
-    /** The largest timestamp of its first batch, from which its age counts; -1 if there is none. */
+    /** The {@link RecordBatch#ageTimestampMs()} of its first batch; -1 if there is none. */
     public long firstTimestampMs() throws IOException {
         Long known = firstTimestampMs;
         if (known == null) {

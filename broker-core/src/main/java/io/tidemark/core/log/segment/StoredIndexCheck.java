@@ -3,7 +3,7 @@ package io.tidemark.core.log.segment;
 import io.tidemark.record.Placeholder;
 import java.io.IOException;
 
-/** Looks whether the indexes of a segment that was opened match its batches (S8): by their last entries, with a read or two. */
+/** Looks whether the indexes of a segment that was opened or cut match its batches (S8): by their last entries, with a read or two. */
 final class StoredIndexCheck {
     private final Segment segment;
     private final SegmentIndexes indexes;
@@ -20,7 +20,7 @@ final class StoredIndexCheck {
 
     /**
      * Whether the batch that the entry promises is there, and neither it nor one behind it is later than the time index says: that
-     * is how a time index shows that has lost its last entries.
+     * is how a time index shows that it has lost its last entries.
      */
     private boolean isRight(OffsetIndex.Hint entry) throws IOException {
         long largestMs = indexes.largest().timestampMs();

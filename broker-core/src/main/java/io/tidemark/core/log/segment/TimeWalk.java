@@ -66,8 +66,8 @@ final class TimeWalk {
         if (scan.fault() != null) {
             throw new InvalidBatchException(scan.fault() + " at position " + scan.end());
         }
-        requireChecked(isChecked, start);
-        return TimeRead.NOT_HERE;
+        // The entry is damaged, or names a batch that is not published yet.
+        return isChecked ? TimeRead.NOT_HERE : run(SegmentIndexes.TimeStart.FRONT);
     }
 
     private static void requireChecked(boolean isChecked, SegmentIndexes.TimeStart start) {

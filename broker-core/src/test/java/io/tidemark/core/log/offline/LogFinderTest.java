@@ -74,7 +74,7 @@ final class LogFinderTest {
     // Fails if: LogFinder.mayHold takes a batch without records
     @Test
     void shouldFindTheNextOneOfAnOffsetThatWasCleanedAway() throws IOException {
-        rig.append(file(4, ".log"), new Placeholder(6, 49, 4, 1_000).bytes());
+        rig.append(file(4, ".log"), new Placeholder(6, 49, 4, 1_000).bytes().array());
         rig.append(file(4, ".log"), keyed(50, "k", 5_000));
 
         FoundRecord found = find(new Sought.AtOffset(20)).orElseThrow();
