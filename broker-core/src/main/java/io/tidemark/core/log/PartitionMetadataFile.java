@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Written first, and durable with the force of the directory that follows the first segment: before any record.
  */
-final class PartitionMetadataFile {
+public final class PartitionMetadataFile {
     static final String FILE_NAME = "partition.metadata";
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMetadataFile.class);
@@ -41,7 +41,7 @@ final class PartitionMetadataFile {
     /** What the file says; {@code denseFrom} may be {@link GapBound#UNKNOWN}. */
     record Content(TopicId topicId, long denseFrom) {}
 
-    PartitionMetadataFile(Files io, Path partitionDirectory) {
+    public PartitionMetadataFile(Files io, Path partitionDirectory) {
         this.file = new AtomicFile(io, partitionDirectory, FILE_NAME);
     }
 
@@ -54,6 +54,11 @@ final class PartitionMetadataFile {
     /** Empty if the file is missing or says something else. */
     Optional<Content> read() {
         return file.read().flatMap(this::parse);
+    }
+
+    /** The offset above which no gap of the log ends; {@link Long#MAX_VALUE} if the file does not say. */
+    public long denseFrom() {
+        return read().map(Content::denseFrom).orElse(GapBound.UNKNOWN);
     }
 
     private static String lineOf(long denseFrom) {

@@ -1,6 +1,7 @@
 package io.tidemark.core.log.offline;
 
 import io.tidemark.core.log.LeaderEpochCheckpoint;
+import io.tidemark.core.log.PartitionMetadataFile;
 import io.tidemark.core.log.offline.SegmentCheck.Extent;
 import io.tidemark.core.log.offline.SegmentCheck.Place;
 import io.tidemark.core.log.segment.SegmentFiles;
@@ -35,6 +36,7 @@ final class PartitionCheck {
         NavigableSet<Long> bases = OfflineTarget.bases(run.io(), directory);
         tellOrphans(directory, bases);
         List<CrossCheck> epochs = epochCheck(directory);
+        long denseFrom = denseFrom(directory);
         Extent extent = new Extent(0, NO_EPOCH);
         for (long base : bases) {
             SegmentFiles files = new SegmentFiles(directory, base);
@@ -45,11 +47,10 @@ final class PartitionCheck {
                         "the broker refuses to start with it: one of the two is stale; compare both with another replica"
                                 + " and move the stale one out of the directory"));
             } else if (base > extent.nextOffset() && base != bases.first()) {
-                run.cannotKnow("whether a gap between two segments is a natural one: " + files.log() + " begins "
-                        + (base - extent.nextOffset()) + " offsets behind the segment before");
+                tellGap(files, extent.nextOffset(), denseFrom);
             }
-            Place place =
-                    new Place(base, Math.max(base, extent.nextOffset()), extent.lastEpoch(), base == bases.last());
+            Place place = new Place(
+                    base, Math.max(base, extent.nextOffset()), extent.lastEpoch(), base == bases.last(), denseFrom);
             extent = segment(files.log(), OptionalLong.of(base), place, epochs);
         }
         long end = extent.nextOffset();
@@ -66,7 +67,22 @@ final class PartitionCheck {
         run.cannotKnow("whether the file agrees with the partition's epochs and other segments: it was looked at alone;"
                 + " verify the directory for that");
         long first = base.orElse(0);
-        segment(log, base, new Place(first, first, NO_EPOCH, true), List.of());
+        segment(log, base, new Place(first, first, NO_EPOCH, true, Long.MAX_VALUE), List.of());
+    }
+
+    /** In the middle of a cleaner's swap some offsets are in a file that is no segment yet. */
+    private long denseFrom(Path directory) throws IOException {
+        boolean isSwapping = run.io().list(directory).stream().anyMatch(name -> name.endsWith(".swap"));
+        return isSwapping ? Long.MAX_VALUE : new PartitionMetadataFile(run.io(), directory).denseFrom();
+    }
+
+    private void tellGap(SegmentFiles behind, long from, long denseFrom) {
+        if (behind.base() > denseFrom) {
+            run.found(Finding.ofFile(behind.log(), SegmentCheck.missing(from, behind.base()), SegmentCheck.DAMAGED));
+        } else {
+            run.cannotKnow("whether a gap between two segments is a natural one: " + behind.log() + " begins "
+                    + (behind.base() - from) + " offsets behind the segment before");
+        }
     }
 
     private Extent segment(Path log, OptionalLong base, Place place, List<CrossCheck> epochs) throws IOException {

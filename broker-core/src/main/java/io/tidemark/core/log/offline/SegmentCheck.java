@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the batches of one segment: frame, CRC, offsets that rise and belong into it, epochs that do not fall, and, if asked,
+ * Checks the batches of one segment: frame, CRC, offsets that rise without a false gap and belong into it, epochs that do not fall, and, if asked,
  * records that decode. Other files of the segment are compared on the way.
  */
 final class SegmentCheck {
-    private static final String DAMAGED =
+    static final String DAMAGED =
             "verify the same partition on another replica; if that is whole, stop this broker, move"
                     + " the partition's directory aside and start it: the partition is copied again";
     private static final String TORN =
@@ -33,8 +33,9 @@ final class SegmentCheck {
      * @param nextOffset behind the last batch of the segment before; {@code base} if there is none
      * @param lastEpoch of the last batch of the segments before; -1 if there is none
      * @param isLast whether it may still be appended to
+     * @param denseFrom a gap that ends above this is damage; {@link Long#MAX_VALUE} if nobody knows
      */
-    record Place(long base, long nextOffset, int lastEpoch, boolean isLast) {}
+    record Place(long base, long nextOffset, int lastEpoch, boolean isLast, long denseFrom) {}
 
     /**
      * How a segment ends.
@@ -97,12 +98,19 @@ final class SegmentCheck {
         if (batch.baseOffset() < nextOffset) {
             return "the batch begins at or below offset " + (nextOffset - 1) + ", which the log has already";
         }
+        if (batch.baseOffset() > Math.max(nextOffset, place.denseFrom())) {
+            return missing(nextOffset, batch.baseOffset());
+        }
         if (batch.leaderEpoch() < lastEpoch) {
             return "the leader epoch falls from " + lastEpoch + " to " + batch.leaderEpoch();
         }
         long offsets = batch.lastOffset() - batch.baseOffset() + 1;
         boolean isCountPossible = batch.recordCount() >= 0 && batch.recordCount() <= offsets;
         return isCountPossible ? null : batch.recordCount() + " records are said to be in " + offsets + " offsets";
+    }
+
+    static String missing(long from, long until) {
+        return "offsets " + from + " to " + (until - 1) + " are missing in front of it, and the log has no gap there";
     }
 
     private void decode(LogFileReader reader, StoredBatch batch) throws IOException {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
@@ -117,6 +118,42 @@ final class LogVerifierTest {
                 .extracting(Finding::what)
                 .anySatisfy(what -> assertThat(what).contains("epoch falls from 4 to 3"))
                 .anySatisfy(what -> assertThat(what).contains("9 records are said to be in 1 offsets"));
+    }
+
+    // Fails if: PartitionCheck.tellGap does not compare the gap with the bound
+    @Test
+    void shouldFindASegmentThatIsGoneUnlessTheCleanerIsReplacingIt() throws IOException {
+        // given
+        for (String suffix : List.of(".log", ".index", ".timeindex")) {
+            rig.disk.delete(file(2, suffix));
+        }
+
+        // when / then
+        rig.verify(PARTITION);
+        assertThat(rig.findings).anySatisfy(finding -> {
+            assertThat(finding.file()).isEqualTo(file(4, ".log"));
+            assertThat(finding.what()).startsWith("offsets 2 to 3 are missing");
+        });
+
+        // when / then
+        rig.findings.clear();
+        rig.write(file(2, ".log.00000000000000000004.swap"), "");
+        rig.verify(PARTITION);
+        assertThat(rig.findings).noneMatch(finding -> finding.what().contains("missing"));
+    }
+
+    // Fails if: SegmentCheck.faultOfHeader does not compare a gap with the bound
+    @Test
+    void shouldFindAGapInsideASegment() throws IOException {
+        // given
+        rig.append(file(4, ".log"), Batches.at(9, 4, Batches.ofCount(1)).array());
+
+        // when
+        rig.verify(PARTITION);
+
+        // then
+        assertThat(only().position()).isEqualTo(2 * BATCH_BYTES);
+        assertThat(only().what()).startsWith("offsets 6 to 8 are missing");
     }
 
     @Test
