@@ -198,9 +198,8 @@ public final class ClusterClient {
             failures = 0;
             lockout = null;
             lastProblem = "";
-            Metadata before = metadata;
-            metadata = withoutStrangers(before.merge(told));
-            reconnectToNew(before);
+            metadata = withoutStrangers(metadata.merge(told));
+            reconnectToListed();
             connections.keepOnly(candidates());
             timer = loop.schedule(settings.maxAge(), this::refresh);
         } else {
@@ -234,13 +233,9 @@ public final class ClusterClient {
         return kept;
     }
 
-    /** A bootstrap address keeps its connection while its broker is away, and its pauses with it. */
-    private void reconnectToNew(Metadata before) {
-        metadata.brokers().forEach((id, broker) -> {
-            if (!broker.equals(before.brokers().get(id))) {
-                connections.reconnect(broker.client());
-            }
-        });
+    /** Also to those that were listed before: a broker may have gone and come back between two answers. */
+    private void reconnectToListed() {
+        metadata.brokers().values().forEach(broker -> connections.reconnect(broker.client()));
     }
 
     private List<Endpoint> candidates() {

@@ -34,9 +34,40 @@ final class ClusterClientTest {
         refresh();
 
         // then
-        assertThat(brokers.takeReconnected()).containsExactly(2);
+        assertThat(brokers.takeReconnected()).contains(2);
+    }
+
+    // Fails if: only brokers whose entry differs from the metadata before are tried at once
+    @Test
+    void shouldTryABrokerAtOnceThatCameBackBetweenTwoAnswers() {
+        // given
         refresh();
-        assertThat(brokers.takeReconnected()).as("nothing new").isEmpty();
+        refresh();
+        brokers.takeReconnected();
+
+        // when
+        brokers.leave(2);
+        brokers.comeBack(2);
+        refresh();
+
+        // then
+        assertThat(brokers.takeReconnected()).contains(2);
+    }
+
+    // Fails if: every open connection is tried at once, listed or not
+    @Test
+    void shouldLeaveABrokerAloneThatIsNotListed() {
+        // given
+        refresh();
+        refresh();
+        brokers.takeReconnected();
+
+        // when
+        brokers.leave(2);
+        refresh();
+
+        // then
+        assertThat(brokers.takeReconnected()).containsExactly(1);
     }
 
     private void refresh() {
