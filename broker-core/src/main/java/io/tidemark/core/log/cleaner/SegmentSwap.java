@@ -94,8 +94,13 @@ public final class SegmentSwap {
         return io.list(directory);
     }
 
+    /** Whether that is the name of a file between steps 2 and 4. */
+    public static boolean isCommitted(String name) {
+        return name.endsWith(SWAP_SUFFIX);
+    }
+
     private static boolean isStaged(String name) {
-        return name.endsWith(CLEANED_SUFFIX) || name.endsWith(SWAP_SUFFIX);
+        return name.endsWith(CLEANED_SUFFIX) || isCommitted(name);
     }
 
     private static void finish(Files io, Path directory, long base, long endBase) throws IOException {

@@ -2,6 +2,7 @@ package io.tidemark.core.log.offline;
 
 import io.tidemark.core.log.LeaderEpochCheckpoint;
 import io.tidemark.core.log.PartitionMetadataFile;
+import io.tidemark.core.log.cleaner.SegmentSwap;
 import io.tidemark.core.log.offline.SegmentCheck.Extent;
 import io.tidemark.core.log.offline.SegmentCheck.Place;
 import io.tidemark.core.log.segment.SegmentFiles;
@@ -72,7 +73,7 @@ final class PartitionCheck {
 
     /** In the middle of a cleaner's swap some offsets are in a file that is no segment yet. */
     private long denseFrom(Path directory) throws IOException {
-        boolean isSwapping = run.io().list(directory).stream().anyMatch(name -> name.endsWith(".swap"));
+        boolean isSwapping = run.io().list(directory).stream().anyMatch(SegmentSwap::isCommitted);
         return isSwapping ? Long.MAX_VALUE : new PartitionMetadataFile(run.io(), directory).denseFrom();
     }
 
