@@ -115,6 +115,29 @@ final class CleanerDamageTest {
         assertThat(rig.cleaner.passes()).isPositive();
     }
 
+    // S74: a last copy is never cut, but its damage goes with its segment
+    // Fails if: CleanerBoard.Mark.isOf does not compare the first segments
+    @Test
+    void shouldCleanALogAgainOnceRetentionHasTakenItsDamage() throws Exception {
+        // given
+        LogRig logs = new LogRig(CleanerRig.compacted(150), disk);
+        CleanerRig rig = new CleanerRig(logs);
+        SegmentedLog log = logs.leader();
+        fill(log, 0, 16);
+        flip(segmentWith(logs, 2), 65, 1);
+        rig.tick();
+        assertThat(rig.cleaner.uncleanablePartitions()).isEqualTo(1);
+
+        // when
+        log.advanceStartOffset(6);
+        assertThat(log.applyRetention(0).isNothing()).isFalse();
+        rig.tick();
+
+        // then
+        rig.requireHealthy();
+        assertThat(rig.cleaner.passes()).isPositive();
+    }
+
     // S5, S17, scenario 18: a base offset is not under the CRC; the last record of a key must not lose to an older one
     // for it
     // Fails if: ChunkReader.requireUndamaged does not compare offsets

@@ -1,6 +1,7 @@
 package io.tidemark.core.log.cleaner;
 
 import io.tidemark.core.log.cleaner.CleanableLog.Snapshot;
+import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * What the threads of the cleaner share: which log is being cleaned by whom, which ones are set aside, and what is known about
  * tombstones. Thread-safe; calls no log while it holds its monitor.
  *
- * <p>A log whose cleaning failed is set aside until it is deleted or cut, as it is where a damage was, or the broker starts again:
- * it costs its disk space, and the others are cleaned on (S74, KAFKA-7215).
+ * <p>A log whose cleaning failed is set aside until a damage may have gone: until it is cut, loses its first segment or is deleted,
+ * or the broker starts again. It costs its disk space, and the others are cleaned on (S74, KAFKA-7215).
  */
 final class CleanerBoard {
     private static final Logger LOG = LoggerFactory.getLogger(CleanerBoard.class);
@@ -40,9 +41,12 @@ final class CleanerBoard {
     private volatile double maxDirtyRatio;
 
     /** A log that is set aside. */
-    private record Mark(TopicId topicId, long truncations, long sizeBytes) {
+    private record Mark(TopicId topicId, long truncations, Optional<Segment> first, long sizeBytes) {
         private boolean isOf(@Nullable CleanableLog log) {
-            return log != null && log.topicId().equals(topicId) && log.truncations() == truncations;
+            return log != null
+                    && log.topicId().equals(topicId)
+                    && log.truncations() == truncations
+                    && firstOf(log).equals(first);
         }
     }
 
@@ -215,19 +219,24 @@ final class CleanerBoard {
     }
 
     private void setAside(CleanableLog log, long truncations, Exception cause) {
+        Optional<Segment> first = firstOf(log);
         long sizeBytes = log.snapshot().stream()
                 .flatMap(snapshot -> snapshot.segments().stream())
                 .mapToLong(segment -> segment.sizeBytes())
                 .sum();
         LOG.error(
-                "{} cannot be cleaned and is set aside with {} bytes until the broker starts again; tidemark log verify on"
-                        + " its directory says more",
+                "{} cannot be cleaned and is set aside with {} bytes until it is cut, loses its first segment, or"
+                        + " the broker starts again; tidemark log verify on its directory says more",
                 log.partition(),
                 sizeBytes,
                 cause);
         synchronized (this) {
-            aside.put(log.partition(), new Mark(log.topicId(), truncations, sizeBytes));
+            aside.put(log.partition(), new Mark(log.topicId(), truncations, first, sizeBytes));
         }
+    }
+
+    private static Optional<Segment> firstOf(CleanableLog log) {
+        return log.snapshot().map(snapshot -> snapshot.segments().get(0));
     }
 
     private synchronized void forgetChanged(List<CleanerTarget> all) {
