@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
@@ -75,8 +76,13 @@ public final class EveryTestSweep implements InvocationInterceptor {
         Constructor<?> constructor = call.getTargetClass().getDeclaredConstructor();
         constructor.setAccessible(true);
         try {
-            call.getExecutable()
-                    .invoke(constructor.newInstance(), call.getArguments().toArray());
+            Object instance = constructor.newInstance();
+            for (Method method : call.getTargetClass().getDeclaredMethods()) {
+                if (method.isAnnotationPresent(BeforeEach.class)) {
+                    method.invoke(instance);
+                }
+            }
+            call.getExecutable().invoke(instance, call.getArguments().toArray());
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }

@@ -225,6 +225,18 @@ final class FaultScenarios {
                 log.restartCleanly();
                 log.read();
             }),
+            new Scenario("record where logs end", log -> {
+                log.witnessEnds();
+                log.append(2);
+                log.truncate(2);
+                log.restartAfterKill();
+                log.startAgain(20);
+                log.append(1);
+                log.recreate();
+                log.append(1);
+                log.restartCleanly();
+                log.read();
+            }),
             new Scenario("start with damaged checkpoints", log -> {
                 log.append(5);
                 log.force();

@@ -34,6 +34,7 @@ final class FaultSweep {
             new Tolerance(
                     "delete .*\\.snapshot", "a snapshot of producers that is not needed, or that no history fits"),
             new Tolerance("delete .*\\.cleaned", "a copy that is not swapped in: the next pass or start deletes it"),
+            new Tolerance("close .*log-ends", "it is never forced, and what was written is in the page cache"),
             new Tolerance(
                     "close .*\\.log(\\.\\d+\\.(cleaned|swap))?",
                     "the bytes that count were forced, or will be through another descriptor"));

@@ -11,6 +11,7 @@ import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.config.RetentionConfig;
 import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
+import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.log.LogModel.Written;
@@ -30,6 +31,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -92,6 +94,14 @@ final class SweptLog {
         rig = new LogRig(CONFIG, disk, new FaultFiles(disk, plan, delay -> {}), failures);
         log = rig.log();
         lead();
+    }
+
+    /** Is killed, and keeps {@link LogEnds} from then on, as a broker does. */
+    void witnessEnds() throws Exception {
+        // Less than a slot, but something: a read of nothing cannot come short.
+        FileBytes.write(disk, LogRig.DIRECTORY.resolve(LogEnds.FILE_NAME), new byte[2]);
+        rig.bootId = Optional.of("boot");
+        restartAfterKill();
     }
 
     Doing doing() {
