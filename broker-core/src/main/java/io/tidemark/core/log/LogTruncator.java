@@ -239,8 +239,9 @@ final class LogTruncator {
         state.countTruncation();
         state.health.emptied();
         state.committedBound(offset);
-        state.gaps.raiseTo(offset);
         parts.deletion.discardFromTheEnd(removed);
+        // Not sooner: a power loss may bring back any of the old segments, and a hole between them must show as damage.
+        state.gaps.raiseTo(offset);
         publishEmpty(Segment.create(state.space, offset, 0), offset);
         state.producers.clear();
         parts.snapshots.deleteAll();

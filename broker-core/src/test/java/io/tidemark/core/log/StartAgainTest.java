@@ -4,6 +4,7 @@ import static io.tidemark.core.log.LogRig.append;
 import static io.tidemark.core.log.LogRig.ask;
 import static io.tidemark.core.log.LogRig.copy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Readers that come while a log begins again and waits for its directory to be forced. */
+/** Readers, and a power loss, that come while a log begins again and waits for its directory to be forced. */
 final class StartAgainTest {
     private static final int BATCH_BYTES = 200;
 
@@ -103,5 +104,43 @@ final class StartAgainTest {
         assertThat(answers.subList(0, 3))
                 .containsExactly(new ReadResult.OutOfRange(4, 4), position, new TimeSearch.None());
         assertThat(LogRig.outline(log)).containsExactly("2-5@0");
+    }
+
+    // S10, I11: until their directory is forced, a power loss may undo any of the renames
+    // Fails if: LogTruncator.startAgainAt raises the gap bound before the old segments are gone
+    @Test
+    void shouldKnowAHoleThatAPowerLossLeftWhileItStartedAgain() throws Exception {
+        // given: segments 0, 5 and 10, recorded as durable
+        SegmentedLog log = rig.leader();
+        for (int i = 0; i < 12; i++) {
+            append(log, 0, Batches.ofSize(BATCH_BYTES));
+        }
+        log.force();
+        rig.scheduler.advance(LogRig.RECORDING_PERIOD);
+        whileForcing.add(() -> {
+            if (!disk.exists(rig.partitionDirectory().resolve("00000000000000000000.log"))) {
+                disk.processCrash();
+                throw new IllegalStateException("the power is gone");
+            }
+        });
+        slowDirectory();
+
+        // when: only the segment in the middle stays away
+        assertThatThrownBy(() -> log.truncateFullyAndStartAt(40)).hasMessage("the power is gone");
+        whileForcing.clear();
+        for (String name : rig.filesWith(".deleted")) {
+            if (!name.startsWith("00000000000000000005")) {
+                String before = name.substring(0, name.indexOf('.', name.indexOf('.') + 1));
+                disk.rename(
+                        rig.partitionDirectory().resolve(name),
+                        rig.partitionDirectory().resolve(before));
+            }
+        }
+        rig.start();
+
+        // then
+        assertThat(rig.log().end().offset()).isEqualTo(12);
+        assertThat(rig.log().damage().map(LogDamage::firstBadOffset)).hasValue(5L);
+        assertThat(ask(rig.log(), 5)).isInstanceOf(ReadResult.Corrupt.class);
     }
 }
