@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What the threads of the cleaner share: which log is being cleaned by whom, which ones are set aside, and what is known about
- * tombstones. Thread-safe; calls no log while it holds its monitor.
+ * tombstones. Thread-safe; takes no log's lock while it holds its monitor.
  *
  * <p>A log whose cleaning failed is set aside until a damage may have gone: until it is cut, loses its first segment or is deleted,
  * or the broker starts again. It costs its disk space, and the others are cleaned on (S74, KAFKA-7215).
