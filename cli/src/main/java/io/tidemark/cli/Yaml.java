@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Writes JSON as block YAML. Strings keep their quotes, so that no reader takes a topic "no" or "1e3" for something else. Pure. */
-final class Yaml {
+public final class Yaml {
     private static final Pattern PLAIN_KEY =
             Pattern.compile("(?i)(?!(y|n|yes|no|on|off|true|false|null)$)[a-z][\\w.-]*");
 
@@ -20,7 +20,7 @@ final class Yaml {
     private Yaml() {}
 
     /** One document with its start marker, so that several may follow each other. */
-    static String text(JsonElement element) {
+    public static String text(JsonElement element) {
         return "---\n" + String.join("\n", lines(element));
     }
 

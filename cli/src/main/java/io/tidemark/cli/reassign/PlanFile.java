@@ -11,6 +11,7 @@ import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Output;
 import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Units;
+import io.tidemark.cli.Yaml;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.model.PartitionMove;
@@ -32,11 +33,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Plans as JSON files, in our format or Kafka's; docs/reassignment.md describes both. */
+/** Plans as JSON or YAML files, in our format or Kafka's; docs/reassignment.md describes both. */
 final class PlanFile {
     private static final int VERSION = 1;
     private static final int MAX_BYTES = 64_000_000;
     private static final TopicId NO_TOPIC = new TopicId(0, 0);
+    private static final Pattern JSON_START = Pattern.compile("\\ufeff?\\s*\\{");
 
     private PlanFile() {}
 
@@ -68,6 +70,11 @@ final class PlanFile {
             return partition;
         }));
         return json;
+    }
+
+    /** YAML if the name of the file says so, else JSON. */
+    static String textFor(Path file, JsonObject json) {
+        return file.toString().matches("(?is).*\\.ya?ml") ? Yaml.text(json) + "\n" : text(json);
     }
 
     /** One move a line, for reviews and diffs. */
@@ -109,7 +116,7 @@ final class PlanFile {
 
     /** Kafka's format names targets alone: the rest is taken from the layout. */
     private static Plan parse(String text, ClusterLayout layout) {
-        Node root = new Node(syntax(text), "");
+        Node root = root(text);
         boolean kafka = root.has("partitions");
         int version = root.field(kafka ? "version" : "formatVersion").integer();
         require(version == VERSION, "its version is " + version + ", and only " + VERSION + " is known");
@@ -132,6 +139,15 @@ final class PlanFile {
                         seen.add(each.move().partition()),
                         PartitionName.of(each.move().partition()) + " is in it twice"));
         return plan;
+    }
+
+    /** The text tells its syntax, not the name: a pipe has none, and a file called YAML may hold JSON. */
+    private static Node root(String text) {
+        if (JSON_START.matcher(text).lookingAt()) {
+            return new Node(syntax(text), "", value -> "");
+        }
+        YamlTree tree = YamlTree.parse(text);
+        return new Node(tree.root(), "", tree::place);
     }
 
     private static JsonElement syntax(String text) {
@@ -157,10 +173,10 @@ final class PlanFile {
     private static Plan.Move kafkaMove(Node node, ClusterLayout layout) {
         TopicPartition name = partition(node);
         List<Integer> target = node.field("replicas").list(Node::integer);
-        require(
+        node.require(
                 !node.has("log_dirs")
                         || node.field("log_dirs").list(Node::text).stream().allMatch("any"::equals),
-                node.path() + ".log_dirs must all be \"any\": brokers choose the directory");
+                ".log_dirs must all be \"any\": brokers choose the directory");
         ClusterLayout.Partition now = layout.partitions().get(name);
         return now == null
                 ? new Plan.Move(new PartitionMove(NO_TOPIC, name, 0, List.of(), target), 0, "requested")
@@ -179,27 +195,35 @@ final class PlanFile {
         }
     }
 
-    /** A value and its place in the file, which errors name as jq would. */
-    private record Node(JsonElement value, String path) {
+    /**
+     * A value and its place in the file, which errors name as jq would.
+     *
+     * @param line of any value of the file, as a clause to append; empty where it is not known
+     */
+    private record Node(JsonElement value, String path, Function<JsonElement, String> line) {
+        void require(boolean condition, String otherwise) {
+            PlanFile.require(condition, path + otherwise + line.apply(value));
+        }
+
         boolean has(String name) {
             return value instanceof JsonObject object && object.has(name);
         }
 
         Node field(String name) {
-            require(has(name), path + "." + name + " is missing");
-            return new Node(value.getAsJsonObject().get(name), path + "." + name);
+            require(has(name), "." + name + " is missing");
+            return new Node(value.getAsJsonObject().get(name), path + "." + name, line);
         }
 
         <T> List<T> list(Function<Node, T> element) {
-            require(value.isJsonArray(), path + " must be a list");
+            require(value.isJsonArray(), " must be a list");
             JsonArray items = value.getAsJsonArray();
             return IntStream.range(0, items.size())
-                    .mapToObj(i -> element.apply(new Node(items.get(i), path + "[" + i + "]")))
+                    .mapToObj(i -> element.apply(new Node(items.get(i), path + "[" + i + "]", line)))
                     .toList();
         }
 
         String matching(String regex, String form) {
-            require(value.isJsonPrimitive() && value.getAsString().matches(regex), path + " must be " + form);
+            require(value.isJsonPrimitive() && value.getAsString().matches(regex), " must be " + form);
             return value.getAsString();
         }
 
@@ -213,7 +237,7 @@ final class PlanFile {
 
         int integer() {
             long number = number();
-            require(number <= Integer.MAX_VALUE, path + " is too large");
+            require(number <= Integer.MAX_VALUE, " is too large");
             return (int) number;
         }
     }

@@ -31,7 +31,7 @@ final class Proposal {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "where to write the plan; default: only show it")
+            description = "where to write the plan, as YAML if it ends in .yaml or .yml; default: only show it")
     private @Nullable Path file;
 
     @Option(
@@ -50,7 +50,10 @@ final class Proposal {
         if (file != null) {
             try {
                 Files.writeString(
-                        file, PlanFile.text(format == Format.kafka ? PlanFile.kafkaJson(plan) : stamped(plan)));
+                        file,
+                        format == Format.kafka
+                                ? PlanFile.text(PlanFile.kafkaJson(plan))
+                                : PlanFile.textFor(file, stamped(plan)));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -52,7 +52,7 @@ public final class ReassignCommand {
                 names = {"-f", "--file"},
                 paramLabel = "FILE",
                 required = true,
-                description = "the plan, in Tidemark's format or Kafka's")
+                description = "the plan, JSON or YAML, in Tidemark's format or Kafka's")
         private Path file = Path.of("");
 
         @Mixin

@@ -8,6 +8,7 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.model.PartitionMove;
+import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
@@ -16,10 +17,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** OPERATIONS 1.3: the plan file, ours and Kafka's. */
 final class PlanFileTest {
@@ -77,6 +80,92 @@ final class PlanFileTest {
             """)
     void shouldSayWhatIsWrongAndWhere(String text, String message) {
         assertThatThrownBy(() -> read(text.replace("T0", "\"topic\":\"t\",\"partition\":0,\"replicas\"")))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContainingAll("plan.json", message);
+    }
+
+    // Fails if: the name of the file does not choose YAML, or the reader takes a name for a number or a truth.
+    @ParameterizedTest
+    @ValueSource(strings = {"plan.yaml", "plan.YML"})
+    void shouldReadTheYamlThatItWrote(String name) throws IOException {
+        Plan plan = new Plan(
+                "c",
+                List.of(new Plan.Move(MOVE, 1L << 40, "why: \"so\" # é")),
+                List.of(new Plan.Problem(new TopicPartition("1e3", 1), "no")),
+                3);
+
+        String text = PlanFile.textFor(Path.of(name), PlanFile.json(plan));
+
+        assertThat(text).startsWith("---\nformatVersion: 1\n");
+        assertThat(read(text)).isEqualTo(plan);
+        assertThat(PlanFile.textFor(Path.of(name + ".json"), PlanFile.json(plan)))
+                .startsWith("{");
+    }
+
+    // Fails if: scalars are given types, so that 007 is the topic 7.
+    @Test
+    void shouldReadYamlAsPeopleWriteIt() throws IOException {
+        Plan plan = read("""
+                # reviewed
+                version: 1
+                partitions:
+                - topic: t
+                  partition: 0
+                  replicas: [3, 2] # off broker 1
+                - {topic: 007, partition: 0, replicas: [1]}
+                - {topic: null, partition: 0, replicas: [1]}
+                """);
+
+        assertThat(plan.moves().get(0).move()).isEqualTo(MOVE);
+        assertThat(plan.moves())
+                .extracting(each -> each.move().partition().topic())
+                .containsExactly("t", "007", "null");
+    }
+
+    // Fails if: a check of YamlTree is dropped, or lines are counted from 0.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            partitions: [/ | malformed YAML at line 3
+            partitions: a: b | malformed YAML at line 2: mapping values are not allowed
+            partitions:/- BELL | malformed YAML at line 3: a character that cannot be printed
+            partitions:/- topic: t/  partition: x | .partitions[0].partition must be a whole number from 0 (line 4)
+            partitions:/- topic: t/  partition: 0 | .partitions[0].replicas is missing (line 3)
+            partitions:/- topic: t/  topic: u | the key topic is there twice (line 4)
+            a: &a []/partitions: *a | aliases are not read (line 3)
+            [a]: b | a key must be a word (line 2)
+            partitions: []/---/partitions: [] | a second document begins (line 3)
+            partitions: !!java.io.File x | .partitions must be a list (line 2)
+            """)
+    void shouldSayInWhichLineYamlIsWrong(String lines, String message) {
+        assertRefused("version: 1\n" + lines.replace('/', '\n').replace("BELL", "\u0007"), message);
+    }
+
+    // Fails if: one of the bounds of YamlTree is dropped.
+    @Test
+    void shouldBoundYaml() {
+        assertRefused("a: " + "[".repeat(100_000), "nested too deeply (line 1)");
+        assertRefused("- 1\n".repeat(YamlTree.MAX_VALUES + 1), "too many values");
+        assertRefused("a".repeat(YamlTree.MAX_CHARACTERS + 1), "larger than 8.0 MB");
+        assertRefused("a".repeat(YamlTree.MAX_CHARACTERS), ".formatVersion is missing");
+    }
+
+    // Fails if: a bound of YamlTree is below what the planner may write.
+    @Test
+    void shouldReadTheLargestPlanAsYaml() throws IOException {
+        List<Plan.Move> moves = IntStream.range(0, ReassignmentSpec.MAX_MOVES)
+                .mapToObj(number -> new TopicPartition("t".repeat(249), number))
+                .map(name ->
+                        new PartitionMove(MOVE.topicId(), name, 1, List.of(1, 2, 3, 4, 5), List.of(6, 7, 8, 9, 10)))
+                .map(move -> new Plan.Move(move, 1L << 40, "balance replicas"))
+                .toList();
+        Plan plan = new Plan("c", moves, List.of(), 0);
+
+        assertThat(read(PlanFile.textFor(Path.of("plan.yaml"), PlanFile.json(plan))))
+                .isEqualTo(plan);
+    }
+
+    private void assertRefused(String text, String message) {
+        assertThatThrownBy(() -> read(text))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContainingAll("plan.json", message);
     }
