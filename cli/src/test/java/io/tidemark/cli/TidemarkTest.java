@@ -118,6 +118,16 @@ final class TidemarkTest {
         assertThat(out.toString()).startsWith("{\"name\":\"NOT_ENOUGH_REPLICAS\",\"outcome\":\"FAILED_RETRY\",");
     }
 
+    // Fails if: version is no command, or says something else than --version.
+    @Test
+    void shouldTellItsVersion() {
+        assertThat(run("version")).isZero();
+        assertThat(run("--version")).isZero();
+        assertThat(run("version", "-o", "json")).isZero();
+
+        assertThat(out.toString()).matches("(tidemark .+\n)\\1\\{\"version\":.+}\n");
+    }
+
     @Test
     void shouldReportAFileThatIsNotThere() {
         // when

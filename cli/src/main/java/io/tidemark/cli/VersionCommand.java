@@ -1,0 +1,25 @@
+package io.tidemark.cli;
+
+import com.google.gson.JsonObject;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code tidemark version} (OPERATIONS 1.2). */
+@Command(
+        name = "version",
+        description = "Print the version of this command line.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark version", "  tidemark version -o json"})
+final class VersionCommand implements Callable<Integer> {
+    @Mixin
+    private ReportOption report = new ReportOption();
+
+    @Override
+    public Integer call() {
+        JsonObject json = new JsonObject();
+        json.addProperty("version", Version.number().orElse(null));
+        report.output().sentence(json, "tidemark", Version.line());
+        return ExitCode.OK;
+    }
+}
