@@ -29,9 +29,10 @@ public final class ClusterOptions {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "15",
-            description = "seconds to wait for an answer; default ${DEFAULT-VALUE}")
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            defaultValue = "15s",
+            description = "how long to wait for an answer, such as 30s, 5m or 2h; default ${DEFAULT-VALUE}")
     private int timeoutSeconds;
 
     @Mixin

@@ -52,6 +52,7 @@ final class TidemarkTest {
                 "produce orders -o name",
                 "topic list -o xml",
                 "topic list --timeout 0",
+                "topic list --timeout 500ms",
                 "topic create orders -p -1",
                 "topic alter orders",
                 "topic alter orders -c nonsense",

@@ -8,6 +8,7 @@ import io.tidemark.cli.DryRun;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.Seconds;
 import io.tidemark.cli.broker.RestartPlan.Step;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
@@ -75,16 +76,18 @@ public final class RollingRestartCommand implements Callable<Integer> {
 
     @Option(
             names = "--interval",
-            paramLabel = "SECONDS",
-            defaultValue = "1",
-            description = "seconds before each check; default ${DEFAULT-VALUE}")
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            defaultValue = "1s",
+            description = "before each check; default ${DEFAULT-VALUE}")
     private int intervalSeconds;
 
     @Option(
             names = "--step-timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "600",
-            description = "seconds that the command and each wait may take; default ${DEFAULT-VALUE}")
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            defaultValue = "10m",
+            description = "how long the command and each wait may take; default ${DEFAULT-VALUE}")
     private int stepSeconds;
 
     @Option(

@@ -5,6 +5,7 @@ import io.tidemark.cli.ClusterOptions;
 import io.tidemark.cli.CommandFailure;
 import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.Seconds;
 import io.tidemark.cli.dev.Pause;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.ClusterHealth;
@@ -63,9 +64,10 @@ public final class HealthCommand implements Callable<Integer> {
 
     @Option(
             names = "--interval",
-            paramLabel = "SECONDS",
-            defaultValue = "1",
-            description = "seconds between two checks; default ${DEFAULT-VALUE}")
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            defaultValue = "1s",
+            description = "between two checks; default ${DEFAULT-VALUE}")
     private int intervalSeconds;
 
     @Override

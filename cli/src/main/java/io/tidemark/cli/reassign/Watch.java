@@ -6,6 +6,7 @@ import io.tidemark.cli.Output;
 import io.tidemark.cli.PartitionName;
 import io.tidemark.cli.Progress;
 import io.tidemark.cli.ProgressOption;
+import io.tidemark.cli.Seconds;
 import io.tidemark.cli.dev.Pause;
 import io.tidemark.client.reassign.CopyProgress;
 import io.tidemark.client.reassign.CopyRate;
@@ -38,9 +39,10 @@ final class Watch {
 
     @Option(
             names = "--interval",
-            paramLabel = "SECONDS",
-            defaultValue = "1",
-            description = "seconds between two readings, at least 1; default ${DEFAULT-VALUE}")
+            paramLabel = "TIME",
+            converter = Seconds.class,
+            defaultValue = "1s",
+            description = "between two readings, at least 1s; default ${DEFAULT-VALUE}")
     private int intervalSeconds;
 
     /** A report and the time at which its sizes were read. */
