@@ -6,6 +6,7 @@ import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.PendingSetting;
 import io.tidemark.model.StopObstacle;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerRequest;
@@ -15,8 +16,10 @@ import io.tidemark.wire.v1.BrokersResponse;
 import io.tidemark.wire.v1.CheckStopResponse;
 import io.tidemark.wire.v1.DescribeConfigsResponse;
 import io.tidemark.wire.v1.Obstacle;
+import io.tidemark.wire.v1.PendingRestart;
 import io.tidemark.wire.v1.Setting;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -128,6 +131,30 @@ public final class BrokersMapper {
     /** The settings of a response. */
     public static List<ConfigEntry> entries(DescribeConfigsResponse response) {
         return response.getSettingsList().stream().map(BrokersMapper::entry).toList();
+    }
+
+    /** The response that says what waits for a restart. */
+    public static DescribeConfigsResponse pendingToWire(List<PendingSetting> settings) {
+        PendingRestart.Builder all = PendingRestart.newBuilder();
+        for (PendingSetting setting : settings) {
+            PendingRestart.Change.Builder wire = all.addChangesBuilder().setKey(setting.key());
+            setting.running().ifPresent(wire::setRunning);
+            setting.pending().ifPresent(wire::setPending);
+        }
+        return DescribeConfigsResponse.newBuilder().setPendingRestart(all).build();
+    }
+
+    /** What waits for a restart. An older broker overlooks the question, which must not pass for "nothing". */
+    public static List<PendingSetting> pending(DescribeConfigsResponse response) {
+        if (!response.hasPendingRestart()) {
+            throw new IllegalArgumentException("it is too old to compare its file");
+        }
+        return response.getPendingRestart().getChangesList().stream()
+                .map(wire -> new PendingSetting(
+                        wire.getKey(),
+                        wire.hasRunning() ? Optional.of(wire.getRunning()) : Optional.empty(),
+                        wire.hasPending() ? Optional.of(wire.getPending()) : Optional.empty()))
+                .toList();
     }
 
     private static ConfigEntry entry(Setting wire) {

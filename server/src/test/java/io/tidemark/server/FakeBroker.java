@@ -10,6 +10,7 @@ import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.controller.BrokerCommands.LogEndAnswer;
 import io.tidemark.coordination.controller.BrokerCommands.LogEnds;
+import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.BrokerRegistration;
@@ -28,6 +29,7 @@ import io.tidemark.server.rpc.ControllerPort;
 import io.tidemark.server.rpc.ControllerService;
 import io.tidemark.server.rpc.FetchPort;
 import io.tidemark.server.rpc.FetchService;
+import io.tidemark.server.rpc.FileComparisons;
 import io.tidemark.server.rpc.Forwarded;
 import io.tidemark.server.rpc.GrpcListeners;
 import io.tidemark.server.rpc.Health;
@@ -169,7 +171,13 @@ public final class FakeBroker implements AutoCloseable {
                                 .toList()),
                         4 << 20,
                         clients),
-                new MetadataService(new MetadataCache(), CLUSTER_ID, id, Map.of(), clients),
+                new MetadataService(
+                        new MetadataCache(),
+                        CLUSTER_ID,
+                        id,
+                        Map.of(),
+                        FileComparisons.start(() -> new ConfigOutcome.Invalid<>(List.of("no file"))),
+                        clients),
                 new AdminService(
                         controllerChannel,
                         (request, timeout, answer) -> {

@@ -3,6 +3,7 @@ package io.tidemark.core.config;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
+import io.tidemark.model.PendingSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +127,20 @@ public final class LiveConfig {
             entries.add(new ConfigEntry(key.name(), scope(key.name()), values, key.doc()));
         }
         return entries;
+    }
+
+    /** The documented keys in which a broker's file differs from what it was when the broker started, by name. */
+    public static List<PendingSetting> pending(Map<String, String> started, Map<String, String> now) {
+        List<PendingSetting> settings = new ArrayList<>();
+        for (ConfigKey<?> key : BrokerKeys.ALL.keys()) {
+            Optional<String> running =
+                    Optional.ofNullable(started.get(key.name())).map(String::trim);
+            Optional<String> pending = Optional.ofNullable(now.get(key.name())).map(String::trim);
+            if (!running.equals(pending)) {
+                settings.add(new PendingSetting(key.name(), running, pending));
+            }
+        }
+        return settings;
     }
 
     /** Every key of a topic with these overrides, by name, on a broker with these entries. */

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark config} (OPERATIONS 1.2). */
@@ -109,6 +110,7 @@ public final class ConfigCommand {
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark config describe cluster",
+                "  tidemark config describe broker 2 --pending-restart",
                 "  tidemark config describe topic orders retention.ms retention.bytes"
             })
     static final class Describe implements Callable<Integer> {
@@ -121,8 +123,17 @@ public final class ConfigCommand {
         @Mixin
         private ConfigTarget target = new ConfigTarget();
 
+        @Option(
+                names = "--pending-restart",
+                description = "list what was edited in the file of the broker, or of each live one, since it started;"
+                        + " default: the settings in force")
+        private boolean pendingRestart;
+
         @Override
         public Integer call() {
+            if (pendingRestart) {
+                return PendingReport.run(cluster, target, output.output());
+            }
             output.output()
                     .list(
                             ConfigReader.LISTING,

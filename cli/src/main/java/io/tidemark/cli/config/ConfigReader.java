@@ -11,6 +11,7 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.model.ClosestName;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ConfigEntry.Source;
+import io.tidemark.model.PendingSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -42,17 +43,29 @@ final class ConfigReader {
 
     /** For the cluster and for topics the controller's broker is asked, since its file has the defaults that decide. */
     List<ConfigEntry> read(ConfigTarget.Kind kind, String name) {
-        int brokerId = kind == ConfigTarget.Kind.broker ? ConfigTarget.brokerId(name) : metadata.controllerId();
-        Metadata.Broker broker = metadata.brokers().get(brokerId);
-        if (broker == null) {
-            throw new CommandFailure(
-                    ExitCode.FAILED, WHAT + ": broker " + brokerId + " is not live", "tidemark broker list --all");
-        }
+        Metadata.Broker broker =
+                live(kind == ConfigTarget.Kind.broker ? ConfigTarget.brokerId(name) : metadata.controllerId());
         return switch (kind) {
             case broker -> cluster.answer(WHAT, admin.describeConfigs(broker.client()));
             case cluster -> shared(cluster.answer(WHAT, admin.describeConfigs(broker.client())));
             case topic -> shared(cluster.answer(WHAT, admin.describeConfigs(broker.client(), name)));
         };
+    }
+
+    /** What a restart of that broker would take from its file. */
+    List<PendingSetting> pending(int brokerId) {
+        return cluster.answer(
+                "cannot compare the file of broker " + brokerId,
+                admin.describePendingRestart(live(brokerId).client()));
+    }
+
+    private Metadata.Broker live(int brokerId) {
+        Metadata.Broker broker = metadata.brokers().get(brokerId);
+        if (broker == null) {
+            throw new CommandFailure(
+                    ExitCode.FAILED, WHAT + ": broker " + brokerId + " is not live", "tidemark broker list --all");
+        }
+        return broker;
     }
 
     /** Those of these keys, or all if none is named; a key that there is not fails. */

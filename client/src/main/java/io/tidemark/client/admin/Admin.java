@@ -22,6 +22,7 @@ import io.tidemark.model.ElectionResult;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PendingSetting;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
@@ -198,6 +199,14 @@ public final class Admin implements AutoCloseable {
     /** Likewise those of a topic, with what it inherits on that broker. */
     public CompletableFuture<List<ConfigEntry>> describeConfigs(Endpoint broker, String topic) {
         return askAt(broker, AdminRequests.describeConfigs(topic));
+    }
+
+    /**
+     * The keys that were added to, changed in or removed from the file of the broker at one address since it started, ordered by
+     * key; asked once. Fails with INVALID_CONFIG if the file cannot be read or is not valid.
+     */
+    public CompletableFuture<List<PendingSetting>> describePendingRestart(Endpoint broker) {
+        return askAt(broker, AdminRequests.describePendingRestart());
     }
 
     /** Has all moves accepted or none; answers when that is durable, and the cluster carries them out on its own. */

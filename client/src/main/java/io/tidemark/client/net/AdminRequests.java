@@ -15,6 +15,7 @@ import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ElectionResult;
 import io.tidemark.model.ElectionType;
+import io.tidemark.model.PendingSetting;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
@@ -240,6 +241,14 @@ public final class AdminRequests {
                 MetadataServiceGrpc.getDescribeConfigsMethod(),
                 DescribeConfigsRequest.newBuilder().setTopic(topic).build(),
                 BrokersMapper::entries);
+    }
+
+    /** Answers what a restart would take from the file of the broker that is asked. */
+    public static AdminRequest<?, ?, List<PendingSetting>> describePendingRestart() {
+        return new AdminRequest<>(
+                MetadataServiceGrpc.getDescribeConfigsMethod(),
+                DescribeConfigsRequest.newBuilder().setPendingRestart(true).build(),
+                BrokersMapper::pending);
     }
 
     /** Answers the policy of the broker that is asked. */

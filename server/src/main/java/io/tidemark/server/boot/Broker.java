@@ -3,6 +3,8 @@ package io.tidemark.server.boot;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.Lifecycle;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -36,7 +38,13 @@ public final class Broker {
     /** The same on another platform: for tests that break disks and clocks. */
     public static Broker start(BrokerConfig config, Platform platform, IntConsumer halt)
             throws StartFailure, InterruptedException {
-        Rooms rooms = new Rooms(config, platform, halt);
+        return start(config, Optional.empty(), platform, halt);
+    }
+
+    /** @param file that {@code config} was read from, if any */
+    static Broker start(BrokerConfig config, Optional<Path> file, Platform platform, IntConsumer halt)
+            throws StartFailure, InterruptedException {
+        Rooms rooms = new Rooms(config, file, platform, halt);
         Lifecycle lifecycle = new Lifecycle()
                 .step("foundation", () -> {}, rooms::closeFoundation)
                 .step("ZooKeeper session", rooms::openSession, rooms::closeSession)

@@ -20,6 +20,7 @@ import io.tidemark.server.rpc.AdminService;
 import io.tidemark.server.rpc.BrokerCommandService;
 import io.tidemark.server.rpc.ControllerService;
 import io.tidemark.server.rpc.FetchService;
+import io.tidemark.server.rpc.FileComparisons;
 import io.tidemark.server.rpc.GrpcListeners;
 import io.tidemark.server.rpc.Health;
 import io.tidemark.server.rpc.InFlightBytes;
@@ -39,8 +40,10 @@ import io.tidemark.server.rpc.RequestMeters;
 import io.tidemark.server.rpc.StreamContext;
 import io.tidemark.server.rpc.TimeSearches;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** The three listeners: clients, peers and control, HTTP. */
@@ -56,6 +59,7 @@ final class Doors {
     private final HttpEndpoint http;
     private final JvmMeters jvmMeters;
     private final TimeSearches timeSearches;
+    private final FileComparisons fileComparisons;
     private final EventLoops.Loop describer;
 
     /** What the services answer from. */
@@ -76,13 +80,14 @@ final class Doors {
             TopicMeters topics,
             SortedMap<String, PageSource> pages) {}
 
-    Doors(BrokerConfig config, Foundation foundation, Inside inside) throws IOException {
+    Doors(BrokerConfig config, Optional<Path> configFile, Foundation foundation, Inside inside) throws IOException {
         StreamContext clients = new StreamContext(
                 new OpenStreams(),
                 new InFlightBytes(config.requests().clientBudgetBytes()),
                 meters(foundation),
                 foundation.storageFailures()::isTripped);
         timeSearches = timeSearches(foundation, inside);
+        fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = foundation.loops().open("describe-replicas");
         health = inside.health();
         plainAccess = new PlainAccess(
@@ -135,7 +140,12 @@ final class Doors {
                                 config.requests().fetchMaxBytes(),
                                 clients),
                         new MetadataService(
-                                inside.metadata(), inside.clusterId(), config.brokerId(), config.texts(), clients),
+                                inside.metadata(),
+                                inside.clusterId(),
+                                config.brokerId(),
+                                config.texts(),
+                                fileComparisons,
+                                clients),
                         new AdminService(
                                 inside.route(),
                                 inside.leaders(),
@@ -226,6 +236,7 @@ final class Doors {
         closeClients();
         listeners.stopPeers(GRACE);
         timeSearches.close();
+        fileComparisons.close();
         describer.close();
         http.close();
         jvmMeters.close();

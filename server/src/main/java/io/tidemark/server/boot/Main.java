@@ -1,16 +1,10 @@
 package io.tidemark.server.boot;
 
 import io.tidemark.core.config.BrokerConfig;
-import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.core.io.DiskFiles;
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Properties;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +50,7 @@ public final class Main {
         }
         Path file = Path.of(arguments.get(at + 1));
         try {
-            BrokerConfig config = read(file);
+            BrokerConfig config = ConfigFile.read(file);
             if (acceptEmpty) {
                 new NewDirectories(new DiskFiles()).accept(config.storage().logDirectories());
             }
@@ -66,7 +60,7 @@ public final class Main {
                 return ExitStatus.STOPPED;
             }
             ProcessLimits.warnings(Path.of("/proc")).forEach(LOG::warn);
-            serve(config, platform);
+            serve(config, file, platform);
             return ExitStatus.STOPPED;
         } catch (StartFailure e) {
             LOG.error("cannot start: {}", e.getMessage());
@@ -82,28 +76,11 @@ public final class Main {
         return arguments.isEmpty() ? "--config is missing" : "cannot understand: " + String.join(" ", arguments);
     }
 
-    private static BrokerConfig read(Path file) throws StartFailure {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        } catch (NoSuchFileException e) {
-            throw new StartFailure(ExitStatus.CONFIGURATION, "there is no configuration file " + file);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new StartFailure(ExitStatus.CONFIGURATION, "cannot read " + file + ": " + e);
-        }
-        ConfigOutcome<BrokerConfig> outcome = BrokerConfig.parse(Placeholders.resolve(properties, System.getenv()));
-        if (outcome instanceof ConfigOutcome.Valid<BrokerConfig> valid) {
-            return valid.config();
-        }
-        ConfigOutcome.Invalid<BrokerConfig> invalid = (ConfigOutcome.Invalid<BrokerConfig>) outcome;
-        throw new StartFailure(
-                ExitStatus.CONFIGURATION, file + " is not valid:" + System.lineSeparator() + invalid.message());
-    }
-
     /** Starts the broker; it stops when the process is asked to. Its threads are daemons, so this one stays. */
-    private static void serve(BrokerConfig config, Platform platform) throws StartFailure, InterruptedException {
+    private static void serve(BrokerConfig config, Path file, Platform platform)
+            throws StartFailure, InterruptedException {
         Preload.run();
-        Broker broker = Broker.start(config, platform, Runtime.getRuntime()::halt);
+        Broker broker = Broker.start(config, Optional.of(file), platform, Runtime.getRuntime()::halt);
         Runtime.getRuntime().addShutdownHook(new Thread(broker::stop, "tidemark-shutdown"));
         ServiceManager.registering();
         broker.awaitReady();

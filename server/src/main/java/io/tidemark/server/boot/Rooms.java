@@ -37,6 +37,7 @@ import io.tidemark.server.rpc.LocalController;
 import io.tidemark.server.rpc.LocalLeader;
 import io.tidemark.server.rpc.StreamContext;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     private static final int MAX_PRODUCER_ID_WAITERS = 10_000;
 
     private final BrokerConfig config;
+    private final Optional<Path> configFile;
     private final IntConsumer halt;
     private final Foundation foundation;
     private final BrokerEpoch epoch = new BrokerEpoch();
@@ -96,8 +98,9 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
             StreamContext peerContext,
             AtomicReference<@Nullable ControllerLoop> controller) {}
 
-    Rooms(BrokerConfig config, Platform platform, IntConsumer halt) {
+    Rooms(BrokerConfig config, Optional<Path> configFile, Platform platform, IntConsumer halt) {
         this.config = config;
+        this.configFile = configFile;
         this.halt = halt;
         this.foundation = new Foundation(config, platform, halt);
         this.observation = new Observation(config, foundation, metadata);
@@ -292,6 +295,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         try {
             doors = new Doors(
                     config,
+                    configFile,
                     foundation,
                     new Doors.Inside(
                             clusterId,

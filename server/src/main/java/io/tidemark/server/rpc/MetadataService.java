@@ -23,16 +23,23 @@ public final class MetadataService extends MetadataServiceGrpc.MetadataServiceIm
     private final String clusterId;
     private final int brokerId;
     private final Map<String, String> file;
+    private final FileComparisons comparisons;
     private final RequestMeter meter;
     private final RequestMeters meters;
 
     /** @param file the settings that this broker was started with */
     public MetadataService(
-            MetadataCache cache, String clusterId, int brokerId, Map<String, String> file, StreamContext context) {
+            MetadataCache cache,
+            String clusterId,
+            int brokerId,
+            Map<String, String> file,
+            FileComparisons comparisons,
+            StreamContext context) {
         this.cache = cache;
         this.clusterId = clusterId;
         this.brokerId = brokerId;
         this.file = file;
+        this.comparisons = comparisons;
         this.meters = context.meters();
         this.meter = context.meters().of("Metadata");
     }
@@ -50,8 +57,17 @@ public final class MetadataService extends MetadataServiceGrpc.MetadataServiceIm
     @Override
     public void describeConfigs(DescribeConfigsRequest request, StreamObserver<DescribeConfigsResponse> observer) {
         UnaryAnswer<DescribeConfigsResponse> answer = new UnaryAnswer<>(observer, meters.of("DescribeConfigs"));
-        DescribeConfigsResponse response = configs(cache.view(), request.getTopic());
-        answer.answer(response, AdminMapper.error(response));
+        if (!request.getPendingRestart()) {
+            DescribeConfigsResponse response = configs(cache.view(), request.getTopic());
+            answer.answer(response, AdminMapper.error(response));
+        } else if (request.getTopic().isEmpty()) {
+            comparisons.compare(file, answer);
+        } else {
+            // Who names a topic was only checked for that topic, and may have no right to the broker's settings.
+            answer.answer(
+                    refusal(ErrorCode.INVALID_REQUEST, "no setting of a topic waits for a restart"),
+                    ErrorCode.INVALID_REQUEST);
+        }
     }
 
     private DescribeConfigsResponse configs(ClusterView view, String name) {
