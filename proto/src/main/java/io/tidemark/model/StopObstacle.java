@@ -16,6 +16,8 @@ public record StopObstacle(Kind kind, String subject, String text) {
         /** The partition would have no leader. */
         LAST_IN_SYNC,
         /** The partition would refuse acks=all. */
-        UNDER_MIN_ISR
+        UNDER_MIN_ISR,
+        /** A reassignment is about to give the partition another leader. */
+        SWITCHING_LEADER
     }
 }

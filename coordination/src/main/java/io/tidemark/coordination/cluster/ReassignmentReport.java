@@ -7,11 +7,14 @@ import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.ReassignmentStatus.Move;
 import io.tidemark.model.ReassignmentStatus.State;
 import io.tidemark.model.ReassignmentStatus.Step;
+import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What operators are told of reassignments. Pure. */
 public final class ReassignmentReport {
@@ -24,6 +27,16 @@ public final class ReassignmentReport {
                 state.reassignments().values().stream()
                         .filter(each -> !each.state().hasEnded())
                         .toList());
+    }
+
+    /** The partitions whose step is {@link Step#SWITCHING_LEADER}. */
+    static Set<TopicPartition> switchingLeader(ClusterDraft draft) {
+        return draft.reassignments.now().values().stream()
+                .filter(each -> !each.state().hasEnded())
+                .flatMap(each -> status(draft, each).moves().stream())
+                .filter(each -> each.step() == Step.SWITCHING_LEADER)
+                .map(each -> each.move().partition())
+                .collect(Collectors.toSet());
     }
 
     static List<ReassignmentStatus> of(ClusterDraft draft, Collection<Reassignment> reassignments) {

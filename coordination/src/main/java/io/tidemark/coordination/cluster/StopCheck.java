@@ -5,18 +5,20 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.StopObstacle;
 import io.tidemark.model.StopObstacle.Kind;
+import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 
 /**
  * Whether brokers can be stopped together (OPERATIONS 1.4): each of their partitions keeps its min ISR of live valid members, and
- * every other broker is live, in sync and not drained. A broker that is not registered counts as down until it is removed. A
- * controller that has not settled yet answers no request, so neither this one.
+ * is not having its leader switched by a reassignment, and every other broker is live, in sync and not drained. A broker that is
+ * not registered counts as down until it is removed. A controller that has not settled yet answers no request, so neither this one.
  */
 final class StopCheck {
     /** Bounds the size of an answer. */
@@ -41,9 +43,15 @@ final class StopCheck {
             }
         }
         BrokerView view = draft.view();
+        Set<TopicPartition> switching = ReassignmentReport.switchingLeader(draft);
         draft.forEachPartition(partition -> {
             if (!Collections.disjoint(stopping, partition.replicas())) {
                 ofPartition(view, partition, stopping).ifPresent(obstacles::add);
+                if (switching.contains(partition.partition())) {
+                    String name = name(partition);
+                    obstacles.add(new StopObstacle(
+                            Kind.SWITCHING_LEADER, name, "a reassignment is switching the leader of " + name));
+                }
             }
         });
         return new Answer.StopObstacles(obstacles.stream()
@@ -79,14 +87,17 @@ final class StopCheck {
         if (left >= partition.effectiveMinIsr()) {
             return Optional.empty();
         }
-        String name =
-                partition.partition().topic() + "/" + partition.partition().partition();
+        String name = name(partition);
         return left == 0
                 ? obstacle(Kind.LAST_IN_SYNC, name, name + " would have no replica in sync")
                 : obstacle(
                         Kind.UNDER_MIN_ISR,
                         name,
                         name + " would have " + left + " in sync, and acks=all needs " + partition.effectiveMinIsr());
+    }
+
+    private static String name(PartitionState partition) {
+        return partition.partition().topic() + "/" + partition.partition().partition();
     }
 
     private static Optional<StopObstacle> obstacle(Kind kind, String subject, String text) {

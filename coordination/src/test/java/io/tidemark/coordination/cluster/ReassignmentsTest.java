@@ -18,6 +18,7 @@ import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.ReassignmentStatus.State;
 import io.tidemark.model.ReassignmentStatus.Step;
+import io.tidemark.model.StopObstacle;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
@@ -149,6 +150,33 @@ class ReassignmentsTest {
         moves.propose(1, moves.partition(1).replicas());
 
         assertThat(moves.steps()).containsExactly(Step.IN_SYNC, Step.SWITCHING_LEADER);
+    }
+
+    // Fails if: StopCheck overlooks the step, takes in-sync for it, or counts partitions that the broker has no replica
+    // of
+    @Test
+    void aSwitchOfTheLeaderForbidsStoppingItsReplicasUntilItIsMade() {
+        moves.start("r", 2, moves.move(0, "15"), moves.move(1, "52"));
+        assertThat(switchesAgainstStopOf(5)).isEmpty();
+
+        moves.propose(0, moves.partition(0).replicas());
+        moves.propose(1, moves.partition(1).replicas());
+        for (int brokerId : List.of(2, 3, 5)) {
+            assertThat(switchesAgainstStopOf(brokerId)).containsExactly("t/1");
+        }
+        assertThat(switchesAgainstStopOf(1)).isEmpty();
+
+        moves.cluster.on(new ClusterEvent.ReassignmentsDue(0));
+        assertThat(switchesAgainstStopOf(5)).isEmpty();
+    }
+
+    private List<String> switchesAgainstStopOf(int brokerId) {
+        Decision decision = moves.cluster.on(new ClusterEvent.StopAsked(TOKEN, List.of(brokerId)));
+        return ((Answer.StopObstacles) ClusterFixture.answer(decision))
+                .obstacles().stream()
+                        .filter(each -> each.kind() == StopObstacle.Kind.SWITCHING_LEADER)
+                        .map(StopObstacle::subject)
+                        .toList();
     }
 
     @Test
