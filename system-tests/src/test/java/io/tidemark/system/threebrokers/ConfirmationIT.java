@@ -60,6 +60,7 @@ final class ConfirmationIT extends CommandsIT {
                 new Row("broker remove 3", this::stopEmptyBroker),
                 new Row("partition elect unclean offline/0", this::loseLastInSync),
                 new Row("reassign cancel " + STUCK, this::moveWhatIsOffline),
+                new Row("reassign cancel offline/0"),
                 new Row("broker recommission 3"));
     }
 
