@@ -52,10 +52,14 @@ final class TidemarkTest {
                 "produce orders -o name",
                 "topic list -o xml",
                 "topic list --timeout 0",
+                "topic list --timeout 500ms",
                 "topic create orders -p -1",
                 "topic alter orders",
                 "topic alter orders -c nonsense",
                 "cluster health --checks 0",
+                "config describe topic orders --pending-restart",
+                "config describe broker two --pending-restart",
+                "config describe cluster log.dirs --pending-restart",
                 "topic trim orders",
                 "topic trim orders --partition 0",
                 "topic trim orders --partition 0 --to -1",
@@ -116,6 +120,16 @@ final class TidemarkTest {
         // then
         assertThat(code).isZero();
         assertThat(out.toString()).startsWith("{\"name\":\"NOT_ENOUGH_REPLICAS\",\"outcome\":\"FAILED_RETRY\",");
+    }
+
+    // Fails if: version is no command, or says something else than --version.
+    @Test
+    void shouldTellItsVersion() {
+        assertThat(run("version")).isZero();
+        assertThat(run("--version")).isZero();
+        assertThat(run("version", "-o", "json")).isZero();
+
+        assertThat(out.toString()).matches("(tidemark .+\n)\\1\\{\"version\":.+}\n");
     }
 
     @Test
