@@ -148,8 +148,8 @@ final class DeadBrokers {
         suspected.remove(broker.id(), broker.brokerEpoch());
     }
 
+    /** It stays suspected: until the death is committed, pushes to it go on breaking. */
     private void isDead(BrokerRegistration broker) {
-        clear(broker);
         term.handle(new ClusterEvent.BrokerDied(broker.id(), broker.brokerEpoch()));
     }
 }

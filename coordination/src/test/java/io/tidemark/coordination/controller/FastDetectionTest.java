@@ -45,6 +45,8 @@ final class FastDetectionTest {
     /** Whose peer address refuses whom, as "from-to". */
     private final SortedSet<String> refused = new TreeSet<>();
 
+    private int connects;
+
     /** How one broker reaches others. */
     private final class Wire implements PeerProbe {
         private final int id;
@@ -55,6 +57,7 @@ final class FastDetectionTest {
 
         @Override
         public void connect(Endpoint at, Consumer<Outcome> outcome) {
+            connects++;
             outcome.accept(refused.contains(id + "-" + at.port()) ? Outcome.REFUSED : Outcome.CONNECTED);
         }
 
@@ -214,6 +217,31 @@ final class FastDetectionTest {
         assertThat(state(1).isr()).noneMatch(member -> member.brokerId() == dead);
         assertThat(machine(1).identified).isZero();
         assertThat(machine(1).controller.state().orElseThrow().departures()).isEmpty();
+    }
+
+    // A second probe would end in the warning that the broker has died twice within a minute.
+    // Fails if: DeadBrokers.isDead clears the suspicion
+    @Test
+    void shouldNotProbeAgainWhileADeathIsBeingCommitted() {
+        // given: the node is deleted, and the controller has not heard of it yet
+        long epoch = epochOf(3);
+        kill(3);
+        breakStream(1, 3);
+        for (int step = 0; step < 1_000 && hasNode(3); step++) {
+            if (!machine(1).loops.runOne()) {
+                scheduler.advance(Duration.ofMillis(1));
+            }
+        }
+        assertThat(hasNode(3)).isFalse();
+        connects = 0;
+
+        // when
+        machine(1).controller.brokerStreamBroke(3, epoch);
+        pass(PROBED);
+
+        // then
+        assertThat(connects).isZero();
+        assertThat(state(1).isr()).noneMatch(member -> member.brokerId() == 3);
     }
 
     // DESIGN 6: one other live broker confirms; a broker that only the controller cannot reach is not fenced.
