@@ -115,10 +115,6 @@ final class KafkaContender implements Contender {
                 "-XX:MaxGCPauseMillis=20",
                 "-XX:InitiatingHeapOccupancyPercent=35",
                 "-XX:+ExplicitGCInvokesConcurrent",
-                "-XX:Tier4InvocationThreshold=100000",
-                "-XX:Tier4MinInvocationThreshold=12000",
-                "-XX:Tier4CompileThreshold=300000",
-                "-XX:Tier4BackEdgeThreshold=800000",
                 "-Djava.awt.headless=true"));
         flags.addAll(logging(node(id).resolve("broker.log")));
         List<String> command = JavaCommands.java(
