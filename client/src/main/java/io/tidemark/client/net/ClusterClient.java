@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterClient {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClient.class);
+    private static final Duration BETWEEN_RECONNECTS = Duration.ofMillis(200);
 
     private final Settings settings;
     private final EventLoop loop;
@@ -42,6 +43,7 @@ public final class ClusterClient {
     private boolean refreshWanted;
     private boolean asked;
     private long lastAskNs;
+    private long reconnectedAllNs;
     private int failures;
     private int turn;
     private Cancellable timer = () -> {};
@@ -64,6 +66,7 @@ public final class ClusterClient {
         this.clock = runtime.clock();
         this.randomness = runtime.randomness();
         this.connections = new Connections(transport);
+        this.reconnectedAllNs = clock.monotonicNs();
         this.turn = randomness.nextInt(settings.bootstrap().size());
     }
 
@@ -198,8 +201,9 @@ public final class ClusterClient {
             failures = 0;
             lockout = null;
             lastProblem = "";
-            metadata = withoutStrangers(metadata.merge(told));
-            reconnectToListed();
+            Metadata before = metadata;
+            metadata = withoutStrangers(before.merge(told));
+            reconnectToListed(before);
             connections.keepOnly(candidates());
             timer = loop.schedule(settings.maxAge(), this::refresh);
         } else {
@@ -233,9 +237,21 @@ public final class ClusterClient {
         return kept;
     }
 
-    /** Also to those that were listed before: a broker may have gone and come back between two answers. */
-    private void reconnectToListed() {
-        metadata.brokers().values().forEach(broker -> connections.reconnect(broker.client()));
+    /**
+     * At once to the new ones, and now and then to all: a broker may have gone and come back between two answers. Not to all
+     * each time, for answers follow each other closely while a leader is missing (KNOWN_BUGS 44).
+     */
+    private void reconnectToListed(Metadata before) {
+        long nowNs = clock.monotonicNs();
+        boolean toAll = nowNs - reconnectedAllNs >= BETWEEN_RECONNECTS.toNanos();
+        if (toAll) {
+            reconnectedAllNs = nowNs;
+        }
+        metadata.brokers().forEach((id, broker) -> {
+            if (toAll || !broker.equals(before.brokers().get(id))) {
+                connections.reconnect(broker.client());
+            }
+        });
     }
 
     private List<Endpoint> candidates() {

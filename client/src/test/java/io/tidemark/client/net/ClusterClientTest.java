@@ -47,6 +47,7 @@ final class ClusterClientTest {
 
         // when
         brokers.leave(2);
+        loop.advance(Duration.ofSeconds(10));
         brokers.comeBack(2);
         refresh();
 
@@ -64,10 +65,29 @@ final class ClusterClientTest {
 
         // when
         brokers.leave(2);
+        loop.advance(Duration.ofSeconds(10));
         refresh();
 
         // then
         assertThat(brokers.takeReconnected()).containsExactly(1);
+    }
+
+    // Fails if: every answer tries all listed brokers
+    @Test
+    void shouldSpaceItsAttemptsWhileAnswersFollowEachOtherClosely() {
+        // given
+        refresh();
+        refresh();
+        brokers.takeReconnected();
+
+        // when: fifty answers in a second
+        for (int i = 0; i < 50; i++) {
+            cluster.refresh();
+            loop.advance(Duration.ofMillis(20));
+        }
+
+        // then
+        assertThat(brokers.takeReconnected()).filteredOn(broker -> broker == 2).hasSizeBetween(1, 5);
     }
 
     private void refresh() {
