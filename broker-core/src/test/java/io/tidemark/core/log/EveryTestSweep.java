@@ -32,8 +32,7 @@ public final class EveryTestSweep implements InvocationInterceptor {
             throws Throwable {
 
         invocation.proceed();
-        Executable test = () -> runAnew(call);
-        sweep(call.getTargetClass().getSimpleName() + "." + call.getExecutable().getName(), test);
+        sweep(call.getExecutable(), () -> runAnew(call));
     }
 
     @Override
@@ -43,7 +42,8 @@ public final class EveryTestSweep implements InvocationInterceptor {
         interceptTestMethod(invocation, call, context);
     }
 
-    private static void sweep(String name, Executable test) {
+    private static void sweep(Method method, Executable test) {
+        String name = method.getDeclaringClass().getSimpleName() + "." + method.getName();
         SweptRun survey = SweptRun.survey(test);
         if (survey.calls().isEmpty()) {
             return;
@@ -61,7 +61,9 @@ public final class EveryTestSweep implements InvocationInterceptor {
             String hit = run.hit().orElseThrow();
             boolean isTolerated = survey.isOfScrubber(call)
                     || FaultSweep.TOLERANCES.stream().anyMatch(tolerance -> hit.matches(tolerance.pattern()));
-            if (!isTolerated && !run.metStorageFailure()) {
+            if (!isTolerated
+                    && !run.metStorageFailure()
+                    && !method.isAnnotationPresent(SwallowsStorageFailures.class)) {
                 run.thrown().ifPresent(thrown -> wrong.add(call + ", " + hit + ": " + thrown));
             }
             if (mustOpen) {

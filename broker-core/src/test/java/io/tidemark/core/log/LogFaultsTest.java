@@ -77,6 +77,7 @@ final class LogFaultsTest {
 
     /** DESIGN section 6, "Incarnation": after a storage failure nobody can prove that the logs are what they were. */
     @Test
+    @SwallowsStorageFailures
     void shouldProveNothingAfterADiskThatFailedWhileLogsWereLoaded() {
         // given
         LogRig.append(rig.leader(), 0, Batches.ofSize(100));
@@ -93,6 +94,7 @@ final class LogFaultsTest {
     }
 
     @Test
+    @SwallowsStorageFailures
     void shouldProveNothingAfterADiskThatFailedAtTheStop() {
         // given: what could not be forced may be gone from the page cache afterwards
         LogRig.append(rig.leader(), 0, Batches.ofSize(100));

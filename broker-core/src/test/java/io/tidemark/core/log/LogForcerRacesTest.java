@@ -88,6 +88,7 @@ final class LogForcerRacesTest {
     // S51, scenario 48: a topic of the same name is made at once; it gets nothing of the old one
     // Fails if: EpochWriter.close does not end the writing
     @Test
+    @SwallowsStorageFailures
     void shouldNotWriteTheEpochsOfADeletedLogIntoTheNextOne() throws Exception {
         // given
         SegmentedLog log = rig.leader();

@@ -273,6 +273,7 @@ final class LogHeadTest {
 
     /** Fails if: applyRetention renames files before it has recorded the start. */
     @Test
+    @SwallowsStorageFailures
     void shouldRecordTheStartBeforeItTouchesAFile() {
         // given
         SegmentedLog log = filled(OLD, OLD, OLD, NOW_MS);

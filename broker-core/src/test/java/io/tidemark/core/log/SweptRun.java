@@ -138,6 +138,7 @@ final class SweptRun {
     Optional<RuntimeException> reopen() {
         try {
             disks.forEach((disk, config) -> {
+                disk.limitCapacity(Long.MAX_VALUE);
                 disk.processCrash();
                 new LogRig(config, disk).directories.closeCleanly();
             });
