@@ -67,7 +67,7 @@ final class AppendLoad {
             long startNs = clock.monotonicNs();
             log.append();
             long endNs = clock.monotonicNs();
-            latencies.record(endNs - dueNs, endNs - startNs);
+            latencies.record(dueNs, startNs, endNs);
         }
         return latencies;
     }

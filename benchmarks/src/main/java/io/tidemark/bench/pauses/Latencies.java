@@ -11,22 +11,28 @@ final class Latencies {
 
     private final Histogram fromDue = new Histogram(LONGEST_NS, DIGITS);
     private final Histogram inCall = new Histogram(LONGEST_NS, DIGITS);
+    private final Histogram queued = new Histogram(LONGEST_NS, DIGITS);
 
-    /**
-     * An append.
-     *
-     * @param fromDueNs from when it was due: what waited behind a slow one counts as slow
-     * @param inCallNs of the call alone
-     */
-    void record(long fromDueNs, long inCallNs) {
-        fromDue.recordValue(Math.min(LONGEST_NS, Math.max(0, fromDueNs)));
-        inCall.recordValue(Math.min(LONGEST_NS, Math.max(0, inCallNs)));
+    /** When the last append would have ended, had none begun later than it had to. */
+    private long freeNs = Long.MIN_VALUE;
+
+    /** An append, after those that were due before it; all by one clock. */
+    void record(long dueNs, long startNs, long endNs) {
+        freeNs = Math.max(freeNs, dueNs) + (endNs - startNs);
+        fromDue.recordValue(bounded(endNs - dueNs));
+        inCall.recordValue(bounded(endNs - startNs));
+        queued.recordValue(bounded(freeNs - dueNs));
+    }
+
+    private static long bounded(long ns) {
+        return Math.min(LONGEST_NS, Math.max(0, ns));
     }
 
     /** Adds what others took. */
     void add(Latencies other) {
         fromDue.add(other.fromDue);
         inCall.add(other.inCall);
+        queued.add(other.queued);
     }
 
     long count() {
@@ -36,6 +42,11 @@ final class Latencies {
     /** From when it was due, what so many percent did not exceed. */
     double fromDueMs(double percent) {
         return fromDue.getValueAtPercentile(percent) / NS_PER_MS;
+    }
+
+    /** The call and its wait behind slow calls, without the time that the thread took to wake up. */
+    double queuedMs(double percent) {
+        return queued.getValueAtPercentile(percent) / NS_PER_MS;
     }
 
     /** Of the call alone. */

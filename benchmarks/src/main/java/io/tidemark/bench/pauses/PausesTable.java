@@ -14,7 +14,16 @@ final class PausesTable {
     static final long ENOUGH = 5_000;
 
     private static final List<String> HEADER = List.of(
-            "while", "appends", "p50 ms", "p99 ms", "p99.9 ms", "longest ms", "p99.9 of the call", "to idle", "2x");
+            "while",
+            "appends",
+            "p50 ms",
+            "p99 ms",
+            "p99.9 ms",
+            "longest ms",
+            "p99.9 of the call",
+            "p99.9 queued",
+            "to idle",
+            "2x");
     private static final double MEDIAN = 50;
     private static final double P99 = 99;
     private static final double P999 = 99.9;
@@ -72,6 +81,7 @@ final class PausesTable {
                 ms(latencies.fromDueMs(P999)),
                 ms(latencies.fromDueMs(ALL)),
                 ms(latencies.inCallMs(P999)),
+                ms(latencies.queuedMs(P999)),
                 ratio,
                 verdict);
     }

@@ -12,10 +12,10 @@ final class PausesTableTest {
     private static Latencies of(int ordinary, long ordinaryMs, int slow, long slowMs) {
         Latencies latencies = new Latencies();
         for (int i = 0; i < ordinary; i++) {
-            latencies.record(ordinaryMs * MS, MS);
+            latencies.record(0, (ordinaryMs - 1) * MS, ordinaryMs * MS);
         }
         for (int i = 0; i < slow; i++) {
-            latencies.record(slowMs * MS, MS);
+            latencies.record(0, (slowMs - 1) * MS, slowMs * MS);
         }
         return latencies;
     }
@@ -39,6 +39,23 @@ final class PausesTableTest {
         assertThat(slow.isMet()).isFalse();
         assertThat(new PausesTable(List.of(slow)).columns().text())
                 .contains("(idle)", "it is deleted", "10,000", "2.50x", "no");
+    }
+
+    // Fails if: Latencies.record takes an append's start, or its due time alone, for when its call could begin
+    @Test
+    void shouldCountWaitingBehindACallAsQueuedButNotALateWakeUp() {
+        // given: due every 2 ms; the thread wakes 20 ms late for a call of 10 ms, and two of 1 ms follow
+        Latencies latencies = new Latencies();
+
+        // when
+        latencies.record(0, 20 * MS, 30 * MS);
+        latencies.record(2 * MS, 30 * MS, 31 * MS);
+        latencies.record(4 * MS, 31 * MS, 32 * MS);
+
+        // then they take 10, 9 and 8 ms
+        assertThat(latencies.queuedMs(100)).isCloseTo(10, within(0.01));
+        assertThat(latencies.queuedMs(50)).isCloseTo(9, within(0.01));
+        assertThat(latencies.fromDueMs(50)).isCloseTo(29, within(0.1));
     }
 
     @Test
