@@ -9,10 +9,11 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /** A log as the cleaner sees it: what is swapped is checked and published under the log's lock, and forced without it. */
 final class LogCleaning implements CleanableLog {
@@ -83,9 +84,7 @@ final class LogCleaning implements CleanableLog {
     }
 
     /**
-     * The active segment is not forced: a file system has appends to a file wait while much of it is written back. What may be lost
-     * with its tail is the last batch of a producer, so the last one in front of it counts as well; that was written down when the
-     * segment began.
+     * The active segment is not forced: a file system has appends to a file wait while much of it is written back.
      *
      * @return empty if a segment was begun or cut meanwhile
      */
@@ -93,24 +92,34 @@ final class LogCleaning implements CleanableLog {
         parts.forcer.forceSealed();
         long activeBase = state.view().segments().active().base();
         Optional<ProducerSnapshot> whenRolled = parts.snapshots.read(activeBase);
-        if (whenRolled.isEmpty()) {
-            parts.forcer.force();
-        }
         state.lock();
         try {
             if (state.view().segments().active().base() != activeBase) {
                 return Optional.empty();
             }
-            Set<Long> lastOffsets = new TreeSet<>();
-            state.producers.all().forEach(producer -> producer.lastOffset().ifPresent(lastOffsets::add));
-            whenRolled
-                    .map(ProducerSnapshot::producers)
-                    .orElse(List.of())
-                    .forEach(producer -> producer.lastOffset().ifPresent(lastOffsets::add));
-            return Optional.of(new Source(snapshotNow(), lastOffsets));
+            Snapshot snapshot = snapshotNow();
+            List<ProducerState> producers = new ArrayList<>(state.producers.all());
+            whenRolled.ifPresent(rolled -> producers.addAll(rolled.producers()));
+            long certainBelow = Math.min(activeBase, snapshot.committedBound());
+            return Optional.of(new Source(snapshot, keptFrom(producers, certainBelow)));
         } finally {
             state.unlock();
         }
+    }
+
+    /**
+     * A batch that a cut or a power loss may yet take does not stand in for its producer's earlier ones.
+     *
+     * @param producers as they are now, then as they were when the active segment began
+     */
+    private static Map<Long, Long> keptFrom(List<ProducerState> producers, long certainBelow) {
+        Map<Long, Long> keptFrom = new TreeMap<>();
+        for (ProducerState producer : producers) {
+            producer.lastOffsetBelow(certainBelow)
+                    .ifPresent(offset -> keptFrom.putIfAbsent(producer.producerId(), offset));
+        }
+        producers.forEach(producer -> keptFrom.putIfAbsent(producer.producerId(), 0L));
+        return keptFrom;
     }
 
     /** The count of truncations first: a truncation in between shows when the swap is checked. */

@@ -50,10 +50,12 @@ final class ProducerState {
         return last == null ? -1 : last.lastSequence();
     }
 
-    /** Offset of the last record of the last batch that is remembered; empty if none is. */
-    OptionalLong lastOffset() {
-        Written last = window.peekLast();
-        return last == null ? OptionalLong.empty() : OptionalLong.of(last.lastOffset());
+    /** Offset of the last record of the last remembered batch that ends below {@code bound}; empty if none does. */
+    OptionalLong lastOffsetBelow(long bound) {
+        return window.stream()
+                .mapToLong(Written::lastOffset)
+                .filter(offset -> offset < bound)
+                .max();
     }
 
     /** Whether the log had more batches of this producer before those in the window. */

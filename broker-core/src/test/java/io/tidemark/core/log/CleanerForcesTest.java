@@ -112,12 +112,36 @@ final class CleanerForcesTest {
         assertThat(log.forcedEnd().offset()).isBetween(1L, log.end().offset() - 1);
     }
 
+    // Fails if: LogCleaning.tryBegin takes no heed of the snapshot of the active segment's base
+    @Test
+    void shouldNotKeepEveryBatchOfAProducerThatIsBusyInTheActiveSegment() {
+        // given: all that the producer's state remembers lies in the active segment
+        LogRig small = new LogRig(CleanerRig.compacted(ONE_BATCH_BYTES));
+        CleanerRig rig = new CleanerRig(small);
+        SegmentedLog log = small.leader();
+        for (int i = 0; i < 3; i++) {
+            CleanerRig.write(log, ofProducer(i));
+        }
+        CleanerRig.write(log, "k=other");
+        CleanerRig.write(log, ofProducer(3));
+        log.reconfigure(CleanerRig.compacted(1_000));
+        for (int i = 0; i < ProducerState.WINDOW; i++) {
+            CleanerRig.write(log, ofProducer(4 + i));
+        }
+
+        // when
+        rig.tick();
+
+        // then
+        assertThat(LogRig.outline(log)).startsWith("0-1@0", "2-2@0", "3-3@0");
+    }
+
     @Test
     void shouldKnowAProducersLastDurableSequenceEvenIfItsLaterBatchesAreLost() throws Exception {
         for (int seed = 0; seed < 20; seed++) {
             // given: DESIGN 5; all records of producer 7 but the last, in the active segment, are replaced by somebody
             // else's
-            // Fails if: LogCleaning.tryBegin takes no heed of the snapshot of the active segment's base
+            // Fails if: LogCleaning.tryBegin counts on batches of the active segment
             LogRig small = new LogRig(CleanerRig.compacted(ONE_BATCH_BYTES));
             CleanerRig rig = new CleanerRig(small);
             SegmentedLog log = small.leader();

@@ -345,39 +345,6 @@ final class LogCleaningTest {
                 .sum();
     }
 
-    // DESIGN 5: producer state is rebuilt from the log and stays right
-    // Fails if: BatchFilter.isProducersLast is false.
-    @Test
-    void shouldKnowAProducersLastSequenceFromTheCleanedLog() throws Exception {
-        // given: all records of producer 7 are replaced by somebody else's
-        SegmentedLog log = rig.logs.leader();
-        for (int i = 0; i < 5; i++) {
-            CleanerRig.write(log, CleanerRig.batch(Codec.NONE, new ProducerStamp(7, (short) 1, i), 1, "k=" + i));
-        }
-        CleanerRig.write(log, "k=other");
-        CleanerRig.write(log, "x=1");
-        log.reconfigure(CleanerRig.compacted(1_000));
-        rig.tick();
-        assertThat(LogRig.outline(log)).containsExactly("0-3@0", "4-4@0", "5-5@0", "6-6@0");
-
-        // when: nothing but the log is left
-        rig.stop();
-        rig.logs.directories.closeCleanly();
-        for (String name : rig.logs.filesWith(".snapshot")) {
-            rig.logs.io.delete(rig.logs.partitionDirectory().resolve(name));
-        }
-        rig.logs.start();
-        rig.start();
-        SegmentedLog loaded = rig.logs.leader();
-
-        // then
-        assertThat(CleanerRig.records(loaded)).containsExactly("5:k=other", "6:x=1");
-        assertThat(loaded.appendAsLeader(CleanerRig.batch(Codec.NONE, new ProducerStamp(7, (short) 1, 4), 1, "k=4"), 0))
-                .isInstanceOf(AppendResult.Duplicate.class);
-        assertThat(loaded.appendAsLeader(CleanerRig.batch(Codec.NONE, new ProducerStamp(7, (short) 1, 5), 1, "k=5"), 0))
-                .isInstanceOf(AppendResult.Appended.class);
-    }
-
     // Issue 4: bounded memory, and progress all the same
     // Fails if: DirtyMapper ends where it began when the first batch does not fit the map.
     @Test

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * whose time is not over. That time begins when a pass first keeps the tombstone: the pass then writes the delete horizon into the
  * batch (KAFKA-4529, KAFKA-8522). Below the end of the map a record without a key goes.
  *
- * <p>A batch without any record left stays, empty, if it is its producer's last one: it holds the sequence number that the
+ * <p>A batch without any record left stays, empty, if it may end up as its producer's last one: it holds the sequence number that the
  * producer goes on from. For one thread.
  */
 final class BatchFilter {
@@ -106,7 +106,8 @@ final class BatchFilter {
     }
 
     private boolean isProducersLast(RecordBatch batch) {
-        return batch.hasProducerId() && source.lastOffsets().contains(batch.lastOffset());
+        return batch.hasProducerId()
+                && batch.lastOffset() >= source.keptFrom().getOrDefault(batch.producerId(), Long.MAX_VALUE);
     }
 
     private static Filtered emptied(RecordBatch batch) {

@@ -7,8 +7,8 @@ import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * What the cleaner sees of a log and may do to it. Thread-safe. A log that was closed or deleted answers so; an I/O error fences
@@ -72,10 +72,10 @@ public interface CleanableLog {
     /**
      * What a pass begins with.
      *
-     * @param lastOffsets of each live producer, the last offset of its last batch, and of its last batch in front of the active
-     *     segment, behind which the tail of that may yet be lost
+     * @param keptFrom by the id of each live producer, the last offset of its last batch that is committed and durable; 0 if
+     *     that is not known
      */
-    record Source(Snapshot snapshot, Set<Long> lastOffsets) {}
+    record Source(Snapshot snapshot, Map<Long, Long> keptFrom) {}
 
     /**
      * What takes whose place.
