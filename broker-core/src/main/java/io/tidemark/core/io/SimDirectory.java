@@ -49,6 +49,16 @@ final class SimDirectory implements SimNode {
         unforced.clear();
     }
 
+    /** Some of the unforced changes, here and below, will never reach the disk. */
+    void dropSomeChanges(Randomness randomness) {
+        unforced.removeIf(change -> randomness.nextInt(2) == 0);
+        for (SimNode node : entries.values()) {
+            if (node instanceof SimDirectory below) {
+                below.dropSomeChanges(randomness);
+            }
+        }
+    }
+
     @Override
     public long usedBytes() {
         return entries.values().stream().mapToLong(SimNode::usedBytes).sum();

@@ -38,6 +38,12 @@ public final class SimDisk implements Files {
         usedBytes = root.usedBytes();
     }
 
+    /** As {@link #powerLoss}, of a file system that keeps no order: any of a directory's unforced changes may be the lost ones. */
+    public synchronized void powerLossOutOfOrder(Randomness randomness) {
+        root.dropSomeChanges(randomness);
+        powerLoss(randomness);
+    }
+
     /** Ends the process that used the disk: its handles and locks are void, what it wrote stays. */
     public synchronized void processCrash() {
         lives++;

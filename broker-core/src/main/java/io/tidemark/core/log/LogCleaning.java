@@ -62,7 +62,7 @@ final class LogCleaning implements CleanableLog {
 
     @Override
     public Optional<Snapshot> snapshot() {
-        return state.isClosed() ? Optional.empty() : Optional.of(snapshotNow());
+        return state.isClosed() ? Optional.empty() : Optional.of(snapshotNow(Long.MAX_VALUE));
     }
 
     @Override
@@ -97,7 +97,8 @@ final class LogCleaning implements CleanableLog {
             if (state.view().segments().active().base() != activeBase) {
                 return Optional.empty();
             }
-            Snapshot snapshot = snapshotNow();
+            // A segment that was sealed while the others were forced may yet be lost: its keys supersede nothing.
+            Snapshot snapshot = snapshotNow(parts.forcer.forcedEnd().offset());
             List<ProducerState> producers = new ArrayList<>(state.producers.all());
             whenRolled.ifPresent(rolled -> producers.addAll(rolled.producers()));
             long certainBelow = Math.min(activeBase, snapshot.committedBound());
@@ -123,9 +124,9 @@ final class LogCleaning implements CleanableLog {
     }
 
     /** The count of truncations first: a truncation in between shows when the swap is checked. */
-    private Snapshot snapshotNow() {
+    private Snapshot snapshotNow(long maxBound) {
         long truncations = state.truncations();
-        long committedBound = cleanableBound();
+        long committedBound = Math.min(cleanableBound(), maxBound);
         LogView view = state.lastView();
         return new Snapshot(
                 List.copyOf(view.segments().all()),

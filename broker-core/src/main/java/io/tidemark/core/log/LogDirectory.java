@@ -127,7 +127,22 @@ final class LogDirectory implements RecoveryPoints {
     }
 
     @Override
-    public synchronized void lowerTo(TopicPartition partition, long offset) {
+    public void lowerTo(TopicPartition partition, long offset) {
+        lowerPointsTo(partition, offset);
+        cleanerCheckpoint.lowerTo(partition, offset);
+    }
+
+    @Override
+    public void afterLoad(TopicPartition partition, long endOffset) {
+        lowerPointsTo(partition, endOffset);
+        if (cleanerCheckpoint.offsetOf(partition).orElse(0) > endOffset) {
+            // Now, for the log may have grown past it again when the cleaner first looks.
+            LOG.warn("{} ends at {}, in front of its cleaner checkpoint: all of it is dirty", partition, endOffset);
+            cleanerCheckpoint.lowerTo(partition, 0);
+        }
+    }
+
+    private synchronized void lowerPointsTo(TopicPartition partition, long offset) {
         Long start = startOffsets.get(partition);
         if (start != null && start > offset) {
             startOffsets.put(partition, offset);
@@ -150,12 +165,6 @@ final class LogDirectory implements RecoveryPoints {
         startOffsets.put(partition, start);
         startOffsetFile.write(startOffsets);
         return start;
-    }
-
-    @Override
-    public void beforeTruncation(TopicPartition partition, long offset) {
-        lowerTo(partition, offset);
-        cleanerCheckpoint.lowerTo(partition, offset);
     }
 
     /** Up to where the logs are clean. */

@@ -70,10 +70,13 @@ final class LogForcer {
 
     /** What may be recorded as needing no check after a crash. */
     long recoveryPoint() {
-        return Math.min(forcedEnd.offset(), recoveryCap);
+        return Math.min(recordableOffset(), forcedEnd.offset());
     }
 
-    /** An offset that nothing may be recorded above: a truncation is about to cut there, or nothing is. */
+    /**
+     * An offset that nothing may be recorded above: a truncation is about to cut there, or nothing is. To be read before what it
+     * bounds: a truncation lowers that first, and then lifts this.
+     */
     long recordableOffset() {
         return recoveryCap;
     }

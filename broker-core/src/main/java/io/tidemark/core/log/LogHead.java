@@ -10,7 +10,8 @@ import java.util.List;
 /**
  * The front of a log: its start offset, and the segments that go when it rises.
  *
- * <p>Order of a retention: decide without the lock; roll the active segment if it goes too; raise the start offset, so that
+ * <p>Order of a retention: decide without the lock; roll the active segment if it goes too; make the snapshots durable, which are
+ * all that will be left of the producers and the last epoch of what goes; raise the start offset, so that
  * nobody reads what is about to go; record the start, durably and without the lock; rename the segments below it (S43). A crash
  * at any point, power loss included, leaves a log that begins at the recorded start or, before that was written, at the
  * old one: a start drops the segments below the recorded one before it looks at any other, whichever of the renames
@@ -39,7 +40,7 @@ final class LogHead {
 
     /** What may be recorded as the start offset; not above where a truncation is about to let the log start again. */
     long startToRecord() {
-        return Math.min(state.lastView().startOffset(), parts.forcer.recordableOffset());
+        return Math.min(parts.forcer.recordableOffset(), state.lastView().startOffset());
     }
 
     /** Of a log that is gone nothing is recorded: its name may be another one's by now. */
@@ -80,9 +81,11 @@ final class LogHead {
         long truncations = state.truncations();
         LogView view = state.view();
         LogRetention.Decision decision = LogRetention.decide(factsOf(view), state.config(), nowMs);
-        if (decision.going().isEmpty()
-                || (decision.takesActive() && !roll(view))
-                || !advanceUnlessTruncated(decision.startOffset(), truncations)) {
+        if (decision.going().isEmpty() || (decision.takesActive() && !roll(view))) {
+            return RetentionResult.NOTHING;
+        }
+        parts.forcer.forceSealed();
+        if (!advanceUnlessTruncated(decision.startOffset(), truncations)) {
             return RetentionResult.NOTHING;
         }
         return removeBelow(recordStartOffset(), decision, truncations);

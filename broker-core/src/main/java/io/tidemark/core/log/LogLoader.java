@@ -109,7 +109,7 @@ final class LogLoader {
         if (!view.epochs().equals(written)) {
             epochFile.write(view.epochs());
         }
-        context.recoveryPoints().lowerTo(context.partition(), view.end().offset());
+        context.recoveryPoints().afterLoad(context.partition(), view.end().offset());
         snapshots.deleteAbove(view.end().offset());
         ProducerStates producers = new ProducerStates();
         new ProducerRebuild(snapshots).run(view, producers);

@@ -165,7 +165,7 @@ final class LogTruncator {
                 // Once the recorded start is lower, only the epoch file says that no first segment was lost.
                 parts.epochWriter.write(view.epochs());
             }
-            parts.recoveryPoints.beforeTruncation(state.partition, offset);
+            parts.recoveryPoints.lowerTo(state.partition, offset);
         } catch (KafkaStorageException e) {
             throw state.fenceUnlocked("truncate", e);
         }

@@ -53,6 +53,19 @@ final class ProducerSnapshots {
     }
 
     /**
+     * As {@link #write}, under its end offset. A sound one that is there stays: it may be durable, which this one is not, and all that
+     * an emptied log knows of its last epoch.
+     */
+    void writeUnlessThere(ProducerSnapshot snapshot) throws IOException {
+        long endOffset = snapshot.endOffset();
+        boolean isThere = offsets().contains(endOffset)
+                && read(endOffset).filter(old -> old.endOffset() == endOffset).isPresent();
+        if (!isThere) {
+            write(endOffset, snapshot);
+        }
+    }
+
+    /**
      * Makes ready for {@link #allowGapBefore}; without the lock, for it waits for the disk. What takes a durable snapshot's place is
      * durable first: a torn one would make a hole of the gap.
      *
@@ -117,14 +130,25 @@ final class ProducerSnapshots {
         }
     }
 
-    /** Deletes those named above {@code endOffset}: they know of batches that are no more. */
+    /**
+     * Deletes those named above {@code endOffset}, durably: they know of batches that are no more, and one that came back would be
+     * taken for a snapshot of the batches that have got their offsets since.
+     */
     void deleteAbove(long endOffset) throws IOException {
-        delete(List.copyOf(offsets().tailSet(endOffset, false)));
+        NavigableSet<Long> stale = offsets().tailSet(endOffset, false);
+        if (stale.isEmpty()) {
+            return;
+        }
+        for (long offset : stale) {
+            io.deleteIfThere(file(offset));
+        }
+        io.forceDirectory(directory);
+        stale.clear();
     }
 
-    /** Deletes all. */
+    /** Deletes all, durably. */
     void deleteAll() throws IOException {
-        delete(List.copyOf(offsets()));
+        deleteAbove(-1);
     }
 
     /** Deletes those that a start from the recorded {@code recoveryPoint}, or a later one, has no use for. */

@@ -71,7 +71,7 @@ final class CompactedLogModel implements ModelRun.Model {
                 .withSegmentBytes(300 + random.nextInt(600))
                 .withIndex(1 + random.nextInt(200), 8 * (1 + random.nextInt(40)))
                 .withDeleteDelay(Duration.ofSeconds(random.nextInt(3)));
-        this.rig = new LogRig(config.with(compaction));
+        this.rig = new LogRig(config.with(compaction)).witnessed();
         this.cleaner = new CleanerRig(rig, randomCleaner(random));
         this.log = rig.leader();
     }
@@ -262,8 +262,7 @@ final class CompactedLogModel implements ModelRun.Model {
         } else if (kind == 1) {
             rig.crash();
         } else {
-            rig.disk.powerLoss(random);
-            rig.start();
+            rig.losePower(random);
         }
         log = rig.log();
         cleaner.start();

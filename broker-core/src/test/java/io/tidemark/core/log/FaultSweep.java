@@ -31,8 +31,7 @@ final class FaultSweep {
             new Tolerance("delete .*-delete(/.*)?", "a deleted partition's files: the next start deletes them"),
             new Tolerance("list .*-delete", "a deleted partition's files: the next start deletes them"),
             new Tolerance("delete .*\\.tmp", "a file that was not finished, at a start: the next one tries again"),
-            new Tolerance(
-                    "delete .*\\.snapshot", "a snapshot of producers that is not needed, or that no history fits"),
+            new Tolerance("delete .*\\.snapshot", "an old snapshot of producers, which is right but not needed"),
             new Tolerance("delete .*\\.cleaned", "a copy that is not swapped in: the next pass or start deletes it"),
             new Tolerance("close .*log-ends", "it is never forced, and what was written is in the page cache"),
             new Tolerance(

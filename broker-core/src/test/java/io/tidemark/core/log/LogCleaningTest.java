@@ -187,17 +187,18 @@ final class LogCleaningTest {
 
     // S73 to the number, S66, S71, S74, scenario 19, KAFKA-9826 (bug 13)
     // Fails if: CleanerBoard.reset does not record.
-    @Test
-    void shouldNotSpinOnALogThatStartsInsideItsOnlySegment() {
-        // given: one active segment of base 166266, start 166301, checkpoint 0
+    @ParameterizedTest
+    @CsvSource({"166266, 166301, 0", "55600, 55649, 0", "54137, 54200, 55287"})
+    void shouldNotSpinOnALogThatStartsInsideItsOnlySegment(long base, long start, long recorded) {
+        // given: one active segment of 100 records
         rig.logs.config = CleanerRig.compacted(1 << 20);
         SegmentedLog log = rig.logs.leader();
-        log.truncateFullyAndStartAt(166_266);
+        log.truncateFullyAndStartAt(base);
         String[] entries = new String[100];
         Arrays.setAll(entries, i -> "k=" + i);
         CleanerRig.write(log, entries);
-        assertThat(log.advanceStartOffset(166_301)).isTrue();
-        rig.recordCheckpoint(0);
+        assertThat(log.advanceStartOffset(start)).isTrue();
+        rig.recordCheckpoint(recorded);
         log = rig.logs.leader();
         log.committedBound(log.end().offset());
 
@@ -205,10 +206,13 @@ final class LogCleaningTest {
         List<String> warnings = warningsDuring(() -> IntStream.range(0, 1_000).forEach(i -> rig.tick()));
 
         // then
-        assertThat(warnings).singleElement().asString().endsWith("checkpoint 0 is not in the log; it is 166301 now");
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .endsWith("checkpoint 0 is not in the log; it is " + start + " now");
         assertThat(rig.cleaner.passes()).isZero();
         assertThat(rig.cleaner.checkpointResets()).isEqualTo(1);
-        assertThat(rig.checkpoint()).hasValue(166_301);
+        assertThat(rig.checkpoint()).hasValue(start);
         assertThat(rig.cleaner.maxDirtyRatio()).isZero();
         assertThat(CleanerRig.batches(log)).hasSize(1);
     }
@@ -216,8 +220,8 @@ final class LogCleaningTest {
     // S68, scenario 19, KAFKA-9826 (bug 13): a checkpoint beyond the end, or below the start
     // Fails if: forcedCheckpoint answers empty for a checkpoint above the end.
     @ParameterizedTest
-    @CsvSource({"25, 0, 0", "15, 20, 20", "55649, 5, 5"})
-    void shouldSetACheckpointRightThatDoesNotFitTheLog(long recorded, long start, long expected) {
+    @CsvSource({"25, 0, 0, 0", "15, 20, 20, 1", "55649, 5, 5, 1"})
+    void shouldSetACheckpointRightThatDoesNotFitTheLog(long recorded, long start, long expected, int resets) {
         // given: 22 records in one segment
         rig.logs.config = CleanerRig.compacted(1 << 20);
         SegmentedLog log = rig.logs.leader();
@@ -233,9 +237,9 @@ final class LogCleaningTest {
             rig.tick();
         }
 
-        // then
+        // then: the load has put 0 in place of one beyond the end
         assertThat(rig.checkpoint()).hasValue(expected);
-        assertThat(rig.cleaner.checkpointResets()).isEqualTo(1);
+        assertThat(rig.cleaner.checkpointResets()).isEqualTo(resets);
         assertThat(rig.cleaner.passes()).isZero();
     }
 

@@ -59,7 +59,7 @@ final class LogModel implements ModelRun.Model {
 
     LogModel(SeededRandomness random) {
         this.random = random;
-        this.rig = new LogRig(randomConfig());
+        this.rig = new LogRig(randomConfig()).witnessed();
         this.log = rig.leader();
     }
 
@@ -365,8 +365,7 @@ final class LogModel implements ModelRun.Model {
     private String losePower() {
         long sure = Math.max(durableEnd, log.forcedEnd().offset());
         List<Written> before = batches;
-        rig.disk.powerLoss(random);
-        rig.start();
+        rig.losePower(random);
         log = rig.log();
         List<Written> found = readAll();
         for (int i = 0; i < found.size(); i++) {

@@ -9,6 +9,7 @@ import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.runtime.Randomness;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,6 +120,24 @@ final class LogRig {
     /** kill -9: nothing that was written is lost. */
     void crash() {
         disk.processCrash();
+        start();
+    }
+
+    /** As {@link #crash()}, with {@code log-ends} kept from here on as a broker keeps it. */
+    LogRig witnessed() {
+        bootId = Optional.of("boot");
+        crash();
+        return this;
+    }
+
+    /** Loses what was not forced, in order or not, and starts on another boot. */
+    void losePower(Randomness random) {
+        if (random.nextInt(2) == 0) {
+            disk.powerLoss(random);
+        } else {
+            disk.powerLossOutOfOrder(random);
+        }
+        bootId = bootId.map(before -> before + "'");
         start();
     }
 

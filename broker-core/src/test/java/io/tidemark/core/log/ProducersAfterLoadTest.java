@@ -3,6 +3,7 @@ package io.tidemark.core.log;
 import static io.tidemark.core.log.LogRig.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.record.ProducerStamp;
 import java.nio.ByteBuffer;
@@ -106,5 +107,29 @@ final class ProducersAfterLoadTest {
                 .isEqualTo(new AppendResult.Duplicate(2, 2, log.end()));
         assertThat(log.appendAsLeader(Batches.of(new ProducerStamp(7, (short) 0, 3), "x"), 0))
                 .isInstanceOf(AppendResult.Appended.class);
+    }
+
+    // I18. Fails if: ProducerSnapshots.deleteAbove does not force the directory.
+    @Test
+    void shouldNotBelieveASnapshotOfBatchesThatWereCutOff() {
+        for (long seed = 1; seed <= 20; seed++) {
+            // given: the durable snapshot of a roll at offset 2, and then another batch in front of that offset
+            LogRig cut = new LogRig(LogRig.CONFIG.withSegmentBytes(150));
+            append(cut.leader(), 0, Batches.of("a"));
+            append(cut.leader(), 0, Batches.of(new ProducerStamp(6, (short) 0, 0), "b"));
+            append(cut.leader(), 0, Batches.of("rolled"));
+            cut.log().force();
+            cut.log().truncateTo(1);
+            append(cut.leader(), 0, Batches.of(new ProducerStamp(7, (short) 0, 0), "c"));
+            cut.log().force();
+
+            // when
+            cut.losePower(new SeededRandomness(seed));
+
+            // then
+            assertThat(cut.leader().appendAsLeader(Batches.of(new ProducerStamp(7, (short) 0, 0), "c"), 0))
+                    .as("seed %d", seed)
+                    .isEqualTo(new AppendResult.Duplicate(1, 1, cut.log().end()));
+        }
     }
 }

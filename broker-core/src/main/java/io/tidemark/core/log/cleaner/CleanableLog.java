@@ -36,7 +36,7 @@ public interface CleanableLog {
     Optional<Snapshot> snapshot();
 
     /**
-     * The log as a pass begins with it: everything in front of its active segment is durable then, so that what takes its place is
+     * The log as a pass begins with it: everything below its committed bound is durable too, so that what takes a record's place is
      * never worth less. Waits for the disk. Empty if the log is closed.
      */
     Optional<Source> begin();

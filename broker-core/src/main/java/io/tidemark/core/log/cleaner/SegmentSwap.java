@@ -105,6 +105,8 @@ public final class SegmentSwap {
 
     private static void finish(Files io, Path directory, long base, long endBase) throws IOException {
         LOG.info("finishing the cleaning of segments {} to below {} of {}", base, endBase, directory);
+        // The process may have been killed before the force of step 2.
+        io.forceDirectory(directory);
         NavigableSet<Long> bases = SegmentFiles.offsetsIn(io.list(directory), SegmentFiles.LOG_SUFFIX);
         for (long old : bases.subSet(base, true, endBase, false)) {
             deleteAll(io, new SegmentFiles(directory, old));

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * the file is mapped read-only on first use. Nothing that is mapped is ever written or cut: a change of a sealed file makes a new
  * one.
  *
- * <p>Look-ups come from any thread and take no lock; everything else is the log's writer's, but for {@link #force()}.
+ * <p>Look-ups come from any thread and take no lock; everything else is the log's writer's, but for {@link #force}.
  */
 final class EntryFile {
     private static final Logger LOG = LoggerFactory.getLogger(EntryFile.class);
@@ -43,6 +43,21 @@ final class EntryFile {
     @FunctionalInterface
     interface Search<T> {
         T search(IndexEntries entries, long target);
+    }
+
+    /** Makes a file durable, if it is still the segment's. */
+    @FunctionalInterface
+    interface Forcing {
+        void force(Path file) throws IOException;
+
+        /** For files that nobody can remove meanwhile. */
+        static Forcing always(Files io) {
+            return file -> {
+                try (FileHandle handle = io.openForAppend(file)) {
+                    handle.force();
+                }
+            };
+        }
     }
 
     /** The entries of a mapping, which stay what they are as long as it is open. */
@@ -198,10 +213,8 @@ final class EntryFile {
     }
 
     /** Makes what was written durable, under the file's name. */
-    void force() throws IOException {
-        try (FileHandle handle = io.openForAppend(file)) {
-            handle.force();
-        }
+    void force(Forcing forcing) throws IOException {
+        forcing.force(file);
         if (unforcedName) {
             unforcedName = false;
             io.forceDirectory(directory);

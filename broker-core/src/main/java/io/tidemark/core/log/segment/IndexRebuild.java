@@ -10,6 +10,7 @@ import java.io.IOException;
  */
 public final class IndexRebuild {
     private final SegmentIndexes indexes;
+    private final EntryFile.Forcing forcing;
     private final LogConfig config;
 
     /** Whether the files are durable when they are finished. */
@@ -23,6 +24,7 @@ public final class IndexRebuild {
     /** Begins with empty files. */
     public IndexRebuild(SegmentSpace space, SegmentFiles files, LogConfig config) throws IOException {
         this.indexes = new SegmentIndexes(space, files);
+        this.forcing = EntryFile.Forcing.always(space.io());
         this.config = config;
         indexes.create();
     }
@@ -36,7 +38,7 @@ public final class IndexRebuild {
     public void finish(Durability durability) throws IOException {
         indexes.seal();
         if (durability == Durability.FORCED) {
-            indexes.force();
+            indexes.force(forcing);
         }
         indexes.retire();
     }

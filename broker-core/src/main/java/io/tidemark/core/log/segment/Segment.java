@@ -319,7 +319,7 @@ public final class Segment {
         if (writer != null) {
             indexes.complete();
         }
-        indexes.force();
+        indexes.force(this::forceFile);
     }
 
     /**
@@ -328,7 +328,7 @@ public final class Segment {
      */
     public void forceRebuiltIndexes() throws IOException {
         if (rebuilt) {
-            indexes.force();
+            indexes.force(this::forceFile);
             rebuilt = false;
         }
     }
@@ -454,25 +454,30 @@ public final class Segment {
         return isDoubtful ? new SegmentExaminer(file, request.startingAt(0, base() - 1)).run() : finding;
     }
 
-    /**
-     * A sealed segment's descriptor may be open for reading only, so it is forced through another one. That one is opened under
-     * the monitor: a removal must not rename the file in between, or an empty one would be created.
-     */
+    /** A sealed segment's descriptor may be open for reading only, so it is forced through another one. */
     private void forceLog(FileHandle handle) throws IOException {
         if (handle == writer) {
             handle.force();
-            return;
+        } else {
+            indexes.force(this::forceFile);
+            forceFile(files.log());
         }
-        FileHandle sealedLog;
+    }
+
+    /**
+     * Opens under the monitor, lest a removal rename the file in between and an empty one be created; forces outside it, for a
+     * removal holds the log's lock.
+     */
+    private void forceFile(Path file) throws IOException {
+        FileHandle handle;
         synchronized (this) {
             if (removed) {
                 return;
             }
-            sealedLog = space.io().openForAppend(files.log());
-            indexes.force();
+            handle = space.io().openForAppend(file);
         }
-        try (sealedLog) {
-            sealedLog.force();
+        try (handle) {
+            handle.force();
         }
     }
 

@@ -228,9 +228,9 @@ final class SegmentIndexes {
     }
 
     /** Makes the indexes durable. */
-    void force() throws IOException {
-        offsets.force();
-        times.force();
+    void force(EntryFile.Forcing forcing) throws IOException {
+        offsets.force(forcing);
+        times.force(forcing);
     }
 
     /** Closes what is open; look-ups find the indexes gone. */

@@ -191,8 +191,8 @@ public final class TimeIndex {
     }
 
     /** Makes a sealed index durable. */
-    void force() throws IOException {
-        entries.force();
+    void force(EntryFile.Forcing forcing) throws IOException {
+        entries.force(forcing);
     }
 
     /** Closes the mapping when its last reader has left; look-ups find the index gone. */

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A log is closed while a force of it is under way. */
+/** A log is closed, or a segment removed, while a force of it is under way. */
 final class SegmentReleaseTest {
     private static final Path DIRECTORY = Path.of("/log");
 
@@ -48,5 +48,29 @@ final class SegmentReleaseTest {
 
         // then
         assertThat(plan.hits()).noneMatch(hit -> hit.startsWith("open-for-append"));
+    }
+
+    // S43, S49: a removal holds the log's lock, and appends would wait for the disk behind it
+    // Fails if: Segment.forceFile forces under the segment's monitor
+    @Test
+    void shouldLetARemovalPassWhileItsFilesAreForced() throws Exception {
+        // given
+        List<Segment> segments = new ArrayList<>();
+        List<Boolean> wouldWait = new ArrayList<>();
+        FaultPlan plan = new FaultPlan();
+        SimDisk disk = new SimDisk();
+        FaultFiles files = new FaultFiles(disk, plan, delay -> wouldWait.add(Thread.holdsLock(segments.get(0))));
+        disk.createDirectory(DIRECTORY);
+        segments.add(
+                Segment.create(new SegmentSpace(files, DIRECTORY, new ResourceCache(1), new ResourceCache(1)), 0, 0));
+        segments.get(0).append(Batches.at(0, 0, Batches.ofCount(1)), LogConfig.DEFAULTS);
+        segments.get(0).seal();
+        plan.add(FaultRule.failing(FileOperation.FORCE, "*").slowing(Duration.ofMillis(1)));
+
+        // when
+        segments.get(0).force();
+
+        // then: the log and both indexes
+        assertThat(wouldWait).containsExactly(false, false, false);
     }
 }

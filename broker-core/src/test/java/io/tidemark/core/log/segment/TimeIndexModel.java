@@ -86,7 +86,7 @@ public final class TimeIndexModel implements ModelRun.Model {
 
     private String force() {
         perform(() -> {
-            index.force();
+            index.force(EntryFile.Forcing.always(disk));
             disk.forceDirectory(DIRECTORY);
         });
         isForced = true;
