@@ -92,6 +92,21 @@ public abstract class ArchitectureContract {
                 .because("a simulated run is replayed byte for byte from its seed (DESIGN section 2, rule 3)"));
     }
 
+    /** The threads of the HTTP port and of probes touch no log; the scheduler cancels without an interrupt. */
+    @Test
+    final void shouldInterruptNoThreadOfABroker() {
+        check(noClasses()
+                .that(resideInAnyPackage(
+                                "io.tidemark.core..",
+                                "io.tidemark.replication..",
+                                "io.tidemark.coordination..",
+                                "io.tidemark.server..")
+                        .and(not(named("HttpEndpoint", "GrpcPeerProbe", "SystemScheduler"))))
+                .should()
+                .accessTargetWhere(Bans.INTERRUPT)
+                .because("an interrupt closes the channel that a thread reads or writes, for all its users"));
+    }
+
     @Test
     final void shouldUseTheTestKitInTestsOnly() {
         check(noClasses()

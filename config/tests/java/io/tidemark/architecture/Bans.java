@@ -67,6 +67,19 @@ final class Bans {
                     || (target.owner().startsWith("java.util.stream.")
                             && target.name().equals("parallel")));
 
+    /** A thread may restore its own flag, which takes {@code currentThread} in the same method. */
+    static final DescribedPredicate<JavaAccess<?>> INTERRUPT = access(
+                    "an executor's interrupt",
+                    target -> (target.owner().startsWith("java.util.concurrent.")
+                                    && target.name().equals("shutdownNow"))
+                            || target.is("java.util.concurrent.Future", "cancel")
+                            || target.is("java.util.concurrent.ScheduledFuture", "cancel"))
+            .or(DescribedPredicate.describe(
+                    "another thread's interrupt",
+                    access -> Target.of(access).is("java.lang.Thread", "interrupt")
+                            && access.getOrigin().getMethodCallsFromSelf().stream()
+                                    .noneMatch(call -> Target.of(call).is("java.lang.Thread", "currentThread"))));
+
     static final DescribedPredicate<JavaAccess<?>> WAIVER =
             access("a safety rule that is waived", target -> target.is("io.tidemark.model.SafetyRules", "without"));
 
