@@ -7,6 +7,7 @@ import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.testkit.SeededRandomness;
 import java.io.IOException;
@@ -22,7 +23,7 @@ final class AtomicFileTest {
     private static final Path DIRECTORY = Path.of("/data");
 
     private SimDisk disk = new SimDisk();
-    private AtomicFile file = new AtomicFile(disk, DIRECTORY, "state");
+    private AtomicFile file = new AtomicFile(SweptRun.files(disk), DIRECTORY, "state");
 
     @BeforeEach
     void createDirectory() throws IOException {
@@ -164,7 +165,7 @@ final class AtomicFileTest {
 
     private void freshDisk() throws IOException {
         disk = new SimDisk();
-        file = new AtomicFile(disk, DIRECTORY, "state");
+        file = new AtomicFile(SweptRun.files(disk), DIRECTORY, "state");
         createDirectory();
     }
 

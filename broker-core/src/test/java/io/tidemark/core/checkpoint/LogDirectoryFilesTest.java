@@ -8,6 +8,8 @@ import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.log.SwallowsStorageFailures;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.testkit.SeededRandomness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,9 +26,9 @@ final class LogDirectoryFilesTest {
     private static final String DIRECTORY_ID = "00112233445566778899aabbccddeeff";
 
     private final SimDisk disk = new SimDisk();
-    private final MetaPropertiesFile metaFile = new MetaPropertiesFile(disk, DIRECTORY);
-    private final CleanShutdownMarker marker = new CleanShutdownMarker(disk, DIRECTORY);
-    private final BrokerEpochFile epochFile = new BrokerEpochFile(disk, DIRECTORY);
+    private final MetaPropertiesFile metaFile = new MetaPropertiesFile(SweptRun.files(disk), DIRECTORY);
+    private final CleanShutdownMarker marker = new CleanShutdownMarker(SweptRun.files(disk), DIRECTORY);
+    private final BrokerEpochFile epochFile = new BrokerEpochFile(SweptRun.files(disk), DIRECTORY);
 
     @BeforeEach
     void createDirectory() throws IOException {
@@ -155,6 +157,7 @@ final class LogDirectoryFilesTest {
     }
 
     @Test
+    @SwallowsStorageFailures
     void shouldNotThrowWhenTheDiskFailsDuringTheRemovalOfTheBrokerEpoch() {
         // given
         epochFile.write(new BrokerEpochStamp(7, DIRECTORY_ID, Optional.empty(), FlushMode.ASYNC));

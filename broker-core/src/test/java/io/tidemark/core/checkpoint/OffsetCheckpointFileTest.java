@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.core.checkpoint.OffsetCheckpointFile.Kind;
 import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
@@ -190,7 +191,7 @@ final class OffsetCheckpointFileTest {
     }
 
     private OffsetCheckpointFile checkpoint(Kind kind) {
-        return new OffsetCheckpointFile(disk, DIRECTORY, kind);
+        return new OffsetCheckpointFile(SweptRun.files(disk), DIRECTORY, kind);
     }
 
     private static Path path(Kind kind) {

@@ -54,13 +54,14 @@ final class BackgroundFlushTest {
             LoadProgress.SILENT);
 
     BackgroundFlushTest() {
+        SweptRun.watch(failures);
         flushers.onForced(
                 log -> told.add(log.partition().topic() + " " + log.forcedEnd().offset()));
     }
 
     private Files files() {
         Files metered = new MeteredFiles(disk, new LogMetrics(registry), scheduler.clock());
-        return new FaultFiles(metered, faults, delay -> {
+        return new FaultFiles(SweptRun.files(metered), faults, delay -> {
             Runnable meanwhile = whileForcing.poll();
             if (meanwhile != null) {
                 meanwhile.run();

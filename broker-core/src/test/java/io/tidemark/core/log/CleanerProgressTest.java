@@ -2,6 +2,8 @@ package io.tidemark.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.config.CleanerConfig;
+import java.time.Duration;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -66,5 +68,28 @@ final class CleanerProgressTest {
         // then
         assertThat(rig.checkpoint()).hasValue(8);
         assertThat(CleanerRig.records(log)).containsExactly("7:k=7", "8:k=8");
+    }
+
+    // S74. Fails if: CleanerThread.advance goes on without the rest that the throttle asks for.
+    @Test
+    void shouldTakeAsLongAsTheThrottleSays() {
+        // given: ten sealed segments, each read twice, once for its keys and once to be copied
+        int bytesPerSecond = 10;
+        CleanerRig slow = new CleanerRig(
+                new LogRig(CleanerRig.compacted(1)),
+                new CleanerConfig(1, 1 << 16, 1_024, bytesPerSecond, CleanerRig.BACKOFF));
+        for (int i = 0; i <= 10; i++) {
+            CleanerRig.write(slow.logs.leader(), "k=v");
+        }
+        Duration reading = Duration.ofSeconds(2L * 10 * CleanerRig.batch("k=v").remaining() / bytesPerSecond);
+
+        // when
+        slow.advance(reading);
+        long passesThen = slow.cleaner.passes();
+        slow.advance(reading);
+
+        // then: what is written is less than that
+        assertThat(passesThen).isZero();
+        assertThat(slow.cleaner.passes()).isOne();
     }
 }

@@ -80,7 +80,12 @@ final class CrashingWriter {
         this.random = random;
         this.out = out;
         say("loading 0");
-        this.directories = load(directory, io, scheduler, (partition, done, total) -> say("loading " + done));
+        this.directories = load(
+                directory,
+                io,
+                io instanceof HoldingFiles,
+                scheduler,
+                (partition, done, total) -> say("loading " + done));
         this.log = directories.open(WRITTEN, LogRig.TOPIC_ID, CONFIG);
         this.keyed = directories.open(KEYED, LogRig.TOPIC_ID, COMPACTED);
         this.scratch = directories.open(SCRATCH, LogRig.TOPIC_ID, FLUSHED);
@@ -107,10 +112,20 @@ final class CrashingWriter {
         new CrashingWriter(Path.of(arguments[0]), io, random, out).writeForEver();
     }
 
-    static LogDirectories load(Path directory, Files io, ManualScheduler scheduler, LoadProgress progress) {
+    /** @param losesPower whether the processes of this directory do: then {@code log-ends} counts for nothing */
+    static LogDirectories load(
+            Path directory, Files io, boolean losesPower, ManualScheduler scheduler, LoadProgress progress) {
         LogDirectories.Settings settings =
                 LogDirectories.Settings.of(List.of(directory), CONFIG, LogRig.RECORDING_PERIOD);
-        return LogDirectories.load(io, scheduler, settings, Runnable::run, progress);
+        Optional<String> bootId = Optional.of("boot").filter(same -> !losesPower);
+        LogDirectories.World world = new LogDirectories.World(
+                io,
+                scheduler,
+                new SeededRandomness(1),
+                LogFlushers.onScheduler(settings.paths(), scheduler),
+                Runnable::run,
+                () -> bootId);
+        return LogDirectories.load(world, settings, Runnable::run, progress);
     }
 
     private void writeForEver() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * {@code ./test --long sweep}: runs each test that has a {@link LogRig} again for each of its file operations, with that one
+ * {@code ./test --long sweep}: runs each test that has a {@link LogRig} or {@link SweptRun#files} again for each of its file operations, with that one
  * failing. The test then meets a storage failure, or all its assertions hold, or the operation is a documented tolerance;
  * nothing hangs; and the logs open again, unless the test itself breaks them so that they must not.
  *
@@ -45,7 +45,7 @@ public final class EveryTestSweep implements InvocationInterceptor {
     private static void sweep(Method method, Executable test) {
         String name = method.getDeclaringClass().getSimpleName() + "." + method.getName();
         SweptRun survey = SweptRun.survey(test);
-        if (survey.calls().isEmpty()) {
+        if (survey.calls().isEmpty() && survey.thrown().isEmpty()) {
             return;
         }
         if (survey.hasOtherThreads() || survey.thrown().isPresent()) {
@@ -63,6 +63,7 @@ public final class EveryTestSweep implements InvocationInterceptor {
                     || FaultSweep.TOLERANCES.stream().anyMatch(tolerance -> hit.matches(tolerance.pattern()));
             if (!isTolerated
                     && !run.metStorageFailure()
+                    && !run.metFailureOfPart()
                     && !method.isAnnotationPresent(SwallowsStorageFailures.class)) {
                 run.thrown().ifPresent(thrown -> wrong.add(call + ", " + hit + ": " + thrown));
             }
@@ -81,9 +82,11 @@ public final class EveryTestSweep implements InvocationInterceptor {
             Object instance = constructor.newInstance();
             for (Method method : call.getTargetClass().getDeclaredMethods()) {
                 if (method.isAnnotationPresent(BeforeEach.class)) {
+                    method.setAccessible(true);
                     method.invoke(instance);
                 }
             }
+            call.getExecutable().setAccessible(true);
             call.getExecutable().invoke(instance, call.getArguments().toArray());
         } catch (InvocationTargetException e) {
             throw e.getCause();

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kafka's own tool reads our files, of sealed and of active segments, without a complaint (DESIGN section 3). */
 final class KafkaDumpTest {
     private static final int RECORDS = 400;
+
+    private static final Pattern COMPLAINT = Pattern.compile(
+            "isvalid: false|invalid bytes|mismatch|out of order|not found|exception", Pattern.CASE_INSENSITIVE);
+
+    /** Said wherever a record's offset does not follow the last one's: of any compacted log, whoever compacted it. */
+    private static final String GAPS = "Non-consecutive offsets";
 
     @TempDir
     private Path directory;
@@ -42,12 +49,7 @@ final class KafkaDumpTest {
                 .contains("payload: value " + (RECORDS - 1))
                 .contains("passed sanity check")
                 .contains("producerId: 7 producerEpoch: 1")
-                .doesNotContain("isvalid: false")
-                .doesNotContainIgnoringCase("mismatch")
-                .doesNotContain("non-consecutive")
-                .doesNotContainIgnoringCase("out of order")
-                .doesNotContain("not found")
-                .doesNotContain("Exception");
+                .doesNotContain(GAPS);
         assertThat(output.lines().filter(line -> line.contains("payload: "))).hasSize(RECORDS);
         assertThat(output.lines().filter(line -> line.startsWith("offset: ") && line.contains("position: ")))
                 .hasSizeGreaterThan(50);
@@ -82,11 +84,7 @@ final class KafkaDumpTest {
         String output = dump(files(partition, ".log"), files(partition, ".index"), files(partition, ".timeindex"));
 
         // then
-        assertThat(output)
-                .doesNotContainIgnoringCase("mismatch")
-                .doesNotContainIgnoringCase("out of order")
-                .doesNotContain("not found")
-                .doesNotContain("Exception");
+        assertThat(output).doesNotContain(GAPS);
         assertThat(output.lines().filter(line -> line.startsWith("timestamp: ")))
                 .hasSizeGreaterThan(30);
     }
@@ -114,12 +112,8 @@ final class KafkaDumpTest {
         assertThat(output)
                 .contains("payload: value " + (RECORDS - 1))
                 .contains("deleteHorizonMs: OptionalLong[")
-                .contains("passed sanity check")
-                .doesNotContain("isvalid: false")
-                .doesNotContainIgnoringCase("mismatch")
-                .doesNotContainIgnoringCase("out of order")
-                .doesNotContain("not found")
-                .doesNotContain("Exception");
+                .contains(GAPS)
+                .contains("passed sanity check");
         assertThat(output.lines().filter(line -> line.contains("payload: value ")))
                 .hasSizeBetween(10, RECORDS - 50);
     }
@@ -195,6 +189,7 @@ final class KafkaDumpTest {
         }
     }
 
+    /** What the tool prints, which must hold no complaint. */
     private String dump(String logs, String indexes, String timeIndexes) throws Exception {
         Path output = directory.resolve("dump.txt");
         Process process = new ProcessBuilder(
@@ -211,6 +206,7 @@ final class KafkaDumpTest {
         int status = process.waitFor();
         String text = Files.readString(output);
         assertThat(status).as(text).isZero();
+        assertThat(text.lines().filter(COMPLAINT.asPredicate())).isEmpty();
         return text;
     }
 }

@@ -16,7 +16,7 @@ final class LeaderEpochCheckpointTest {
 
     private final SimDisk disk = new SimDisk();
     private final AtomicFile file = new AtomicFile(disk, DIRECTORY, LeaderEpochCheckpoint.FILE_NAME);
-    private final LeaderEpochCheckpoint checkpoint = new LeaderEpochCheckpoint(disk, DIRECTORY);
+    private final LeaderEpochCheckpoint checkpoint = new LeaderEpochCheckpoint(SweptRun.files(disk), DIRECTORY);
 
     @BeforeEach
     void createDirectory() throws Exception {

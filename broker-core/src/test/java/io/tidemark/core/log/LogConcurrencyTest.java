@@ -65,7 +65,7 @@ final class LogConcurrencyTest {
     void shouldShowATailingReaderEveryOffsetOnceAndNothingBeyondTheEnd() throws Exception {
         // given: KAFKA-2477
         // Fails if: LogReader answers OutOfRange at the log's end (`>` made `>=`)
-        int records = 30_000;
+        int records = 100_000;
         Future<Long> reader = threads.submit(() -> {
             long next = 0;
             while (next < records) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LogCrashIT {
     private static final int DEFAULT_ROUNDS = 20;
     private static final long MIN_FORCED = 1_000;
+    private static final int MAX_LATER_NS = 50_000_000;
     private static final int MAX_MORE_LINES = 24;
     private static final int LOADING_LINES = 4;
     private static final int KILLED = 128 + 9;
@@ -95,7 +96,7 @@ final class LogCrashIT {
             try {
                 Report report = new Report().after(before);
                 int moreLines = 1 + random.nextInt(MAX_MORE_LINES);
-                runUntilKilled(writer(mode, random), report, moreLines, Report::isEnough);
+                runUntilKilled(writer(mode, random), report, new Moment(moreLines, Report::isEnough, random));
                 assertThat(report.began).as("end at the start").isEqualTo(end);
                 assertThat(report.forced - report.began)
                         .as("records forced in this round")
@@ -103,9 +104,9 @@ final class LogCrashIT {
                 if (random.oneIn(4)) {
                     // While it loads; who is quick begins to write.
                     int lines = 1 + random.nextInt(LOADING_LINES);
-                    runUntilKilled(writer(mode, random), report, lines, any -> true);
+                    runUntilKilled(writer(mode, random), report, new Moment(lines, any -> true, random));
                 }
-                end = checkAndClose(report, random.oneIn(4));
+                end = checkAndClose(mode, report, random.oneIn(4));
                 before = report;
             } catch (Exception | AssertionError e) {
                 throw new AssertionError(
@@ -130,19 +131,27 @@ final class LogCrashIT {
                 mode);
     }
 
-    /** Kills it after so many lines of those that count, and takes in what it has said by then. */
-    private void runUntilKilled(ProcessBuilder writer, Report report, int lines, Predicate<Report> counts)
+    /** After so many lines of those that count, and some time more: the cleaner's work, for one, says nothing. */
+    private record Moment(int lines, Predicate<Report> counts, long laterNs) {
+        Moment(int lines, Predicate<Report> counts, SeededRandomness random) {
+            this(lines, counts, random.nextInt(MAX_LATER_NS));
+        }
+    }
+
+    /** Kills it at that moment, and takes in what it has said by then. */
+    private void runUntilKilled(ProcessBuilder writer, Report report, Moment moment)
             throws IOException, InterruptedException {
         Path errors = directory.resolve("errors.txt");
         Process process = writer.redirectError(errors.toFile()).start();
-        int left = lines;
+        int left = moment.lines();
         try (BufferedReader said = process.inputReader(StandardCharsets.UTF_8)) {
             String line = said.readLine();
             while (line != null && left > 0) {
                 report.take(line);
-                left -= counts.test(report) ? 1 : 0;
+                left -= moment.counts().test(report) ? 1 : 0;
                 line = left > 0 ? said.readLine() : null;
             }
+            process.waitFor(moment.laterNs(), TimeUnit.NANOSECONDS);
             // Not through Process, which would throw away what is in the pipe.
             process.toHandle().destroyForcibly();
             line = said.readLine();
@@ -160,10 +169,10 @@ final class LogCrashIT {
     }
 
     /** Opens the logs as the next process would; answers the end of the one that was written. */
-    private long checkAndClose(Report report, boolean stopsCleanly) throws IOException {
+    private long checkAndClose(String mode, Report report, boolean stopsCleanly) throws IOException {
         ManualScheduler scheduler = new ManualScheduler(new ManualClock());
-        LogDirectories directories =
-                CrashingWriter.load(logDirectory(), new DiskFiles(), scheduler, LoadProgress.SILENT);
+        LogDirectories directories = CrashingWriter.load(
+                logDirectory(), new DiskFiles(), mode.equals("holding"), scheduler, LoadProgress.SILENT);
         try {
             Log log = directories.open(CrashingWriter.WRITTEN, LogRig.TOPIC_ID, CrashingWriter.CONFIG);
             assertThat(log.end().offset()).as("end").isGreaterThanOrEqualTo(report.forced);

@@ -22,8 +22,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.function.Executable;
 
-/** One run of a test for {@link EveryTestSweep}: the logs of all rigs that it makes meet one plan of faults. One at a time. */
-final class SweptRun {
+/** One run of a test for {@link EveryTestSweep}: the logs of all rigs that it makes, and all {@link #files}, meet one plan of faults. One at a time. */
+public final class SweptRun {
     private static volatile SweptRun current;
 
     private final FaultPlan plan;
@@ -72,6 +72,12 @@ final class SweptRun {
             run.hasRefusedStart = true;
             throw e;
         }
+    }
+
+    /** What a test without a rig gives to the code under test: the disk itself, unless a sweep runs. */
+    public static Files files(Files disk) {
+        SweptRun run = current;
+        return run == null ? disk : new FaultFiles(disk, run.plan, delay -> run.onCall());
     }
 
     /** Names a list to which work in the background reports its failures. */
@@ -132,6 +138,13 @@ final class SweptRun {
                 .flatMap(failure -> Stream.iterate(failure, Objects::nonNull, Throwable::getCause))
                 .anyMatch(failure -> failure instanceof KafkaStorageException
                         || failure.toString().contains("storage failure: "));
+    }
+
+    /** Whether the failure came out as it was thrown: so parts below a log report it, and the log makes a storage failure of it. */
+    boolean metFailureOfPart() {
+        return disks.isEmpty()
+                && Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(failure -> failure.toString().contains("injected fault: "));
     }
 
     /** Kills the process and starts on each disk, now healthy; answers why that fails. */

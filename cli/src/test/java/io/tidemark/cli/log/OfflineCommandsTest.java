@@ -268,4 +268,53 @@ final class OfflineCommandsTest {
         assertThat(code).isEqualTo(1);
         assertThat(err.toString()).contains("there is no file");
     }
+
+    // Fails if: LogDump leaves out the records, or needs the files beside the one that it is given.
+    @Test
+    void shouldDumpACopiedFileWithItsRecords() throws IOException {
+        // given
+        Path copy = Files.copy(log, data.resolve("copy.log"));
+
+        // when
+        int code = run("dump", copy, "--records");
+
+        // then
+        assertThat(code).isZero();
+        assertThat(out.toString().lines().map(line -> line.replaceAll(" crc .*", "")))
+                .containsExactly(
+                        "base 0 last 0 epoch 3",
+                        "  offset 0 key k0 value value",
+                        "base 1 last 1 epoch 3",
+                        "  offset 1 key k1 value value",
+                        "base 2 last 2 epoch 3",
+                        "  offset 2 key k2 value value");
+    }
+
+    // Fails if: LogDump ends with 0 after a wrong CRC, or stops at it.
+    @Test
+    void shouldDumpPastADamagedBatchAndSaySo() throws IOException {
+        // given
+        flip(log, 70);
+
+        // when
+        int code = run("dump", log);
+
+        // then
+        assertThat(code).isEqualTo(2);
+        assertThat(out.toString().lines().map(line -> line.contains("(DAMAGED)")))
+                .containsExactly(true, false, false);
+    }
+
+    // Fails if: LogDump takes an index for a log.
+    @Test
+    void shouldDumpAnIndex() {
+        // when
+        int code = run("dump", partition.resolve("00000000000000000000.index"));
+
+        // then: the first batch needs no entry
+        int batchBytes = batch("k0", TIME_MS).remaining();
+        assertThat(code).isZero();
+        assertThat(out.toString().lines())
+                .containsExactly("last 1 position " + batchBytes, "last 2 position " + 2 * batchBytes);
+    }
 }

@@ -30,8 +30,13 @@ public final class OneBroker implements AutoCloseable {
     private final Thread.UncaughtExceptionHandler handlerBefore = Thread.getDefaultUncaughtExceptionHandler();
 
     public OneBroker(Path directory) throws Exception {
+        this(directory, Map.of());
+    }
+
+    /** @param more settings of the broker */
+    OneBroker(Path directory, Map<String, String> more) throws Exception {
         zooKeeper = EmbeddedZooKeeper.start(EmbeddedZooKeeperConfig.onLoopback(directory.resolve("zk"), 0), () -> {});
-        Map<String, String> settings = new TreeMap<>();
+        Map<String, String> settings = new TreeMap<>(more);
         settings.put("broker.id", "1");
         settings.put("log.dirs", directory.resolve("log").toString());
         settings.put("zookeeper.connect", "127.0.0.1:" + zooKeeper.port());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.log.Batches;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.log.segment.ResourceCache;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentSpace;
@@ -21,7 +22,8 @@ final class ChunkReaderTest {
     private static final int BUFFER_BYTES = 512;
 
     private final SimDisk disk = new SimDisk();
-    private final SegmentSpace space = new SegmentSpace(disk, DIRECTORY, new ResourceCache(2), new ResourceCache(2));
+    private final SegmentSpace space =
+            new SegmentSpace(SweptRun.files(disk), DIRECTORY, new ResourceCache(2), new ResourceCache(2));
 
     @BeforeEach
     void createDirectory() throws IOException {

@@ -10,6 +10,7 @@ import io.tidemark.core.checkpoint.MetaPropertiesFile;
 import io.tidemark.core.checkpoint.OffsetCheckpointFile;
 import io.tidemark.core.checkpoint.StoredValue;
 import io.tidemark.core.log.Batches;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.record.Codec;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.Placeholder;
@@ -28,7 +29,7 @@ final class LogFinderTest {
     private final OfflineRig rig = new OfflineRig();
 
     private Optional<FoundRecord> find(Sought sought) throws IOException {
-        return new LogFinder(rig.disk, rig).find(PARTITION, sought);
+        return new LogFinder(SweptRun.files(rig.disk), rig).find(PARTITION, sought);
     }
 
     private static byte[] keyed(long offset, String key, long timestampMs) {
@@ -136,9 +137,9 @@ final class LogFinderTest {
         rig.writeEpochs("0\n3\n0 0\n4 3\n9 6\n");
 
         // when
-        EpochReport both = EpochReport.read(rig.disk, PARTITION);
-        EpochReport batches = EpochReport.read(rig.disk, file(2, ".log"));
-        EpochReport file = EpochReport.read(rig.disk, PARTITION.resolve("leader-epoch-checkpoint"));
+        EpochReport both = EpochReport.read(SweptRun.files(rig.disk), PARTITION);
+        EpochReport batches = EpochReport.read(SweptRun.files(rig.disk), file(2, ".log"));
+        EpochReport file = EpochReport.read(SweptRun.files(rig.disk), PARTITION.resolve("leader-epoch-checkpoint"));
 
         // then
         assertThat(both.rows())
@@ -162,7 +163,7 @@ final class LogFinderTest {
         rig.write(DATA.resolve(OffsetCheckpointFile.Kind.HIGH_WATERMARK.fileName()), new byte[] {0, 0});
 
         // when
-        LogDirectoryReport report = LogDirectoryReport.read(rig.disk, DATA);
+        LogDirectoryReport report = LogDirectoryReport.read(SweptRun.files(rig.disk), DATA);
 
         // then
         assertThat(report.meta().value())

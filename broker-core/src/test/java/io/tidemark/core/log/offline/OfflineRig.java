@@ -7,6 +7,7 @@ import io.tidemark.core.log.Batches;
 import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
@@ -67,7 +68,7 @@ final class OfflineRig implements LogVerifier.Listener {
     }
 
     Verification verify(Path path, LogVerifier.Depth depth) throws IOException {
-        return new LogVerifier(disk, depth, this).verify(path);
+        return new LogVerifier(SweptRun.files(disk), depth, this).verify(path);
     }
 
     Verification verify(Path path) throws IOException {

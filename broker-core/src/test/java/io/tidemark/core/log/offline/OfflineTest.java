@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FileBytes;
+import io.tidemark.core.io.Files;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.log.Batches;
 import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.TopicId;
@@ -33,6 +35,7 @@ final class OfflineTest {
     private static final Path INDEX = PARTITION.resolve("00000000000000000000.index");
 
     private final SimDisk disk = new SimDisk();
+    private final Files io = SweptRun.files(disk);
     private int firstBytes;
 
     @BeforeEach
@@ -70,7 +73,7 @@ final class OfflineTest {
 
     @Test
     void shouldShowBatchesAndRecords() throws IOException {
-        try (LogFileReader reader = LogFileReader.open(disk, LOG)) {
+        try (LogFileReader reader = LogFileReader.open(io, LOG)) {
             // when
             List<StoredBatch> found = batches(reader);
 
@@ -103,7 +106,7 @@ final class OfflineTest {
         FileBytes.flip(disk, LOG, firstBytes - 1, 99);
         append(LOG, new byte[] {1, 2, 3});
 
-        try (LogFileReader reader = LogFileReader.open(disk, LOG)) {
+        try (LogFileReader reader = LogFileReader.open(io, LOG)) {
             // when
             List<StoredBatch> found = batches(reader);
 
@@ -116,10 +119,10 @@ final class OfflineTest {
 
     @Test
     void shouldShowIndexEntriesAndEpochs() throws IOException {
-        assertThat(IndexFile.read(disk, INDEX)).containsExactly(new IndexEntry(2, firstBytes));
-        assertThat(EpochFile.read(disk, PARTITION)).contains(List.of(new EpochEntry(0, 0), new EpochEntry(4, 2)));
-        assertThatThrownBy(() -> IndexFile.read(disk, LOG)).isInstanceOf(IOException.class);
-        assertThat(EpochFile.read(disk, Path.of("/data"))).isEmpty();
+        assertThat(IndexFile.read(io, INDEX)).containsExactly(new IndexEntry(2, firstBytes));
+        assertThat(EpochFile.read(io, PARTITION)).contains(List.of(new EpochEntry(0, 0), new EpochEntry(4, 2)));
+        assertThatThrownBy(() -> IndexFile.read(io, LOG)).isInstanceOf(IOException.class);
+        assertThat(EpochFile.read(io, Path.of("/data"))).isEmpty();
     }
 
     /** DESIGN section 3: the only timestamp is that of the first batch. */
@@ -132,9 +135,9 @@ final class OfflineTest {
         append(other, new byte[] {0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 2, 5, 5});
 
         // when / then: a torn entry is not shown
-        assertThat(TimeIndexFile.read(disk, timeIndex)).containsExactly(new TimeIndexEntry(1_000, 1));
-        assertThat(TimeIndexFile.read(disk, other)).containsExactly(new TimeIndexEntry(9, 9));
-        assertThatThrownBy(() -> TimeIndexFile.read(disk, INDEX)).isInstanceOf(IOException.class);
+        assertThat(TimeIndexFile.read(io, timeIndex)).containsExactly(new TimeIndexEntry(1_000, 1));
+        assertThat(TimeIndexFile.read(io, other)).containsExactly(new TimeIndexEntry(9, 9));
+        assertThatThrownBy(() -> TimeIndexFile.read(io, INDEX)).isInstanceOf(IOException.class);
     }
 
     // Bounds on memory: a file of an index's name may be anything

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import io.tidemark.core.testkit.SeededRandomness;
 import java.io.IOException;
@@ -23,7 +24,8 @@ final class OffsetIndexLookUpTest {
     private static final int LOOK_UPS = 100_000;
 
     private final SimDisk disk = new SimDisk();
-    private final SegmentSpace space = new SegmentSpace(disk, DIRECTORY, new ResourceCache(2), new ResourceCache(2));
+    private final SegmentSpace space =
+            new SegmentSpace(SweptRun.files(disk), DIRECTORY, new ResourceCache(2), new ResourceCache(2));
     private final SegmentFiles files = new SegmentFiles(DIRECTORY, BASE);
     private OffsetIndex index;
 

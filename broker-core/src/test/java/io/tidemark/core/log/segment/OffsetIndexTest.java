@@ -6,6 +6,7 @@ import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.log.SweptRun;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -21,7 +22,8 @@ final class OffsetIndexTest {
     private static final LogConfig CONFIG = LogConfig.DEFAULTS;
 
     private final SimDisk disk = new SimDisk();
-    private final SegmentSpace space = new SegmentSpace(disk, DIRECTORY, new ResourceCache(2), new ResourceCache(2));
+    private final SegmentSpace space =
+            new SegmentSpace(SweptRun.files(disk), DIRECTORY, new ResourceCache(2), new ResourceCache(2));
     private final SegmentFiles files = new SegmentFiles(DIRECTORY, BASE);
     private OffsetIndex index;
 

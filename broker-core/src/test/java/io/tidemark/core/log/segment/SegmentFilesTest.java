@@ -8,6 +8,7 @@ import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.runtime.KafkaStorageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +46,8 @@ final class SegmentFilesTest {
         disk.openForAppend(files.log()).close();
 
         // when / then
-        assertThat(files.markDeleted(disk)).containsExactly(DIRECTORY.resolve("00000000000000000042.log.deleted"));
+        assertThat(files.markDeleted(SweptRun.files(disk)))
+                .containsExactly(DIRECTORY.resolve("00000000000000000042.log.deleted"));
         assertThat(disk.list(DIRECTORY)).containsExactly("00000000000000000042.log.deleted");
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.log.Batches;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.record.InvalidBatchException;
 import java.io.IOException;
@@ -27,7 +28,8 @@ final class SegmentTest {
     private static final LogConfig CONFIG = LogConfig.DEFAULTS.withIndex(1, 1 << 20);
 
     private final SimDisk disk = new SimDisk();
-    private final SegmentSpace space = new SegmentSpace(disk, DIRECTORY, new ResourceCache(2), new ResourceCache(2));
+    private final SegmentSpace space =
+            new SegmentSpace(SweptRun.files(disk), DIRECTORY, new ResourceCache(2), new ResourceCache(2));
 
     @BeforeEach
     void createDirectory() throws IOException {

@@ -6,6 +6,7 @@ import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.log.Batches;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
@@ -23,7 +24,8 @@ final class SegmentTimeTest {
     private static final LogConfig SPARSE = LogConfig.DEFAULTS.withIndex(1 << 20, 1 << 20);
 
     private final SimDisk disk = new SimDisk();
-    private final SegmentSpace space = new SegmentSpace(disk, DIRECTORY, new ResourceCache(2), new ResourceCache(2));
+    private final SegmentSpace space =
+            new SegmentSpace(SweptRun.files(disk), DIRECTORY, new ResourceCache(2), new ResourceCache(2));
     private long nextOffset;
 
     @BeforeEach

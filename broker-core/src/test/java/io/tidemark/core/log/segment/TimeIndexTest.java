@@ -8,6 +8,7 @@ import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.io.MappedFile;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.log.segment.TimeIndex.Entry;
 import io.tidemark.core.runtime.Invariant;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -25,7 +26,7 @@ final class TimeIndexTest {
     private static final long BASE = 40;
 
     private final SimDisk disk = new SimDisk();
-    private final SegmentSpace space = space(disk);
+    private final SegmentSpace space = space(SweptRun.files(disk));
     private final SegmentFiles files = new SegmentFiles(DIRECTORY, BASE);
     private TimeIndex index;
 
