@@ -58,6 +58,20 @@ final class LeaderEpochHistory {
         return new LeaderEpochHistory(List.copyOf(changed));
     }
 
+    /** Whether it has entries, and none for that offset. */
+    boolean beginsAbove(long offset) {
+        return !entries.isEmpty() && entries.get(0).startOffset() > offset;
+    }
+
+    /** This history as far as {@code later} says nothing, and then that one. */
+    LeaderEpochHistory followedBy(LeaderEpochHistory later) {
+        LeaderEpochHistory joined = this;
+        for (EpochStart entry : later.entries) {
+            joined = joined.truncatedFromEnd(entry.startOffset()).assign(entry.epoch(), entry.startOffset());
+        }
+        return joined;
+    }
+
     /** Without the epochs that start at or above {@code endOffset}. */
     LeaderEpochHistory truncatedFromEnd(long endOffset) {
         if (entries.isEmpty() || last().startOffset() < endOffset) {

@@ -22,7 +22,7 @@ final class LogCleaning implements CleanableLog {
     private final Parts parts;
 
     /** What a pass and a swap need of the log. */
-    record Parts(OpenSwap swap, ProducerSnapshots snapshots, LogForcer forcer) {}
+    record Parts(OpenSwap swap, ProducerSnapshots snapshots, LogForcer forcer, LogHead head) {}
 
     LogCleaning(LogContext context, LogState state, Parts parts) {
         this.context = context;
@@ -63,6 +63,11 @@ final class LogCleaning implements CleanableLog {
     @Override
     public Optional<Snapshot> snapshot() {
         return state.isClosed() ? Optional.empty() : Optional.of(snapshotNow(Long.MAX_VALUE));
+    }
+
+    @Override
+    public void recordStartOffset() {
+        parts.head.recordStartOffset();
     }
 
     @Override

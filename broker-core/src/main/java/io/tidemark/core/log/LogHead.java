@@ -81,7 +81,8 @@ final class LogHead {
         long truncations = state.truncations();
         LogView view = state.view();
         LogRetention.Decision decision = LogRetention.decide(factsOf(view), state.config(), nowMs);
-        if (decision.going().isEmpty() || (decision.takesActive() && !roll(view))) {
+        boolean mayEmpty = decision.takesActive() || view.segments().active().sizeBytes() == 0;
+        if (decision.going().isEmpty() || (mayEmpty && !roll(view))) {
             return RetentionResult.NOTHING;
         }
         parts.forcer.forceSealed();

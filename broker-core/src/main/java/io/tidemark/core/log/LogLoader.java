@@ -223,9 +223,15 @@ final class LogLoader {
         }
     }
 
-    private boolean isBelowStart(NavigableSet<Long> bases) {
+    private boolean isBelowStart(NavigableSet<Long> bases) throws IOException {
         Long second = bases.higher(bases.first());
-        return second != null && second <= start.startOffset();
+        return second != null && second <= start.startOffset() && !(bases.size() == 2 && knowsNoEpoch(second));
+    }
+
+    /** Whether that segment has neither a batch nor a snapshot: then only the one in front knows the log's last epoch. */
+    private boolean knowsNoEpoch(long base) throws IOException {
+        return io.size(new SegmentFiles(space.directory(), base).log()) == 0
+                && snapshots.read(base).isEmpty();
     }
 
     private LogView viewOf(LogSegments found, LeaderEpochHistory epochs) throws IOException {
@@ -245,7 +251,9 @@ final class LogLoader {
         int lastEpoch = found.lastEpoch();
         if (found.endsInDamage()) {
             // Its headers cannot say it, so the next best witnesses do.
-            int recorded = Math.max(epochs.epochAt(endOffset - 1), epochAtRoll(segments.active(), endOffset));
+            int recorded = Math.max(
+                    epochs.epochAt(endOffset - 1),
+                    snapshots.epochAtRoll(segments.active().base(), endOffset));
             lastEpoch = Math.max(lastEpoch, recorded);
         }
         LogEnd end = new LogEnd(endOffset, found.position(), lastEpoch);
@@ -261,21 +269,12 @@ final class LogLoader {
         if (end.lastEpoch() != LeaderEpochHistory.NO_EPOCH) {
             return view;
         }
-        int lastEpoch = epochAtRoll(view.segments().active(), end.offset());
+        int lastEpoch = snapshots.epochAtRoll(view.segments().active().base(), end.offset());
         return new LogView(
                 view.segments(),
                 new LogEnd(end.offset(), end.position(), lastEpoch),
                 view.startOffset(),
                 view.epochs());
-    }
-
-    /** The epoch that a log ended in when that segment was begun at its end; {@link LeaderEpochHistory#NO_EPOCH} if unknown. */
-    private int epochAtRoll(Segment active, long endOffset) throws IOException {
-        return snapshots
-                .read(active.base())
-                .filter(snapshot -> snapshot.endOffset() == endOffset)
-                .map(ProducerSnapshot::lastEpoch)
-                .orElse(LeaderEpochHistory.NO_EPOCH);
     }
 
     private LogView begin() throws IOException {
@@ -293,6 +292,9 @@ final class LogLoader {
         if (!isTrue) {
             LOG.warn("the epochs of {} do not match the log and are rebuilt: {}", space.directory(), epochs);
             epochs = EpochRebuild.of(view.segments());
+        } else if (epochs.beginsAbove(view.startOffset())) {
+            // The file followed a start that had risen, but was not recorded yet.
+            epochs = EpochRebuild.of(view.segments()).followedBy(epochs);
         }
         return view.withEpochs(epochs.truncatedFromStart(view.startOffset()));
     }

@@ -23,7 +23,7 @@ final class LogRoller {
 
     /**
      * Ends the active segment and begins one at {@code base}, which is the first offset that will be in it (no guess,
-     * KAFKA-4451). An empty active segment is replaced (KAFKA-6388).
+     * KAFKA-4451). An empty active segment is replaced (KAFKA-6388); if it begins there already, it only gets the snapshot that it may lack.
      *
      * @param end of the log, of which not everything may be published
      * @return the segments then, not published
@@ -31,6 +31,10 @@ final class LogRoller {
     Segments roll(Segments segments, long base, LogEnd end) throws IOException {
         Segment active = segments.active();
         if (active.sizeBytes() == 0 && active.base() == base) {
+            if (snapshots.writeUnlessThere(
+                    new ProducerSnapshot(end.offset(), end.lastEpoch(), 0, state.producers.all()))) {
+                forcer.onRolled();
+            }
             return segments;
         }
         forcer.beforeRoll(active);

@@ -198,13 +198,13 @@ final class LogTruncator {
     }
 
     /** Epoch of the last batch in front of the cut; the history may know a later one that never got a batch. */
-    private static int epochBefore(LogView view, Segment segment, Cut cut) throws IOException {
+    private int epochBefore(LogView view, Segment segment, Cut cut) throws IOException {
         Segment before = view.segments().before(segment.base());
         int found = LeaderEpochHistory.NO_EPOCH;
         if (cut.position() > 0) {
             found = lastEpoch(segment, segment.scanStart(cut.endOffset() - 1), cut.position());
         } else if (before == null) {
-            return found;
+            return parts.snapshots.epochAtRoll(segment.base(), cut.endOffset());
         } else {
             found = lastEpoch(before, before.lastIndexedPosition(), before.sizeBytes());
         }
@@ -242,9 +242,9 @@ final class LogTruncator {
         parts.deletion.discardFromTheEnd(removed);
         // Not sooner: a power loss may bring back any of the old segments, and a hole between them must show as damage.
         state.gaps.raiseTo(offset);
-        publishEmpty(Segment.create(state.space, offset, 0), offset);
-        state.producers.clear();
         parts.snapshots.deleteAll();
+        state.producers.clear();
+        publishEmpty(Segment.create(state.space, offset, 0), offset);
         state.space.io().forceDirectory(state.space.directory());
     }
 

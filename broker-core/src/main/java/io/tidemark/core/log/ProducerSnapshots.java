@@ -55,14 +55,25 @@ final class ProducerSnapshots {
     /**
      * As {@link #write}, under its end offset. A sound one that is there stays: it may be durable, which this one is not, and all that
      * an emptied log knows of its last epoch.
+     *
+     * @return whether it was written
      */
-    void writeUnlessThere(ProducerSnapshot snapshot) throws IOException {
+    boolean writeUnlessThere(ProducerSnapshot snapshot) throws IOException {
         long endOffset = snapshot.endOffset();
         boolean isThere = offsets().contains(endOffset)
                 && read(endOffset).filter(old -> old.endOffset() == endOffset).isPresent();
         if (!isThere) {
             write(endOffset, snapshot);
         }
+        return !isThere;
+    }
+
+    /** The epoch that the log ended in when a segment was begun at its end; {@link LeaderEpochHistory#NO_EPOCH} if unknown. */
+    int epochAtRoll(long base, long endOffset) throws IOException {
+        return read(base)
+                .filter(snapshot -> snapshot.endOffset() == endOffset)
+                .map(ProducerSnapshot::lastEpoch)
+                .orElse(LeaderEpochHistory.NO_EPOCH);
     }
 
     /**
@@ -88,6 +99,7 @@ final class ProducerSnapshots {
 
     /** The segment in front of that offset is smaller than it was, and that is right: the gap is no hole. Not durable yet. */
     void allowGapBefore(long nameOffset) throws IOException {
+        offsets().add(nameOffset);
         io.rename(gapFile(nameOffset), file(nameOffset));
         prunable = true;
     }

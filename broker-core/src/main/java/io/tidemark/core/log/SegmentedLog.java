@@ -72,7 +72,6 @@ final class SegmentedLog implements Log {
         this.epochWriter = new EpochWriter(state, epochFile, writtenEpochs, context.waitingEpochWrites());
         this.flushes = new FlushTrigger(state, () -> context.flusher().request(this));
         this.forcer = new LogForcer(state, epochWriter, snapshots, flushes);
-        this.cleaning = new LogCleaning(context, state, new LogCleaning.Parts(swap, snapshots, forcer));
         this.reader = new LogReader(state);
         this.timeSearch = new LogTimeSearch(state);
         this.scrub = new LogScrub(state);
@@ -80,6 +79,7 @@ final class SegmentedLog implements Log {
         this.appender = new LogAppender(state, roller, new SegmentAges(context.randomness()), context.rules());
         this.head = new LogHead(
                 state, new LogHead.Parts(context.recoveryPoints(), roller, swap, deletion, epochWriter, forcer));
+        this.cleaning = new LogCleaning(context, state, new LogCleaning.Parts(swap, snapshots, forcer, head));
         this.truncator = new LogTruncator(
                 state,
                 new LogTruncator.Parts(

@@ -3,11 +3,13 @@ package io.tidemark.core.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.log.LeaderEpochs.EpochStart;
 import io.tidemark.core.log.cleaner.CleanableLog;
 import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -25,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class AfterTwoMishapsTest {
     private static final int SEGMENT_PER_BATCH = 70;
     private static final int POWER_LOSSES = 50;
+    private static final LogConfig SHORT_LIVED =
+            LogRig.CONFIG.with(LogRig.CONFIG.retention().withLimits(1, -1));
+    private static final LogEnd EMPTIED = new LogEnd(1, 0, 4);
 
     // S72. Fails if: LogDirectory.afterLoad leaves the cleaner's checkpoint where it is.
     @Test
@@ -88,12 +93,8 @@ final class AfterTwoMishapsTest {
     void shouldKnowTheLastEpochOfAnEmptiedLogAfterAPowerLoss(boolean stopsCleanly) {
         for (long seed = 1; seed <= POWER_LOSSES; seed++) {
             // given
-            LogRig logs =
-                    new LogRig(LogRig.CONFIG.with(LogRig.CONFIG.retention().withLimits(1, -1)));
-            SegmentedLog log = logs.log();
-            log.becomeLeader(4);
-            LogRig.append(log, 4, Batches.timed(1_000));
-            log.committedBound(log.force().offset());
+            LogRig logs = new LogRig(SHORT_LIVED);
+            SegmentedLog log = withOneOldRecord(logs);
             log.applyRetention(2_000);
             assertThat(log.startOffset()).isOne();
 
@@ -104,7 +105,7 @@ final class AfterTwoMishapsTest {
             logs.losePower(new SeededRandomness(seed));
 
             // then
-            assertThat(logs.log().end()).as("seed %d", seed).isEqualTo(new LogEnd(1, 0, 4));
+            assertThat(logs.log().end()).as("seed %d", seed).isEqualTo(EMPTIED);
         }
     }
 
@@ -137,5 +138,121 @@ final class AfterTwoMishapsTest {
                     .as("seed %d", seed)
                     .isEqualTo(Map.of("a", "2", "b", "1", "c", "1", "d", "1"));
         }
+    }
+
+    // S72. Fails if: CleanerBoard.reset (cleaned before), or CleaningPass.begin, does not record the start.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotCallCleanWhatAKillBringsBackBelowTheStart(boolean wasCleanedBefore) {
+        // given: a value and its tombstone lie below a start that nobody has recorded
+        LogRig logs = new LogRig(CleanerRig.compacted(SEGMENT_PER_BATCH));
+        CleanerRig rig = new CleanerRig(logs);
+        SegmentedLog log = logs.leader();
+        CleanerRig.write(log, "first=1");
+        CleanerRig.write(log, "gone=1");
+        if (wasCleanedBefore) {
+            rig.tick();
+        }
+        CleanerRig.write(log, "gone");
+        CleanerRig.write(log, "a=1");
+        log.advanceStartOffset(3);
+        if (!wasCleanedBefore) {
+            CleanerRig.write(log, "b=1");
+        }
+        rig.tick();
+        assertThat(rig.checkpoint().orElseThrow()).isGreaterThanOrEqualTo(3);
+
+        // when
+        logs.crash();
+
+        // then
+        assertThat(logs.log().startOffset()).isEqualTo(3);
+    }
+
+    // I2, I3. Fails if: LogLoader.withTrueEpochs takes a history that begins above the start.
+    @Test
+    void shouldKnowTheEpochsOfRecordsThatAKillBringsBack() {
+        // given: the epoch file has followed the start, which is not recorded yet
+        LogRig logs = new LogRig(LogRig.CONFIG.withSegmentBytes(SEGMENT_PER_BATCH));
+        for (int epoch : new int[] {1, 2, 3, 3}) {
+            logs.log().becomeLeader(epoch);
+            LogRig.append(logs.log(), epoch, Batches.of("a"));
+        }
+        logs.restartCleanly();
+        logs.log().committedBound(4);
+        logs.log().advanceStartOffset(3);
+        logs.scheduler.advance(Duration.ofSeconds(1));
+
+        // when
+        logs.crash();
+
+        // then
+        assertThat(logs.log().startOffset()).isZero();
+        assertThat(logs.log().epochs().entries())
+                .containsExactly(new EpochStart(1, 0), new EpochStart(2, 1), new EpochStart(3, 2));
+    }
+
+    // I11. Fails if: LogTruncator.epochBefore does not ask the snapshot.
+    @Test
+    void shouldKnowTheLastEpochOfAnEmptiedLogAfterACutBackToIt() {
+        // given
+        SegmentedLog log = withOneOldRecord(new LogRig(SHORT_LIVED));
+        log.applyRetention(2_000);
+        log.becomeLeader(5);
+        LogRig.append(log, 5, Batches.of("never committed"));
+
+        // when / then
+        assertThat(log.truncateTo(1).lastEpoch()).isEqualTo(4);
+    }
+
+    // I11. Fails if: LogRoller.roll leaves an empty segment without a snapshot.
+    @Test
+    void shouldKnowTheLastEpochOfALogThatIsEmptiedWithoutARoll() throws Exception {
+        // given: an empty active segment that has lost its snapshot
+        LogRig logs = new LogRig(SHORT_LIVED.withSegmentBytes(SEGMENT_PER_BATCH));
+        LogRig.append(withOneOldRecord(logs), 4, Batches.of("rolled"));
+        logs.log().truncateTo(1);
+        logs.deleteSnapshots();
+        logs.crash();
+        logs.log().committedBound(1);
+
+        // when
+        logs.log().applyRetention(2_000);
+        logs.crash();
+
+        // then
+        assertThat(logs.log().end()).isEqualTo(EMPTIED);
+    }
+
+    // I11. Fails if: LogLoader.isBelowStart does not spare the only segment that knows the epoch.
+    @Test
+    void shouldKnowTheLastEpochOfATrimmedLogThatLosesPowerInItsRoll() {
+        for (long seed = 1; seed <= POWER_LOSSES; seed++) {
+            // given
+            FaultPlan plan = new FaultPlan();
+            SimDisk disk = new SimDisk();
+            LogRig logs = new LogRig(SHORT_LIVED, disk, new FaultFiles(disk, plan, delay -> {}));
+            SegmentedLog log = withOneOldRecord(logs);
+            log.advanceStartOffset(1);
+            log.recordStartOffset();
+            plan.add(FaultRule.failing(FileOperation.FORCE, "*.snapshot").times(1));
+            assertThatThrownBy(() -> log.applyRetention(2_000)).isInstanceOf(KafkaStorageException.class);
+
+            // when
+            logs.losePower(new SeededRandomness(seed));
+
+            // then
+            assertThat(logs.log().end().offset()).as("seed %d", seed).isOne();
+            assertThat(logs.log().end().lastEpoch()).as("seed %d", seed).isEqualTo(4);
+        }
+    }
+
+    /** Forced and committed, of epoch 4. */
+    private static SegmentedLog withOneOldRecord(LogRig logs) {
+        SegmentedLog log = logs.log();
+        log.becomeLeader(4);
+        LogRig.append(log, 4, Batches.timed(1_000));
+        log.committedBound(log.force().offset());
+        return log;
     }
 }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.config.CleanerConfig;
 import java.time.Duration;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How far a log is clean when there is little to say so. */
 final class CleanerProgressTest {
@@ -91,5 +94,34 @@ final class CleanerProgressTest {
         // then: what is written is less than that
         assertThat(passesThen).isZero();
         assertThat(slow.cleaner.passes()).isOne();
+    }
+
+    // S74: a log whose head goes faster than a pass ends is cleaned all the same, and lets the others have their turn
+    // Fails if: CleaningPass gives up when retention has taken a segment that it maps, copies or swaps.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5, 7})
+    void shouldEndAPassWhileTheHeadGoesAgainAndAgain(int stepsPerSegment) {
+        // given
+        SegmentedLog log = rig.logs.leader();
+        for (int i = 0; i < 20; i++) {
+            CleanerRig.write(log, "k=" + i);
+        }
+        long first = 0;
+
+        // when: one step of each round goes to the force of its roll
+        while (rig.cleaner.passes() == 0 && first < 200) {
+            for (int step = 0; step < stepsPerSegment; step++) {
+                rig.step(CleanerRig.BACKOFF);
+            }
+            CleanerRig.write(log, "k=more");
+            first++;
+            log.advanceStartOffset(first);
+            log.applyRetention(0);
+        }
+
+        // then
+        assertThat(rig.cleaner.passes()).isPositive();
+        assertThat(CleanerRig.replay(log)).isEqualTo(Map.of("k", "more"));
+        rig.requireHealthy();
     }
 }

@@ -342,6 +342,11 @@ final class LogCleaningRacesTest {
         }
 
         @Override
+        public void recordStartOffset() {
+            log.recordStartOffset();
+        }
+
+        @Override
         public Optional<Source> begin() {
             begun.merge(log.partition(), 1, Integer::sum);
             if (log.partition().equals(bad) && log.topicId().equals(LogRig.TOPIC_ID)) {

@@ -139,7 +139,7 @@ final class LogCleaningTest {
     }
 
     // KAFKA-8522: the time of a tombstone outlives a restart
-    // Fails if: CleanerBoard.unscanned answers with nothing.
+    // Fails if: CleanerBoard.unscanned answers with nothing, or isHorizonKnown ignores how far a scan went.
     @Test
     void shouldDropTombstonesOfAQuietLogAfterARestart() {
         // given
@@ -151,6 +151,9 @@ final class LogCleaningTest {
         rig.stop();
         rig.logs.restartCleanly();
         rig.start();
+        // The cleaner looks before the log knows what is committed.
+        rig.logs.log();
+        rig.tick();
         rig.logs.log().committedBound(2);
         rig.tick();
         assertThat(CleanerRig.records(rig.logs.log())).containsExactly("0:k", "1:x=1");

@@ -59,7 +59,7 @@ final class SpaceRoom {
                 foundation.clock(),
                 metrics,
                 replicas.local().signals()::startMoved,
-                foundation.scheduler(),
+                foundation.logScheduler(),
                 interval);
         this.housekeeping = housekeepingEvery.apply(config.maintenance().retentionCheckInterval());
     }

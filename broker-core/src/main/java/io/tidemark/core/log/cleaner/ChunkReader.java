@@ -63,10 +63,15 @@ final class ChunkReader {
             if (position < segment.sizeBytes()) {
                 return read(segment) ? Outcome.BATCHES : Outcome.GONE;
             }
-            index++;
-            position = 0;
+            skipSegment();
         }
         return Outcome.END;
+    }
+
+    /** Leaves what is left of the present segment unread. */
+    void skipSegment() {
+        index++;
+        position = 0;
     }
 
     /** The batches of the last step; until the next one. */

@@ -36,6 +36,12 @@ public interface CleanableLog {
     Optional<Snapshot> snapshot();
 
     /**
+     * Makes its start offset durable. Only then may what lies below count as clean without having been mapped: a kill would bring
+     * it back, and a tombstone in it would go without the values that it deletes.
+     */
+    void recordStartOffset();
+
+    /**
      * The log as a pass begins with it: everything below its committed bound is durable too, so that what takes a record's place is
      * never worth less. Waits for the disk. Empty if the log is closed.
      */

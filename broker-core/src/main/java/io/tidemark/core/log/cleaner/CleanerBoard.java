@@ -50,8 +50,8 @@ final class CleanerBoard {
         }
     }
 
-    /** When the first tombstone of a log's clean part may go, if there is one. */
-    private record Horizon(TopicId topicId, OptionalLong earliestMs) {}
+    /** When the first tombstone below {@code endOffset} may go, if there is one. */
+    private record Horizon(TopicId topicId, long endOffset, OptionalLong earliestMs) {}
 
     /** A log that may be chosen. */
     private record Seen(CleanerTarget target, Snapshot snapshot, CleaningPlan plan) {}
@@ -91,9 +91,7 @@ final class CleanerBoard {
         for (Seen log : seen) {
             boolean hasCleanPart =
                     log.target().checkpoint().offsetOf(log.plan().partition()).isPresent();
-            if (hasCleanPart
-                    && !isHorizonKnown(log.target())
-                    && claim(log.plan().partition())) {
+            if (hasCleanPart && !isHorizonKnown(log.plan()) && claim(log.plan().partition())) {
                 return Optional.of(
                         new HorizonScan(log.target(), log.snapshot(), log.plan().cleanEnd()));
             }
@@ -111,9 +109,10 @@ final class CleanerBoard {
         if (work instanceof CleaningPass pass) {
             passes++;
             horizons.put(
-                    log.partition(), new Horizon(log.topicId(), pass.stats().earliestHorizonMs()));
+                    log.partition(),
+                    new Horizon(log.topicId(), pass.endOffset(), pass.stats().earliestHorizonMs()));
         } else if (work instanceof HorizonScan scan) {
-            horizons.put(log.partition(), new Horizon(log.topicId(), scan.earliestHorizonMs()));
+            horizons.put(log.partition(), new Horizon(log.topicId(), scan.endOffset(), scan.earliestHorizonMs()));
         }
     }
 
@@ -170,7 +169,7 @@ final class CleanerBoard {
         CleanableLog log = target.log();
         long truncations = log.truncations();
         try {
-            long changes = target.checkpoint().changesOf(log.partition());
+            long stamp = target.checkpoint().stampOf(log.partition());
             OptionalLong checkpoint = target.checkpoint().offsetOf(log.partition());
             Optional<Snapshot> snapshot = log.snapshot();
             if (snapshot.isEmpty()) {
@@ -179,7 +178,7 @@ final class CleanerBoard {
             CleaningPlan plan = CleanerPlanner.plan(
                     LogLook.figures(log.partition(), snapshot.get(), checkpoint, knownHorizon(target)), nowMs);
             if (plan.forcedCheckpoint().isPresent()) {
-                reset(target, plan, changes);
+                reset(target, plan, stamp);
             }
             return new Seen(target, snapshot.get(), plan);
         } catch (KafkaStorageException e) {
@@ -198,10 +197,11 @@ final class CleanerBoard {
         }
     }
 
-    private void reset(CleanerTarget target, CleaningPlan plan, long changes) {
+    private void reset(CleanerTarget target, CleaningPlan plan, long stamp) {
         long offset = plan.forcedCheckpoint().orElseThrow();
         OptionalLong before = target.checkpoint().offsetOf(plan.partition());
-        if (!target.checkpoint().record(plan.partition(), offset, changes)) {
+        target.log().recordStartOffset();
+        if (!target.checkpoint().record(plan.partition(), offset, stamp)) {
             return;
         }
         synchronized (this) {
@@ -257,8 +257,10 @@ final class CleanerBoard {
         return !aside.containsKey(partition) && inProgress.add(partition);
     }
 
-    private synchronized boolean isHorizonKnown(CleanerTarget target) {
-        return horizons.containsKey(target.log().partition());
+    /** After a start the clean part grows without a pass, as the log learns what is committed. */
+    private synchronized boolean isHorizonKnown(CleaningPlan plan) {
+        Horizon known = horizons.get(plan.partition());
+        return known != null && known.endOffset() >= plan.cleanEnd();
     }
 
     private synchronized OptionalLong knownHorizon(CleanerTarget target) {

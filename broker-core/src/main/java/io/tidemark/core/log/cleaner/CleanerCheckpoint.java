@@ -19,7 +19,8 @@ import java.util.TreeMap;
  */
 public final class CleanerCheckpoint {
     private final OffsetCheckpointFile file;
-    private final Map<TopicPartition, Long> changes = new HashMap<>();
+    private final Map<TopicPartition, Long> stamps = new HashMap<>();
+    private long lastStamp;
     private SortedMap<TopicPartition, Long> offsets;
 
     /** Reads the file of that directory. */
@@ -34,19 +35,23 @@ public final class CleanerCheckpoint {
         return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
     }
 
-    /** How often the log was truncated or deleted; asked before a pass begins. */
-    synchronized long changesOf(TopicPartition partition) {
-        return changes.getOrDefault(partition, 0L);
+    /** A number that is another one once the log was truncated or deleted; asked before a pass begins. */
+    synchronized long stampOf(TopicPartition partition) {
+        if (!stamps.containsKey(partition)) {
+            lastStamp++;
+            stamps.put(partition, lastStamp);
+        }
+        return stamps.get(partition);
     }
 
     /**
      * Records how far a log is clean.
      *
-     * @param changes {@link #changesOf} the log when what is recorded was found out
-     * @return false, and nothing is recorded, if there was another one since
+     * @param stamp {@link #stampOf} the log when what is recorded was found out
+     * @return false, and nothing is recorded, if it is another one by now
      */
-    synchronized boolean record(TopicPartition partition, long offset, long changes) {
-        if (changesOf(partition) != changes) {
+    synchronized boolean record(TopicPartition partition, long offset, long stamp) {
+        if (stamps.getOrDefault(partition, 0L) != stamp) {
             return false;
         }
         put(partition, offset);
@@ -55,7 +60,7 @@ public final class CleanerCheckpoint {
 
     /** The log is about to be cut at {@code offset}: from there on it is not clean. Durable when this returns. */
     public synchronized void lowerTo(TopicPartition partition, long offset) {
-        changes.merge(partition, 1L, Long::sum);
+        stamps.remove(partition);
         Long recorded = offsets.get(partition);
         if (recorded != null && recorded > offset) {
             put(partition, offset);
@@ -64,7 +69,7 @@ public final class CleanerCheckpoint {
 
     /** The log is deleted. */
     public synchronized void forget(TopicPartition partition) {
-        changes.merge(partition, 1L, Long::sum);
+        stamps.remove(partition);
         if (offsets.containsKey(partition)) {
             SortedMap<TopicPartition, Long> changed = new TreeMap<>(offsets);
             changed.remove(partition);

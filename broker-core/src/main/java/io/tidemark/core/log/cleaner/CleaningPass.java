@@ -9,11 +9,11 @@ import io.tidemark.core.runtime.Invariant;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One pass over one log: maps the dirty part, then copies group after group of segments up to its end and swaps each in, then
  * records how far the log is clean. A pass for tombstones alone copies the clean part with an empty map. For one thread.
+ *
+ * <p>What retention takes meanwhile is passed over. To begin anew instead would never end on a busy log, and starve all others (S74).
  */
 final class CleaningPass implements CleanerWork {
     private static final Logger LOG = LoggerFactory.getLogger(CleaningPass.class);
@@ -31,8 +33,8 @@ final class CleaningPass implements CleanerWork {
     private final OptionalLong horizonMs;
     private final long nowMs;
     private final CleaningStats stats = new CleaningStats();
-    private final Queue<Group> groups = new ArrayDeque<>();
-    private long changes;
+    private final Deque<Group> groups = new ArrayDeque<>();
+    private long stamp;
     private long truncations;
     private long countedBytes;
     private @Nullable Source source;
@@ -43,7 +45,16 @@ final class CleaningPass implements CleanerWork {
     private long endOffset;
 
     /** Neighbours that become one segment, and the base of the one behind them. */
-    private record Group(List<Segment> segments, long endBase) {}
+    private record Group(List<Segment> segments, long endBase) {
+        long base() {
+            return segments.get(0).base();
+        }
+
+        Group from(long base) {
+            return new Group(
+                    segments.stream().filter(each -> each.base() >= base).toList(), endBase);
+        }
+    }
 
     /**
      * A pass that has not begun.
@@ -69,6 +80,11 @@ final class CleaningPass implements CleanerWork {
         return truncations;
     }
 
+    /** Up to where it has seen every batch; once it is done. */
+    long endOffset() {
+        return endOffset;
+    }
+
     CleaningStats stats() {
         return stats;
     }
@@ -83,7 +99,7 @@ final class CleaningPass implements CleanerWork {
         } else if (recopier != null) {
             outcome = copy(recopier);
         } else {
-            outcome = groups.isEmpty() ? finish() : beginGroup(groups.element());
+            outcome = groups.isEmpty() ? finish() : beginGroup();
         }
         long moved = stats.movedBytes() - countedBytes;
         countedBytes += moved;
@@ -101,7 +117,7 @@ final class CleaningPass implements CleanerWork {
 
     private Outcome begin() throws IOException {
         truncations = log.truncations();
-        changes = target.checkpoint().changesOf(log.partition());
+        stamp = target.checkpoint().stampOf(log.partition());
         Optional<Source> begun = log.begin();
         if (begun.isEmpty()) {
             return Outcome.ABORTED;
@@ -113,6 +129,7 @@ final class CleaningPass implements CleanerWork {
         if (!made.isCandidate()) {
             return Outcome.ABORTED;
         }
+        log.recordStartOffset();
         source = begun.get();
         plan = made;
         tools.map().clear();
@@ -127,6 +144,10 @@ final class CleaningPass implements CleanerWork {
 
     private Outcome map(DirtyMapper mapping) throws IOException {
         Outcome outcome = mapping.step();
+        if (outcome == Outcome.ABORTED && isUncut()) {
+            mapping.skipSegment();
+            return Outcome.MORE;
+        }
         if (outcome != Outcome.DONE) {
             return outcome;
         }
@@ -158,34 +179,59 @@ final class CleaningPass implements CleanerWork {
         filter = new BatchFilter(begun(), tools.map(), new BatchFilter.Bounds(end, nowMs), stats);
     }
 
-    private Outcome beginGroup(Group group) {
+    private Outcome beginGroup() {
+        Group group = groups.remove().from(firstBase());
+        if (group.segments().isEmpty()) {
+            return Outcome.MORE;
+        }
+        groups.addFirst(group);
         SegmentRecopier.Copy copy = new SegmentRecopier.Copy(
                 log,
                 begun().snapshot().config(),
                 group.segments(),
                 group.endBase(),
-                SegmentSwap.cleaned(
-                        log.space().directory(), group.segments().get(0).base(), group.endBase()));
+                SegmentSwap.cleaned(log.space().directory(), group.base(), group.endBase()));
         recopier = new SegmentRecopier(copy, Objects.requireNonNull(filter), tools, stats);
         return Outcome.MORE;
     }
 
     private Outcome copy(SegmentRecopier copying) throws IOException {
         Outcome outcome = copying.step();
-        if (outcome != Outcome.DONE) {
+        if (outcome == Outcome.MORE) {
             return outcome;
         }
-        Group group = groups.remove();
-        if (copying.isWorthSwapping()) {
-            Replacement replacement = new Replacement(begun().snapshot(), group.segments(), group.endBase());
-            if (log.replace(replacement) == Replaced.ABORTED) {
-                return Outcome.ABORTED;
-            }
-        } else {
+        Group group = groups.element();
+        if (outcome == Outcome.DONE && swapIn(copying, group)) {
+            groups.remove();
+        } else if (isUncut() && firstBase() > group.base()) {
             copying.abandon();
+        } else {
+            return Outcome.ABORTED;
         }
         recopier = null;
         return Outcome.MORE;
+    }
+
+    /** Whether the log has the copy now, or has no need of it. */
+    private boolean swapIn(SegmentRecopier copied, Group group) {
+        if (!copied.isWorthSwapping()) {
+            copied.abandon();
+            return true;
+        }
+        return log.replace(new Replacement(begun().snapshot(), group.segments(), group.endBase())) == Replaced.DONE;
+    }
+
+    /** Whether only retention can have taken segments since the pass began. */
+    private boolean isUncut() {
+        return !log.isClosed() && log.truncations() == truncations;
+    }
+
+    /** Of the log as it is now; 0 if it is closed or was cut, which the next read or swap then finds. */
+    private long firstBase() {
+        return log.snapshot()
+                .filter(now -> isUncut())
+                .map(now -> now.segments().get(0).base())
+                .orElse(0L);
     }
 
     private Outcome finish() {
@@ -194,7 +240,7 @@ final class CleaningPass implements CleanerWork {
         if (made.hasDirtyPart()) {
             // Never below where the pass began (S72), whatever the map says.
             long cleanTo = Math.max(endOffset, made.firstDirty());
-            if (!target.checkpoint().record(log.partition(), cleanTo, changes)) {
+            if (!target.checkpoint().record(log.partition(), cleanTo, stamp)) {
                 return Outcome.ABORTED;
             }
         }

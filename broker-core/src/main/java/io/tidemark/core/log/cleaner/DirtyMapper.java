@@ -63,6 +63,11 @@ final class DirtyMapper {
         return Outcome.MORE;
     }
 
+    /** Goes on behind the segment that has gone, with all in front of it. */
+    void skipSegment() {
+        reader.skipSegment();
+    }
+
     /** Up to where the map knows each key's last offset. */
     long endOffset() {
         return endOffset;

@@ -10,19 +10,21 @@ import java.util.OptionalLong;
 import java.util.Queue;
 
 /**
- * Finds out, once per log after a start, when the first tombstone of its clean part may go: walks the headers of one segment per
+ * Finds out, after a start, when the first tombstone of its clean part may go: walks the headers of one segment per
  * step. Without it tombstones of a log that gets no new records would stay for ever (KAFKA-8522). For one thread.
  */
 final class HorizonScan implements CleanerWork {
     private final CleanerTarget target;
     private final Queue<Segment> left;
     private final long truncations;
+    private final long endOffset;
     private long earliestMs = Long.MAX_VALUE;
 
     /** A scan of the segments up to {@code cleanEnd}. */
     HorizonScan(CleanerTarget target, Snapshot snapshot, long cleanEnd) {
         this.target = target;
         this.truncations = snapshot.truncations();
+        this.endOffset = cleanEnd;
         List<Segment> all = snapshot.segments();
         long base = all.get(0).base();
         this.left = new ArrayDeque<>(LogLook.segments(snapshot, base, Math.max(base, cleanEnd)));
@@ -36,6 +38,11 @@ final class HorizonScan implements CleanerWork {
     @Override
     public long truncations() {
         return truncations;
+    }
+
+    /** Up to where it looks. */
+    long endOffset() {
+        return endOffset;
     }
 
     /** The earliest horizon; once the scan is done. */
