@@ -126,4 +126,19 @@ final class ReadMemoryTest {
                     .containsExactly(offset + "-" + offset + "@0");
         }
     }
+
+    // S44. Fails if: PiecewiseRead.keep hands out a part of the buffer that its thread keeps.
+    @Test
+    void shouldLeaveALargeAnswerAloneWhenTheThreadReadsAgain() {
+        // given
+        SegmentedLog log = filled();
+        ByteBuffer first = LogRig.read(log, 7, 1 << 20).batches();
+
+        // when
+        ByteBuffer second = LogRig.read(log, 2_000, 1 << 20).batches();
+
+        // then: as many whole batches as fit
+        assertThat(Batches.outline(first)).hasSize(1_048).startsWith("7-7@0").endsWith("1054-1054@0");
+        assertThat(Batches.outline(second)).hasSize(1_048).startsWith("2000-2000@0");
+    }
 }

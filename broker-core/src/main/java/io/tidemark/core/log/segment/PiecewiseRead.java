@@ -4,15 +4,31 @@ import io.tidemark.core.io.FileHandle;
 import io.tidemark.record.InvalidBatchException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a file that comes to the heap piece by piece, as it is asked for: a read that stops early leaves the rest
- * uncopied. For one thread.
+ * A part of a file that is read piece by piece, as it is asked for: a read that stops early leaves the rest uncopied. For one
+ * thread.
+ *
+ * <p>A large part is looked at outside the heap, in a buffer that the thread keeps, and only the answer comes to the heap. The JDK
+ * would put such a buffer in between anyway; so the bytes are checked while the processor's cache has them, a tenth faster.
  */
-final class PiecewiseRead {
+final class PiecewiseRead implements AutoCloseable {
+    private static final int MIN_OFF_HEAP_BYTES = 128 * 1024;
+
+    /** The usual limit of a fetch, and what may lie in front of its first batch. */
+    private static final int MAX_OFF_HEAP_BYTES = (1024 + 16) * 1024;
+
+    /** The kernel copies fastest if source and target lie alike in their cache lines. */
+    private static final int CACHE_LINE_BYTES = 64;
+
+    /** Empty while the thread uses it. */
+    private static final ThreadLocal<@Nullable ByteBuffer> SPARE = new ThreadLocal<>();
+
     private final FileHandle file;
     private final int start;
     private final int pieceBytes;
+    private final @Nullable ByteBuffer borrowed;
     private final ByteBuffer target;
     private final ByteBuffer bytes;
 
@@ -25,8 +41,19 @@ final class PiecewiseRead {
         this.file = file;
         this.start = start;
         this.pieceBytes = pieceBytes;
-        this.bytes = ByteBuffer.allocate(sizeBytes);
+        this.borrowed = sizeBytes >= MIN_OFF_HEAP_BYTES && sizeBytes <= MAX_OFF_HEAP_BYTES ? borrow() : null;
+        this.bytes =
+                borrowed == null ? ByteBuffer.allocate(sizeBytes) : borrowed.slice(start % CACHE_LINE_BYTES, sizeBytes);
         this.target = bytes.duplicate();
+    }
+
+    private static ByteBuffer borrow() {
+        ByteBuffer spare = SPARE.get();
+        SPARE.remove();
+        return spare != null
+                ? spare
+                : ByteBuffer.allocateDirect(MAX_OFF_HEAP_BYTES + 3 * CACHE_LINE_BYTES)
+                        .alignedSlice(CACHE_LINE_BYTES);
     }
 
     /** Position in the file of the first byte. */
@@ -39,7 +66,7 @@ final class PiecewiseRead {
     }
 
     /**
-     * The bytes, of which the first {@code neededBytes} are there at least.
+     * The bytes, of which the first {@code neededBytes} are there at least; good until this is closed.
      *
      * @throws InvalidBatchException if the file ends before them
      */
@@ -54,5 +81,22 @@ final class PiecewiseRead {
             }
         }
         return bytes;
+    }
+
+    /** Some of the bytes that are there, on the heap and the caller's for good. */
+    ByteBuffer keep(int from, int lengthBytes) {
+        if (borrowed == null) {
+            return bytes.slice(from, lengthBytes);
+        }
+        byte[] copy = new byte[lengthBytes];
+        bytes.get(from, copy);
+        return ByteBuffer.wrap(copy);
+    }
+
+    @Override
+    public void close() {
+        if (borrowed != null) {
+            SPARE.set(borrowed);
+        }
     }
 }

@@ -80,11 +80,16 @@ final class SegmentReader {
         }
         long wanted = Math.max(RecordBatch.HEADER_BYTES, (long) leadEnd - start + request.maxBytes());
         int sizeBytes = (int) Math.min(wanted, request.availableBytes() - start);
-        PiecewiseRead bytes = new PiecewiseRead(file, start, sizeBytes, pieceBytes());
-        int first = firstIn(bytes, start == hint.position() ? hint.lastOffset() : OffsetIndex.Hint.NO_ENTRY);
+        try (PiecewiseRead bytes = new PiecewiseRead(file, start, sizeBytes, pieceBytes())) {
+            return answerIn(bytes, start == hint.position() ? hint.lastOffset() : OffsetIndex.Hint.NO_ENTRY);
+        }
+    }
+
+    private SegmentRead answerIn(PiecewiseRead bytes, long hintedOffset) throws IOException {
+        int first = firstIn(bytes, hintedOffset);
         if (first < 0) {
             // The header of the target does not lie in the copy: seldom, and only when maxBytes is tiny.
-            int found = locate(OffsetIndex.Hint.at(start - first - 1), LOCATE_WINDOW_BYTES);
+            int found = locate(OffsetIndex.Hint.at(bytes.start() - first - 1), LOCATE_WINDOW_BYTES);
             return found == SegmentRead.NOT_HERE ? SegmentRead.none() : firstBatchAlone(found);
         }
         return first == bytes.sizeBytes() ? SegmentRead.none() : cut(bytes, first);
@@ -170,9 +175,7 @@ final class SegmentReader {
         }
         int limit = (int) Math.min(bytes.sizeBytes(), (long) first + request.maxBytes());
         int end = soundEnd(bytes, first, limit);
-        return end > first
-                ? new SegmentRead(bytes.upTo(end).slice(first, end - first), position)
-                : firstBatchAlone(position);
+        return end > first ? new SegmentRead(bytes.keep(first, end - first), position) : firstBatchAlone(position);
     }
 
     /**
