@@ -426,6 +426,8 @@ final class LogModel implements ModelRun.Model {
             assertThat(log.end().lastEpoch())
                     .isEqualTo(visible.get(visible.size() - 1).epoch());
         }
+        LeaderEpochHistory epochs = LeaderEpochHistory.of(log.epochs().entries());
+        assertThat(visible).as("by %s", epochs).allMatch(batch -> epochs.epochAt(batch.last()) == batch.epoch());
         assertThat(log.committedBound()).isLessThanOrEqualTo(end);
         checkPositions(visible);
         for (int i = 0; i < READS; i++) {

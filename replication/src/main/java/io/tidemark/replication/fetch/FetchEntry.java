@@ -8,7 +8,7 @@ import io.tidemark.model.TopicPartition;
  *
  * @param currentLeaderEpoch of the follower's role
  * @param fetchOffset its log end offset: it proves that the follower has everything below
- * @param lastFetchedEpoch epoch of its last batch, or -1 when its log is empty
+ * @param lastFetchedEpoch epoch of its last batch, also of one that retention has taken; -1 if it knows of none
  * @param maxBytes of records, but for a first batch that is larger; or {@link #NO_RECORDS}
  */
 public record FetchEntry(

@@ -9,7 +9,7 @@ import io.tidemark.model.TopicPartition;
  * @param leaderEpoch of the role; answers for another one are fenced
  * @param leader broker to fetch from
  * @param fetchOffset its own log end offset
- * @param lastFetchedEpoch epoch of its last batch, or -1 when its log is empty
+ * @param lastFetchedEpoch epoch of its last batch, also of one that retention has taken; -1 if it knows of none
  */
 public record FollowerPosition(
         TopicId topicId,

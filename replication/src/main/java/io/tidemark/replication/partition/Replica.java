@@ -200,7 +200,14 @@ final class Replica {
     }
 
     FollowerStep cutWhereDiverging(EpochEnd leaderEnd) {
-        cut(truncation.onDiverging(leaderEnd, log.epochs(), highWatermark.offset()));
+        long target = truncation.onDiverging(leaderEnd, log.epochs(), highWatermark.offset());
+        long end = log.end().offset();
+        if (target >= end && end == log.startOffset()) {
+            // No record is left to cut: what diverges is the epoch that the log remembers of those that have gone.
+            restart(end);
+        } else {
+            cut(target);
+        }
         return done();
     }
 

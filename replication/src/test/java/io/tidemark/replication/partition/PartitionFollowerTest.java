@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogEnd;
+import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.fetch.ReplicaFetch;
+import io.tidemark.replication.fetch.TestLogs;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -261,5 +265,30 @@ final class PartitionFollowerTest {
 
     private static ReplicaSettings settings(TruncationMode mode) {
         return new ReplicaSettings(Duration.ofSeconds(30), mode, FlushMode.ASYNC);
+    }
+
+    // I3, I18: the leader was elected uncleanly, and never had the epoch of what retention has taken here
+    // Fails if: Replica.cutWhereDiverging only cuts an empty log, which changes nothing, and is told the same for ever
+    @Test
+    void shouldForgetTheLastEpochOfAnEmptiedLogThatDiverges() {
+        // given
+        Log emptied = new TestLogs(new ManualScheduler(new ManualClock())).open(States.PARTITION);
+        emptied.becomeFollower(4);
+        emptied.appendAsFollower(batch(0, 4), 4);
+        emptied.committedBound(1);
+        emptied.advanceStartOffset(1);
+        emptied.applyRetention(0);
+        Partition partition = new Partition(emptied, 2, () -> 102, ReplicaSettings.DEFAULTS, 1);
+        partition.become(States.led(1, 5).at(1, 1), 0);
+        assertThat(emptied.end().lastEpoch()).isEqualTo(4);
+
+        // when
+        partition.truncateAsFollower(5, new EpochEnd(3, 7));
+
+        // then: it asks as one that has read nothing, and takes the leader's older epoch
+        assertThat(partition.followerPosition().orElseThrow().lastFetchedEpoch())
+                .isEqualTo(-1);
+        partition.appendAsFollower(5, data(2, 0, batch(1, 3)));
+        assertThat(emptied.end().offset()).isEqualTo(2);
     }
 }

@@ -203,7 +203,7 @@ final class CleaningPass implements CleanerWork {
         Group group = groups.element();
         if (outcome == Outcome.DONE && swapIn(copying, group)) {
             groups.remove();
-        } else if (isUncut() && firstBase() > group.base()) {
+        } else if (firstBase() > group.base()) {
             copying.abandon();
         } else {
             return Outcome.ABORTED;
