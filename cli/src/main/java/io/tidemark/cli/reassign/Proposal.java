@@ -31,7 +31,8 @@ final class Proposal {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "where to write the plan, as YAML if it ends in .yaml or .yml; default: only show it")
+            description = "where to write the plan, as YAML if it ends in .yaml or .yml and is in our format;"
+                    + " default: only show it")
     private @Nullable Path file;
 
     @Option(
