@@ -12,7 +12,7 @@ final class CompactedLogModelTest {
         return new ModelRun("compacted log", STEPS, CompactedLogModel::new);
     }
 
-    // S17, S18, S67, S69, S71, KAFKA-4529. Fails if: BatchFilter.isLatest compares with > instead of >=, or
+    // S17, S18, S67, S69, S71, KAFKA-4529. Fails if: OffsetMap.knowsLater compares with <= instead of <, or
     // SegmentSwap.commit does
     // not force the directory.
     @Test

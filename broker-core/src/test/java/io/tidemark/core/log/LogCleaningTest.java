@@ -41,7 +41,7 @@ final class LogCleaningTest {
     }
 
     // S3, S17, scenario 20: the latest of each key stays, at its own offset
-    // Fails if: BatchFilter.isLatest compares with > instead of >=.
+    // Fails if: OffsetMap.knowsLater compares with <= instead of <.
     @ParameterizedTest
     @EnumSource(Codec.class)
     void shouldKeepTheLatestRecordOfEachKeyAtItsOffset(Codec codec) {

@@ -116,7 +116,7 @@ final class PlantedFaultsTest {
 
     private static List<Fault> faultsOfTheCleaner() {
         return List.of(
-                fault("cleaner.BatchFilter", "offset >= map.get(key)", "offset > map.get(key)", CleanerFinder.class),
+                fault("cleaner.OffsetMap", "offset < get(key)", "offset <= get(key)", CleanerFinder.class),
                 fault(
                         "cleaner.CleanerPlanner",
                         "endOffset > log.committedBound()",

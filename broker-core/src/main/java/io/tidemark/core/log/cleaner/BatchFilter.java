@@ -94,7 +94,7 @@ final class BatchFilter {
             stats.keyless();
             return false;
         }
-        return offset >= map.get(key);
+        return !map.knowsLater(key, offset);
     }
 
     private boolean keeps(RecordBatch batch, LogRecord record) {

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * taken for one; by chance that does not happen, and a client that makes such keys on purpose hits its own records alone. Open
  * addressing, next slot first. Nine tenths of the slots are used at most, so that look-ups stay short. The table grows with the keys
  * up to the bound, and takes half as much again for the moment in which it grows; {@link #clear()} gives a large one back.
+ *
+ * <p>One bit for each offset from the first that was put on says that a later one has replaced it, so that most records that go
+ * cost no second hash. The bits come on top of the bound, a sixteenth of it, in an array of up to twice that; of every offset
+ * without a mark the table is asked.
  */
 final class OffsetMap {
     /** The answer for a key that is not in the map. */
@@ -24,19 +29,24 @@ final class OffsetMap {
     private static final double LOAD_FACTOR = 0.9;
     private static final int LONGEST_ARRAY_BYTES = Integer.MAX_VALUE - 64;
     private static final int FIRST_SLOTS = 4_096;
+    private static final int SHARE_OF_BITS = 16;
 
     private final MessageDigest digest;
     private final ByteBuffer hash = ByteBuffer.allocate(HASH_BYTES);
     private final int maxSlots;
     private final int capacity;
+    private final int maxBits;
+    private BitSet replaced = new BitSet();
+    private long firstOffset;
     private @Nullable ByteBuffer table;
     private int slots;
     private int size;
 
-    /** A map of at most so many bytes; there is room for one key at least. */
+    /** A map whose table has at most so many bytes; there is room for one key at least. */
     OffsetMap(long memoryBytes) {
         this.maxSlots = Math.max(MIN_SLOTS, (int) (Math.min(memoryBytes, LONGEST_ARRAY_BYTES) / SLOT_BYTES));
         this.capacity = usable(maxSlots);
+        this.maxBits = maxSlots * SLOT_BYTES / SHARE_OF_BITS * Byte.SIZE;
         try {
             this.digest = MessageDigest.getInstance("MD5");
         } catch (NoSuchAlgorithmException e) {
@@ -66,13 +76,17 @@ final class OffsetMap {
         ByteBuffer slotsInUse = withRoom();
         hash(key);
         int at = find(slotsInUse);
-        boolean isNew = slotsInUse.getLong(at + HASH_BYTES) == 0;
+        long before = slotsInUse.getLong(at + HASH_BYTES) - 1;
+        boolean isNew = before == ABSENT;
         if (isNew && size == capacity) {
             return false;
         }
         if (isNew) {
+            firstOffset = size == 0 ? offset : firstOffset;
             slotsInUse.put(at, hash, 0, HASH_BYTES);
             size++;
+        } else if (before < offset && hasBit(before)) {
+            replaced.set((int) (before - firstOffset));
         }
         slotsInUse.putLong(at + HASH_BYTES, offset + 1);
         return true;
@@ -88,6 +102,15 @@ final class OffsetMap {
         return slotsInUse.getLong(find(slotsInUse) + HASH_BYTES) - 1;
     }
 
+    /** Whether a later offset was put for the key of the record at {@code offset}. The buffer's position is not moved. */
+    boolean knowsLater(ByteBuffer key, long offset) {
+        return (hasBit(offset) && replaced.get((int) (offset - firstOffset))) || offset < get(key);
+    }
+
+    private boolean hasBit(long offset) {
+        return offset >= firstOffset && offset - firstOffset < maxBits;
+    }
+
     /** Forgets all keys. */
     void clear() {
         ByteBuffer slotsInUse = table;
@@ -99,6 +122,7 @@ final class OffsetMap {
             }
         }
         size = 0;
+        replaced = new BitSet();
     }
 
     /** The table, with a slot for one more key unless it is as large as it may be. */

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class OffsetMapTest {
@@ -85,6 +86,37 @@ final class OffsetMapTest {
             }
             map.clear();
             assertThat(map.get(key("key 1"))).isEqualTo(OffsetMap.ABSENT);
+        }
+    }
+
+    // Scenario 20
+    // Fails if: put marks the offset behind the replaced one, or clear keeps the marks.
+    @Test
+    void shouldKnowALaterOffsetOfJustThoseRecordsThatWereReplaced() {
+        OffsetMap map = new OffsetMap(24L * 50);
+        for (long seed = 1; seed <= 20; seed++) {
+            // given: sparse offsets, of which the last are 2^32 above others, and more keys than fit
+            SeededRandomness random = new SeededRandomness(seed);
+            Map<Long, String> records = new TreeMap<>();
+            for (int i = 0; i < 500; i++) {
+                records.put(seed + random.nextInt(900) + (i < 400 ? 0 : 1L << 32), "key " + random.nextInt(60));
+            }
+            Map<String, Long> last = new HashMap<>();
+
+            // when: the first ones are clean already
+            map.clear();
+            records.forEach((offset, name) -> {
+                if (offset >= 100 && map.put(key(name), offset)) {
+                    last.put(name, offset);
+                }
+            });
+
+            // then
+            for (Map.Entry<Long, String> record : records.entrySet()) {
+                assertThat(map.knowsLater(key(record.getValue()), record.getKey()))
+                        .as("seed %d, %s", seed, record)
+                        .isEqualTo(last.getOrDefault(record.getValue(), 0L) > record.getKey());
+            }
         }
     }
 
