@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiskLogs implements AutoCloseable {
     /** The cleaner of a broker without any configured value: one thread, 128 MiB for its map, no throttle. */
     public static final CleanerConfig CLEANER =
-            new CleanerConfig(1, 128L << 20, 512 << 10, Long.MAX_VALUE, Duration.ofSeconds(15));
+            new CleanerConfig(1, 128L << 20, 256 << 10, Long.MAX_VALUE, Duration.ofSeconds(15));
 
     private static final int SCHEDULER_THREADS = 2;
 

@@ -177,11 +177,13 @@ final class BrokerKeys {
     static final ConfigKey<Long> LOG_CLEANER_DEDUPE_BUFFER = ConfigKey.longInteger(
                     "log.cleaner.dedupe.buffer.size", 1 << 20, 64L << 30)
             .withDefault("134217728")
-            .doc("Memory for the keys of one pass, all cleaner threads together.");
+            .doc("Memory for the keys of one pass, all cleaner threads together."
+                    + " Marks of replaced records take up to an eighth more.");
     static final ConfigKey<Integer> LOG_CLEANER_IO_BUFFER = ConfigKey.integer(
                     "log.cleaner.io.buffer.size", 512, 1 << 30)
-            .withDefault("524288")
-            .doc("Memory for reading and writing, all cleaner threads together; it grows for a larger batch.");
+            .withDefault("262144")
+            .doc("Memory for reading and writing, all cleaner threads together; it grows for a larger batch."
+                    + " Half of a thread's share is read in one step; larger steps delay appends on a busy machine.");
     static final ConfigKey<Long> LOG_CLEANER_IO_MAX_BYTES_PER_SECOND = ConfigKey.longInteger(
                     "log.cleaner.io.max.bytes.per.second", 1, Long.MAX_VALUE)
             .withDefault(Long.toString(Long.MAX_VALUE))

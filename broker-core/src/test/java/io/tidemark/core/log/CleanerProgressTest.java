@@ -96,6 +96,25 @@ final class CleanerProgressTest {
         assertThat(slow.cleaner.passes()).isOne();
     }
 
+    // Fails if: CleanerThread.restAfter answers what the throttle asks for, which is nothing.
+    @Test
+    void shouldLetItsCoreFallIdleNowAndThenWithoutAThrottle() {
+        // given: 160 KiB, in steps of 16
+        SegmentedLog log = rig.logs.leader();
+        for (int i = 0; i <= 10; i++) {
+            CleanerRig.write(log, "k=" + "v".repeat(16 << 10));
+        }
+
+        // when
+        rig.advance(Duration.ZERO);
+        long passesAtOnce = rig.cleaner.passes();
+        rig.advance(Duration.ofMillis(1));
+
+        // then
+        assertThat(passesAtOnce).isZero();
+        assertThat(rig.cleaner.passes()).isOne();
+    }
+
     // S74: a log whose head goes faster than a pass ends is cleaned all the same, and lets the others have their turn
     // Fails if: CleaningPass gives up when retention has taken a segment that it maps, copies or swaps.
     @ParameterizedTest

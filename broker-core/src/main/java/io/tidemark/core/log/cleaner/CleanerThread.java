@@ -17,6 +17,15 @@ import org.slf4j.LoggerFactory;
 final class CleanerThread {
     private static final Logger LOG = LoggerFactory.getLogger(CleanerThread.class);
 
+    /**
+     * Taken every {@link #BYTES_PER_REST}, even without a throttle. A thread that waits behind a third one on another core is moved to a core that
+     * falls idle, but not to one that yields: without this, appends on a busy machine wait for whole time slices.
+     */
+    private static final Duration LEAST_REST = Duration.ofNanos(20_000);
+
+    /** About half a millisecond of work. A rest takes a tenth of one, so in between {@link ChunkReader#giveWay} only yields. */
+    private static final long BYTES_PER_REST = 96 << 10;
+
     private final EventLoops.Loop loop;
     private final CleanerBoard board;
     private final IoThrottle throttle;
@@ -24,6 +33,7 @@ final class CleanerThread {
     private final Duration backoff;
     private final StorageFailureHandler storageFailures;
     private @Nullable CleanerWork work;
+    private long bytesSinceRest;
     private volatile boolean closed;
     private volatile boolean dead;
 
@@ -95,7 +105,7 @@ final class CleanerThread {
     private Duration advance(CleanerWork current) {
         try {
             CleanerWork.Progress progress = current.step();
-            Duration rest = throttle.charge(progress.movedBytes());
+            Duration rest = restAfter(progress.movedBytes());
             return progress.outcome() == Outcome.MORE ? rest : end(current, progress.outcome(), rest);
         } catch (KafkaStorageException e) {
             storageFailures.onStorageFailure(e);
@@ -115,6 +125,16 @@ final class CleanerThread {
             failed(current, e);
         }
         return Duration.ZERO;
+    }
+
+    private Duration restAfter(long movedBytes) {
+        Duration owed = throttle.charge(movedBytes);
+        bytesSinceRest += movedBytes;
+        if (bytesSinceRest < BYTES_PER_REST) {
+            return owed;
+        }
+        bytesSinceRest = 0;
+        return owed.compareTo(LEAST_REST) < 0 ? LEAST_REST : owed;
     }
 
     /** Whether the log was closed or cut under the work, which then read what nobody else reads. */
