@@ -26,7 +26,7 @@ final class DelayedDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedDeletion.class);
 
     /** At most so much of a log is unlinked in a second, the first segment apart. */
-    private static final long BYTES_PER_SECOND = 1L << 30;
+    private static final long BYTES_PER_SECOND = 256L << 20;
 
     private static final long MS_PER_SECOND = 1_000;
 

@@ -57,15 +57,15 @@ final class LogDeletionTest {
         }
         assertThat(rig.filesWith(".log")).hasSize(4);
 
-        // when: each of those has 4,000,000 bytes, of 1 GiB per second
+        // when: each of those has 4,000,000 bytes, of 256 MiB per second
         log.truncateTo(0);
-        rig.scheduler.advance(DELAY.plusMillis(1));
+        rig.scheduler.advance(DELAY.plusMillis(13));
 
         // then
         assertThat(rig.filesWith(".deleted")).hasSize(6);
-        rig.scheduler.advance(Duration.ofMillis(4));
+        rig.scheduler.advance(Duration.ofMillis(14));
         assertThat(rig.filesWith(".deleted")).hasSize(3);
-        rig.scheduler.advance(Duration.ofMillis(4));
+        rig.scheduler.advance(Duration.ofMillis(14));
         assertThat(rig.filesWith(".deleted")).isEmpty();
     }
 
