@@ -12,41 +12,33 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One thread of the cleaner: takes the next piece of work from the board, does it step by step on its loop and rests in between as
- * the throttle says; sleeps when there is none (S74). Lives through everything but an {@link Error} (KAFKA-7215).
+ * the throttle and {@link CoreRests} say; sleeps when there is none (S74). Lives through everything but an {@link Error} (KAFKA-7215).
  */
 final class CleanerThread {
     private static final Logger LOG = LoggerFactory.getLogger(CleanerThread.class);
 
-    /**
-     * Taken every {@link #BYTES_PER_REST}, even without a throttle. A thread that waits behind a third one on another core is moved to a core that
-     * falls idle, but not to one that yields: without this, appends on a busy machine wait for whole time slices.
-     */
-    private static final Duration LEAST_REST = Duration.ofNanos(20_000);
-
-    /** About half a millisecond of work. A rest takes a tenth of one, so in between {@link ChunkReader#giveWay} only yields. */
-    private static final long BYTES_PER_REST = 96 << 10;
-
     private final EventLoops.Loop loop;
     private final CleanerBoard board;
     private final IoThrottle throttle;
+    private final CoreRests rests;
     private final CleaningTools tools;
     private final Duration backoff;
     private final StorageFailureHandler storageFailures;
     private @Nullable CleanerWork work;
-    private long bytesSinceRest;
     private volatile boolean closed;
     private volatile boolean dead;
 
     /** What all threads of a cleaner share. */
     record Shared(CleanerBoard board, IoThrottle throttle, Duration backoff, StorageFailureHandler storageFailures) {}
 
-    CleanerThread(EventLoops.Loop loop, Shared shared, CleaningTools tools) {
+    CleanerThread(EventLoops.Loop loop, Shared shared, CleaningTools tools, CoreRests rests) {
         this.loop = loop;
         this.board = shared.board();
         this.throttle = shared.throttle();
         this.backoff = shared.backoff();
         this.storageFailures = shared.storageFailures();
         this.tools = tools;
+        this.rests = rests;
     }
 
     void start() {
@@ -76,6 +68,7 @@ final class CleanerThread {
         if (closed) {
             return;
         }
+        rests.onResumed();
         boolean survives = false;
         try {
             CleanerWork current = work;
@@ -129,12 +122,8 @@ final class CleanerThread {
 
     private Duration restAfter(long movedBytes) {
         Duration owed = throttle.charge(movedBytes);
-        bytesSinceRest += movedBytes;
-        if (bytesSinceRest < BYTES_PER_REST) {
-            return owed;
-        }
-        bytesSinceRest = 0;
-        return owed.compareTo(LEAST_REST) < 0 ? LEAST_REST : owed;
+        Duration least = rests.after(movedBytes);
+        return owed.compareTo(least) < 0 ? least : owed;
     }
 
     /** Whether the log was closed or cut under the work, which then read what nobody else reads. */

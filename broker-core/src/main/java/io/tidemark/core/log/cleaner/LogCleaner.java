@@ -46,7 +46,8 @@ public final class LogCleaner {
         for (int i = 0; i < config.threads(); i++) {
             CleaningTools tools =
                     new CleaningTools(new OffsetMap(config.dedupeBufferBytes() / config.threads()), ioBufferBytes());
-            started.add(new CleanerThread(world.loops().open("tidemark-cleaner-" + i), shared, tools));
+            started.add(new CleanerThread(
+                    world.loops().open("tidemark-cleaner-" + i), shared, tools, new CoreRests(world.clock())));
         }
         threads = List.copyOf(started);
         threads.forEach(CleanerThread::start);
