@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class DelayedDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedDeletion.class);
 
-    /** At most so much of a log is unlinked in a second, the first segment apart. */
+    /** Of segments that go together, the first apart. Not of a log: one that is written faster would never be rid of its files. */
     private static final long BYTES_PER_SECOND = 256L << 20;
 
     private static final long MS_PER_SECOND = 1_000;

@@ -98,8 +98,11 @@ final class CleanerThread {
     private Duration advance(CleanerWork current) {
         try {
             CleanerWork.Progress progress = current.step();
-            Duration rest = restAfter(progress.movedBytes());
-            return progress.outcome() == Outcome.MORE ? rest : end(current, progress.outcome(), rest);
+            Duration owed = throttle.charge(progress.movedBytes());
+            if (progress.outcome() != Outcome.MORE) {
+                return end(current, progress.outcome(), owed);
+            }
+            return owed.isZero() ? rests.after(progress.movedBytes()) : owed;
         } catch (KafkaStorageException e) {
             storageFailures.onStorageFailure(e);
             failed(current, e);
@@ -118,12 +121,6 @@ final class CleanerThread {
             failed(current, e);
         }
         return Duration.ZERO;
-    }
-
-    private Duration restAfter(long movedBytes) {
-        Duration owed = throttle.charge(movedBytes);
-        Duration least = rests.after(movedBytes);
-        return owed.compareTo(least) < 0 ? least : owed;
     }
 
     /** Whether the log was closed or cut under the work, which then read what nobody else reads. */

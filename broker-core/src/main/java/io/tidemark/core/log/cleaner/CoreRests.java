@@ -4,7 +4,7 @@ import io.tidemark.runtime.Clock;
 import java.time.Duration;
 
 /**
- * When a thread of the cleaner lets its core fall idle, throttled or not. A thread that waits behind a third one on another core is
+ * When a thread of the cleaner lets its core fall idle, if no throttle makes it. A thread that waits behind a third one on another core is
  * moved to a core that falls idle, but not to one that only {@linkplain ChunkReader#giveWay yields}: without rests, appends on a
  * busy machine wait for whole time slices.
  *
@@ -30,7 +30,7 @@ final class CoreRests {
         this.notBeforeNs = clock.monotonicNs();
     }
 
-    /** Counts the bytes of a step; answers how long to rest behind it, often not at all. */
+    /** Counts the bytes of a step; answers how long to rest behind it, often not at all. The caller waits so long and no longer. */
     Duration after(long movedBytes) {
         bytesSinceRest += movedBytes;
         if (bytesSinceRest < BYTES_PER_REST || clock.monotonicNs() - notBeforeNs < 0) {
