@@ -116,20 +116,56 @@ final class LogTwinsTest {
 
     @Test
     void shouldKeepTheSameRecordsWhenCompacted() throws IOException {
-        // given
-        for (LogSystem system : LogSystem.values()) {
-            MeasuredLog log = open(system, LogShape.Policy.COMPACT, LogSystem.Stop.CLEAN);
-            fill(log);
-
-            // when
-            log.compact();
-            log.settle();
-            log.close();
-        }
+        // when
+        compactBoth();
 
         // then
         List<String> ours = records(LogSystem.TIDEMARK);
         assertThat(ours).hasSizeBetween(KEYS, 1_000).isEqualTo(records(LogSystem.KAFKA));
+    }
+
+    /** What compaction is for, Kafka's dump tool remarks on: in its own logs as in ours. */
+    @Test
+    void shouldHaveTheSameGapsInKafkasDumpWhenCompacted() throws Exception {
+        // when
+        compactBoth();
+
+        // then
+        assertThat(gapsInDump(LogSystem.TIDEMARK)).isNotEmpty().isEqualTo(gapsInDump(LogSystem.KAFKA));
+    }
+
+    private void compactBoth() throws IOException {
+        for (LogSystem system : LogSystem.values()) {
+            try (MeasuredLog log = open(system, LogShape.Policy.COMPACT, LogSystem.Stop.CLEAN)) {
+                fill(log);
+                log.compact();
+                log.settle();
+            }
+        }
+    }
+
+    /** The lines below "Non-consecutive offsets". The tool writes to standard error, so it has a process of its own. */
+    private List<String> gapsInDump(LogSystem system) throws Exception {
+        Path partition = directoryOf(system).resolve("bench-0");
+        List<String> logs = files(system, ".log").keySet().stream()
+                .map(name -> partition.resolve(name).toString())
+                .toList();
+        Process tool = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "kafka.tools.DumpLogSegments",
+                        "--deep-iteration",
+                        "--files",
+                        String.join(",", logs))
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(tool.waitFor()).as(output).isZero();
+        return output.lines()
+                .filter(line -> line.contains(" is followed by "))
+                .sorted()
+                .toList();
     }
 
     private List<String> records(LogSystem system) throws IOException {
