@@ -44,6 +44,8 @@
     <tidemark.it.maxSeconds>1800</tidemark.it.maxSeconds>
     <tidemark.test.jvm>-Xmx768m -XX:+UseSerialGC ${tidemark.test.tiers} -Dfile.encoding=UTF-8</tidemark.test.jvm>
     <tidemark.config>${maven.multiModuleProjectDirectory}/config</tidemark.config>
+    <!-- Shared sources that only some modules' tests take; the default adds nothing. -->
+    <tidemark.test.sources>src/test/java</tidemark.test.sources>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -373,6 +375,7 @@
             <configuration>
               <sources>
                 <source>${tidemark.config}/tests/java</source>
+                <source>${tidemark.test.sources}</source>
               </sources>
             </configuration>
           </execution>
@@ -440,7 +443,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
-              <include>config/tests/java/**/*.java</include>
+              <include>config/tests/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.103.0</version>

@@ -7,6 +7,9 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>server</artifactId>
+  <properties>
+    <tidemark.test.sources>${tidemark.config}/tests/sweep</tidemark.test.sources>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.tidemark</groupId>

@@ -9,7 +9,6 @@ import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.SimDisk;
-import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogFlushers;
@@ -28,6 +27,7 @@ import io.tidemark.replication.partition.Advance;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
+import io.tidemark.sweep.SweptRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,16 +46,21 @@ final class ForcedEndsTest {
     private final ManualEventLoops loops = new ManualEventLoops(scheduler);
     private final FaultPlan faults = FaultPlan.parse("");
     private final List<String> told = new ArrayList<>();
-    private final List<KafkaStorageException> failures = new ArrayList<>();
+    private final List<KafkaStorageException> failures = SweptRun.watch(new ArrayList<>());
     private final LogFlushers flushers = LogFlushers.onLoops(List.of(DIRECTORY), loops, failures::add);
-    private final LogDirectories logs = LogDirectories.load(
-            new LogDirectories.World(
-                    new FaultFiles(new SimDisk(), faults, delay -> {}), scheduler, new SeededRandomness(1), flushers),
-            LogDirectories.Settings.of(List.of(DIRECTORY), SYNC),
-            Runnable::run,
-            LoadProgress.SILENT);
+    private final LogDirectories logs = load();
     private final PartitionTable table = new PartitionTable();
     private final ForcedEnds forcedEnds = new ForcedEnds(flushers, table, new Told());
+
+    private LogDirectories load() {
+        SimDisk disk = new SimDisk();
+        LogDirectories.Settings settings = LogDirectories.Settings.of(List.of(DIRECTORY), SYNC);
+        return SweptRun.load(
+                disk,
+                new LogDirectories.World(
+                        new FaultFiles(disk, faults, delay -> {}), scheduler, new SeededRandomness(1), flushers),
+                settings);
+    }
 
     private final class Told implements Signals {
         @Override

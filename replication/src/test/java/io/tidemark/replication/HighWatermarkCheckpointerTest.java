@@ -18,6 +18,7 @@ import io.tidemark.replication.partition.MemoryLog;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.replication.partition.States;
+import io.tidemark.sweep.SweptRun;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -49,7 +50,8 @@ final class HighWatermarkCheckpointerTest {
     }
 
     private HighWatermarkCheckpointer loaded() {
-        HighWatermarkCheckpointer checkpoints = new HighWatermarkCheckpointer(disk, List.of(LOGS, OTHER));
+        HighWatermarkCheckpointer checkpoints =
+                new HighWatermarkCheckpointer(SweptRun.files(disk), List.of(LOGS, OTHER));
         checkpoints.load();
         return checkpoints;
     }
@@ -230,7 +232,7 @@ final class HighWatermarkCheckpointerTest {
 
     @Test
     void shouldInsistOnBeingLoadedOnceAndFirst() {
-        HighWatermarkCheckpointer checkpoints = new HighWatermarkCheckpointer(disk, List.of(LOGS));
+        HighWatermarkCheckpointer checkpoints = new HighWatermarkCheckpointer(SweptRun.files(disk), List.of(LOGS));
         assertThatThrownBy(() -> checkpoints.read(LOGS, T0)).isInstanceOf(InvariantBrokenException.class);
         checkpoints.load();
         assertThatThrownBy(checkpoints::load).isInstanceOf(InvariantBrokenException.class);

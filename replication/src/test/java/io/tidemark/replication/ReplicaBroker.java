@@ -1,8 +1,10 @@
 package io.tidemark.replication;
 
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.io.FaultFiles;
+import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.Files;
-import io.tidemark.core.log.LoadProgress;
+import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogRegistry;
@@ -24,6 +26,7 @@ import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.replication.throttle.PushedThrottle;
 import io.tidemark.replication.throttle.ReplicationThrottle;
+import io.tidemark.sweep.SweptRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +46,7 @@ final class ReplicaBroker {
     final List<String> told = new ArrayList<>();
     final List<Proposed> proposed = new ArrayList<>();
     final List<Damaged> damages = new ArrayList<>();
-    final List<KafkaStorageException> failures = new ArrayList<>();
+    final List<KafkaStorageException> failures = SweptRun.watch(new ArrayList<>());
     final LiveBrokers live = new LiveBrokers();
     final ReplicationThrottle throttle = new ReplicationThrottle(1);
     final LogDirectories logs;
@@ -64,13 +67,13 @@ final class ReplicaBroker {
     /** A report with the way to answer it. */
     record Damaged(DamageReport report, Consumer<ErrorCode> answer) {}
 
-    ReplicaBroker(Files io, List<Path> directories) {
-        logs = LogDirectories.load(
-                io,
-                scheduler,
-                LogDirectories.Settings.of(directories, LogConfig.DEFAULTS),
-                Runnable::run,
-                LoadProgress.SILENT);
+    ReplicaBroker(SimDisk disk, List<Path> directories) {
+        this(disk, new FaultPlan(), directories);
+    }
+
+    ReplicaBroker(SimDisk disk, FaultPlan faults, List<Path> directories) {
+        Files io = new FaultFiles(disk, faults, pause -> {});
+        logs = SweptRun.load(disk, io, scheduler, LogDirectories.Settings.of(directories, LogConfig.DEFAULTS));
         PartitionTable partitions = new PartitionTable();
         IsrChannel channel = (proposal, answer) -> proposed.add(new Proposed(proposal, answer));
         proposals = new IsrProposals(channel, partitions, new Told(), scheduler, scheduler.clock());
@@ -80,7 +83,7 @@ final class ReplicaBroker {
                 new ReplicaManager.Storage(
                         new BreakingLogs(),
                         overrides -> config,
-                        new HighWatermarkCheckpointer(io, directories),
+                        new HighWatermarkCheckpointer(SweptRun.files(io), directories),
                         CHECKPOINT_INTERVAL,
                         this::onStorageFailure),
                 new ReplicaManager.Collaborators(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.LogConfig;
-import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.FileOperation;
@@ -382,7 +381,7 @@ final class ReplicaManagerTest {
         // Fails if: ReplicaManager lets a storage failure of one partition end the whole change
         // S15. Fails if: ReplicaManager.guarded stops the partition before it reports the failure
         FaultPlan plan = new FaultPlan();
-        broker = new ReplicaBroker(new FaultFiles(new SimDisk(), plan, pause -> {}), List.of(LOGS));
+        broker = new ReplicaBroker(new SimDisk(), plan, List.of(LOGS));
         broker.full(alone(0, 0), named(T1, States.TOPIC_ID, alone(0, 0)));
         plan.add(FaultRule.failing(FileOperation.APPEND, "/logs/t-0/*.log"));
         assertThatThrownBy(() -> append(broker.replica(T0))).isInstanceOf(KafkaStorageException.class);
@@ -408,7 +407,7 @@ final class ReplicaManagerTest {
     void shouldReportACheckpointThatCannotBeWritten() {
         // S15
         FaultPlan plan = new FaultPlan();
-        broker = new ReplicaBroker(new FaultFiles(new SimDisk(), plan, pause -> {}), List.of(LOGS));
+        broker = new ReplicaBroker(new SimDisk(), plan, List.of(LOGS));
         broker.full(alone(0, 0));
         append(broker.replica(T0));
         plan.add(FaultRule.failing(FileOperation.FORCE, "replication-offset-checkpoint*"));

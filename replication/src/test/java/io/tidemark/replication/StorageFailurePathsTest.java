@@ -12,7 +12,6 @@ import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.io.SimDisk;
-import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogFlushers;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -34,6 +33,7 @@ import io.tidemark.replication.follower.FetcherConfig;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.replication.produce.Produce;
+import io.tidemark.sweep.SweptRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class StorageFailurePathsTest {
     private final ManualScheduler scheduler = new ManualScheduler(new ManualClock(0, 0));
     private final ManualEventLoops loops = new ManualEventLoops(scheduler);
     private final FaultPlan faults = new FaultPlan();
-    private final List<KafkaStorageException> failures = new ArrayList<>();
+    private final List<KafkaStorageException> failures = SweptRun.watch(new ArrayList<>());
     private final List<List<Produce.Result>> waiting = new ArrayList<>();
     private final List<List<Produce.Result>> meanwhile = new ArrayList<>();
     private final StorageLatch latch = new StorageLatch(failure -> {
@@ -67,16 +67,22 @@ final class StorageFailurePathsTest {
     });
     private ReplicationAssembly replicas;
 
+    private Files faulty(SimDisk disk) {
+        return new FaultFiles(disk, faults, delay -> {});
+    }
+
+    private LogDirectories load(SimDisk disk, LogFlushers flushers) {
+        LogDirectories.Settings settings = LogDirectories.Settings.of(List.of(LOGS), SYNC);
+        return SweptRun.load(
+                disk, new LogDirectories.World(faulty(disk), scheduler, new SeededRandomness(1), flushers), settings);
+    }
+
     @BeforeEach
     void open() {
-        Files disk = new FaultFiles(new SimDisk(), faults, delay -> {});
+        SimDisk disk = new SimDisk();
         SeededRandomness randomness = new SeededRandomness(1);
         LogFlushers flushers = LogFlushers.onLoops(List.of(LOGS), loops, latch);
-        LogDirectories logs = LogDirectories.load(
-                new LogDirectories.World(disk, scheduler, randomness, flushers),
-                LogDirectories.Settings.of(List.of(LOGS), SYNC),
-                Runnable::run,
-                LoadProgress.SILENT);
+        LogDirectories logs = load(disk, flushers);
         replicas = new ReplicationAssembly(
                 new ReplicationAssembly.Self(
                         1,
@@ -100,7 +106,7 @@ final class StorageFailurePathsTest {
                 new ReplicationAssembly.Data(
                         logs,
                         flushers,
-                        new HighWatermarkCheckpointer(disk, logs.directories()),
+                        new HighWatermarkCheckpointer(SweptRun.files(faulty(disk)), logs.directories()),
                         CHECKPOINT_INTERVAL,
                         overrides -> SYNC,
                         partition -> SYNC),

@@ -21,6 +21,7 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.sweep.SweptRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -44,24 +45,25 @@ final class BackgroundFlushTest {
     private final SimDisk disk = new SimDisk();
     private final FaultPlan faults = FaultPlan.parse("");
     private final Queue<Runnable> whileForcing = new ArrayDeque<>();
-    private final List<KafkaStorageException> failures = new ArrayList<>();
+    private final List<KafkaStorageException> failures = SweptRun.watch(new ArrayList<>());
     private final List<String> told = new ArrayList<>();
     private final LogFlushers flushers = LogFlushers.onLoops(DIRECTORIES, loops, failures::add);
-    private final LogDirectories logs = LogDirectories.load(
-            new LogDirectories.World(files(), scheduler, new SeededRandomness(1), flushers),
-            LogDirectories.Settings.of(DIRECTORIES, LogConfig.DEFAULTS),
-            Runnable::run,
-            LoadProgress.SILENT);
+    private final LogDirectories logs = load();
 
     BackgroundFlushTest() {
-        SweptRun.watch(failures);
         flushers.onForced(
                 log -> told.add(log.partition().topic() + " " + log.forcedEnd().offset()));
     }
 
+    private LogDirectories load() {
+        LogDirectories.Settings settings = LogDirectories.Settings.of(DIRECTORIES, LogConfig.DEFAULTS);
+        return SweptRun.load(
+                disk, new LogDirectories.World(files(), scheduler, new SeededRandomness(1), flushers), settings);
+    }
+
     private Files files() {
         Files metered = new MeteredFiles(disk, new LogMetrics(registry), scheduler.clock());
-        return new FaultFiles(SweptRun.files(metered), faults, delay -> {
+        return new FaultFiles(metered, faults, delay -> {
             Runnable meanwhile = whileForcing.poll();
             if (meanwhile != null) {
                 meanwhile.run();

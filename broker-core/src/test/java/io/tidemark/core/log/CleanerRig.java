@@ -18,6 +18,7 @@ import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatchBuilder;
 import io.tidemark.record.RecordBatches;
+import io.tidemark.sweep.SweptRun;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,7 +37,7 @@ final class CleanerRig {
     private static final int MOST_STEPS = 20_000;
 
     final LogRig logs;
-    final List<KafkaStorageException> storageFailures = new ArrayList<>();
+    final List<KafkaStorageException> storageFailures = SweptRun.watch(new ArrayList<>());
     CleanerConfig config;
     UnaryOperator<List<CleanerTarget>> targets = UnaryOperator.identity();
     LogCleaner cleaner;
@@ -49,7 +50,6 @@ final class CleanerRig {
     CleanerRig(LogRig logs, CleanerConfig config) {
         this.logs = logs;
         this.config = config;
-        SweptRun.watch(storageFailures);
         start();
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.record.InvalidBatchException;
+import io.tidemark.sweep.Tolerance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -17,27 +18,12 @@ import java.util.TreeSet;
 /**
  * Runs a scenario again and again, and makes another one of its file operations go wrong each time, until there is none left.
  * Whatever goes wrong: the scenario ends with a storage failure and the log is fenced, or the operation is one of {@link
- * #TOLERANCES} and the scenario ends well; and a broker that starts on the healed disk has everything that it must have.
+ * Tolerance#ALL} and the scenario ends well; and a broker that starts on the healed disk has everything that it must have.
+ *
+ * <p>Failures of reading (of {@link SweptLog.Doing#READING}) are a case of their own: they are storage failures that
+ * fence nothing, since a reader takes no lock; whoever gets one ends the broker.
  */
 final class FaultSweep {
-    /**
-     * What a log may go on after, silently, and why. A pattern is matched against {@code operation path}.
-     *
-     * <p>Failures of reading (of {@link SweptLog.Doing#READING}) are a case of their own: they are storage failures that
-     * fence nothing, since a reader takes no lock; whoever gets one ends the broker.
-     */
-    static final List<Tolerance> TOLERANCES = List.of(
-            new Tolerance("delete .*\\.deleted", "a delayed unlink (S46): the next start sweeps it"),
-            new Tolerance("delete .*-delete(/.*)?", "a deleted partition's files: the next start deletes them"),
-            new Tolerance("list .*-delete", "a deleted partition's files: the next start deletes them"),
-            new Tolerance("delete .*\\.tmp", "a file that was not finished, at a start: the next one tries again"),
-            new Tolerance("delete .*\\.snapshot", "an old snapshot of producers, which is right but not needed"),
-            new Tolerance("delete .*\\.cleaned", "a copy that is not swapped in: the next pass or start deletes it"),
-            new Tolerance("close .*log-ends", "it is never forced, and what was written is in the page cache"),
-            new Tolerance(
-                    "close .*\\.log(\\.\\d+\\.(cleaned|swap))?",
-                    "the bytes that count were forced, or will be through another descriptor"));
-
     /** Short reads that end well. */
     static final List<Tolerance> SHORT_TOLERANCES = List.of(
             new Tolerance("read .*\\.log", "the reader distrusts the index and reads from the segment's front, once"),
@@ -50,9 +36,6 @@ final class FaultSweep {
     private final Set<String> tolerated = new TreeSet<>();
     private volatile String now = "";
     private int runs;
-
-    /** A silent failure. */
-    record Tolerance(String pattern, String why) {}
 
     /** What happens to an operation. */
     enum Effect {
@@ -175,12 +158,12 @@ final class FaultSweep {
     }
 
     private void requireTolerated(String hit) {
-        List<Tolerance> allowed = new ArrayList<>(TOLERANCES);
+        List<Tolerance> allowed = new ArrayList<>(Tolerance.ALL);
         if (effect == Effect.SHORT) {
             allowed.addAll(SHORT_TOLERANCES);
         }
         Tolerance found = allowed.stream()
-                .filter(tolerance -> hit.matches(tolerance.pattern()))
+                .filter(tolerance -> tolerance.covers(hit))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("went on as if nothing had happened"));
         tolerated.add(found.pattern());

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.tidemark.core.log.FaultSweep.Effect;
 import io.tidemark.core.log.FaultSweep.Scenario;
-import io.tidemark.core.log.FaultSweep.Tolerance;
+import io.tidemark.sweep.Tolerance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class FaultSweepTest {
         // A list that names what never happens would hide what does.
         assertThat(tolerated)
                 .containsExactlyInAnyOrderElementsOf(
-                        FaultSweep.TOLERANCES.stream().map(Tolerance::pattern).toList());
+                        Tolerance.ALL.stream().map(Tolerance::pattern).toList());
     }
 
     // KAFKA-10778, KAFKA-6834. Fails if: BatchScan takes a range that ends early for a torn batch.

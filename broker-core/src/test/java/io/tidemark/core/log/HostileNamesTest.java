@@ -11,6 +11,7 @@ import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.sweep.SweptRun;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -112,12 +113,11 @@ final class HostileNamesTest {
     }
 
     private static LogDirectories load(Path directory, List<Throwable> failures) {
-        return LogDirectories.load(
+        SweptRun.watch(failures);
+        return SweptRun.load(
                 new DiskFiles(),
                 new ManualScheduler(new ManualClock(), (runner, failure) -> failures.add(failure)),
-                LogDirectories.Settings.of(List.of(directory), LogRig.CONFIG),
-                Runnable::run,
-                LoadProgress.SILENT);
+                LogDirectories.Settings.of(List.of(directory), LogRig.CONFIG));
     }
 
     // S51: a topic with a name of 249 characters, which is allowed, can be deleted

@@ -11,6 +11,7 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatchBuilder;
+import io.tidemark.sweep.SweptRun;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ final class KafkaDumpTest {
     private static final Pattern COMPLAINT = Pattern.compile(
             "isvalid: false|invalid bytes|mismatch|out of order|not found|exception", Pattern.CASE_INSENSITIVE);
 
-    /** Said wherever a record's offset does not follow the last one's: of any compacted log, whoever compacted it. */
+    /** Said wherever a record's offset does not follow the last one's: of any compacted log, whoever compacted it (LogTwinsTest). */
     private static final String GAPS = "Non-consecutive offsets";
 
     @TempDir
@@ -90,12 +91,10 @@ final class KafkaDumpTest {
     }
 
     private LogDirectories load(LogConfig config) {
-        return LogDirectories.load(
+        return SweptRun.load(
                 new DiskFiles(),
                 new ManualScheduler(new ManualClock()),
-                LogDirectories.Settings.of(List.of(directory), config),
-                Runnable::run,
-                LoadProgress.SILENT);
+                LogDirectories.Settings.of(List.of(directory), config));
     }
 
     // Issue 4 (4): after compaction too, with rewritten batches of every codec, emptied ones and tombstones
@@ -122,8 +121,7 @@ final class KafkaDumpTest {
         LogConfig config = CleanerRig.compacted(2_000);
         LogDirectories.Settings settings = LogDirectories.Settings.of(List.of(directory), config);
         ManualScheduler scheduler = new ManualScheduler(new ManualClock(1_700_000_000_000L, 0));
-        LogDirectories directories =
-                LogDirectories.load(new DiskFiles(), scheduler, settings, Runnable::run, LoadProgress.SILENT);
+        LogDirectories directories = SweptRun.load(new DiskFiles(), scheduler, settings);
         ManualEventLoops loops = new ManualEventLoops(scheduler);
         LogCleaner cleaner = new LogCleaner(
                 CleanerRig.CLEANER,

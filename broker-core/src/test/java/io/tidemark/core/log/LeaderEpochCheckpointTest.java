@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.checkpoint.AtomicFile;
 import io.tidemark.core.io.SimDisk;
+import io.tidemark.sweep.SweptRun;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;

@@ -8,6 +8,7 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
+import io.tidemark.sweep.SweptRun;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,12 +45,10 @@ final class LogConcurrencyTest {
 
     @BeforeEach
     void openLog() {
-        directories = LogDirectories.load(
+        directories = SweptRun.load(
                 new DiskFiles(),
                 scheduler,
-                new LogDirectories.Settings(List.of(directory), CONFIG, Duration.ofMinutes(1), 3, 3),
-                Runnable::run,
-                LoadProgress.SILENT);
+                new LogDirectories.Settings(List.of(directory), CONFIG, Duration.ofMinutes(1), 3, 3));
         log = directories.open(LogRig.PARTITION, LogRig.TOPIC_ID, CONFIG);
         log.becomeLeader(0);
     }

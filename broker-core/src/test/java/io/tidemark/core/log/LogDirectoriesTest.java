@@ -15,6 +15,7 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.sweep.SweptRun;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,12 +58,8 @@ final class LogDirectoriesTest {
         // given
         SimDisk disk = new SimDisk();
         List<Path> paths = List.of(Path.of("/a"), Path.of("/b"));
-        LogDirectories directories = LogDirectories.load(
-                disk,
-                new ManualScheduler(new ManualClock()),
-                LogDirectories.Settings.of(paths, LogRig.CONFIG),
-                Runnable::run,
-                LoadProgress.SILENT);
+        LogDirectories directories = SweptRun.load(
+                disk, new ManualScheduler(new ManualClock()), LogDirectories.Settings.of(paths, LogRig.CONFIG));
 
         // when
         for (int i = 0; i < 4; i++) {
@@ -284,12 +281,11 @@ final class LogDirectoriesTest {
         // scenario 12
         // Fails if: LogDirectory takes no lock
         LogDirectories.Settings settings = LogDirectories.Settings.of(List.of(LogRig.DIRECTORY), rig.config);
-        assertThatThrownBy(
-                        () -> LogDirectories.load(rig.io, rig.scheduler, settings, Runnable::run, LoadProgress.SILENT))
+        assertThatThrownBy(() -> SweptRun.load(rig.disk, rig.scheduler, settings))
                 .isInstanceOf(KafkaStorageException.class)
                 .hasMessageContaining("/data");
         rig.directories.closeCleanly();
-        LogDirectories again = LogDirectories.load(rig.io, rig.scheduler, settings, Runnable::run, LoadProgress.SILENT);
+        LogDirectories again = SweptRun.load(rig.disk, rig.scheduler, settings);
         again.closeAtOnce();
     }
 
@@ -305,8 +301,7 @@ final class LogDirectoriesTest {
         LogDirectories.Settings settings = LogDirectories.Settings.of(List.of(LogRig.DIRECTORY, other), rig.config);
 
         // when
-        assertThatThrownBy(() ->
-                        LogDirectories.load(rig.disk, rig.scheduler, settings, Runnable::run, LoadProgress.SILENT))
+        assertThatThrownBy(() -> SweptRun.load(rig.disk, rig.scheduler, settings))
                 .isInstanceOf(KafkaStorageException.class)
                 .hasMessageContaining("/other");
 
@@ -330,7 +325,7 @@ final class LogDirectoriesTest {
         // when / then
         LogDirectories.Settings settings =
                 LogDirectories.Settings.of(List.of(LogRig.DIRECTORY, Path.of("/other")), rig.config);
-        assertThatThrownBy(() -> LogDirectories.load(disk, rig.scheduler, settings, Runnable::run, LoadProgress.SILENT))
+        assertThatThrownBy(() -> SweptRun.load(disk, rig.scheduler, settings))
                 .isInstanceOf(KafkaStorageException.class)
                 .hasMessageContaining("two logs of orders-0");
     }

@@ -12,6 +12,7 @@ import io.tidemark.core.io.MappedFile;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.sweep.SweptRun;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -41,13 +42,12 @@ final class LogEnduranceTest {
         // given a cache of mappings that bounds nothing here
         // Fails if: Segment.remove does not retire the index
         ManualScheduler scheduler = new ManualScheduler(new ManualClock());
-        LogDirectories directories = LogDirectories.load(
+        LogDirectories directories = SweptRun.load(
+                disk,
                 countingMappings(),
                 scheduler,
                 new LogDirectories.Settings(
-                        List.of(LogRig.DIRECTORY), CONFIG, LogRig.RECORDING_PERIOD, ROLLS_PER_CYCLE, ROLLS),
-                Runnable::run,
-                LoadProgress.SILENT);
+                        List.of(LogRig.DIRECTORY), CONFIG, LogRig.RECORDING_PERIOD, ROLLS_PER_CYCLE, ROLLS));
         Log log = directories.open(LogRig.PARTITION, LogRig.TOPIC_ID, CONFIG);
         log.becomeLeader(0);
         int mostMappings = 0;

@@ -16,6 +16,7 @@ import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.sweep.SwallowsStorageFailures;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

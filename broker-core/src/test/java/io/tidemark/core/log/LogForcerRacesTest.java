@@ -10,6 +10,7 @@ import io.tidemark.core.io.FaultRule;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.model.TopicId;
+import io.tidemark.sweep.SwallowsStorageFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -19,6 +19,7 @@ import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.ProducerStamp;
+import io.tidemark.sweep.SwallowsStorageFailures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

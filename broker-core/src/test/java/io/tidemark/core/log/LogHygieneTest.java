@@ -7,6 +7,7 @@ import io.tidemark.core.io.DiskFiles;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.sweep.SweptRun;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
@@ -39,12 +40,10 @@ final class LogHygieneTest {
     }
 
     private LogDirectories load(Path logDirectory) {
-        return LogDirectories.load(
+        return SweptRun.load(
                 new DiskFiles(),
                 scheduler,
-                new LogDirectories.Settings(List.of(logDirectory), CONFIG, Duration.ofMinutes(1), MAX_IDLE, MAX_IDLE),
-                Runnable::run,
-                LoadProgress.SILENT);
+                new LogDirectories.Settings(List.of(logDirectory), CONFIG, Duration.ofMinutes(1), MAX_IDLE, MAX_IDLE));
     }
 
     private long openFiles() throws IOException {

@@ -10,6 +10,7 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Randomness;
+import io.tidemark.sweep.SweptRun;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class LogRig {
 
     private LogRig(LogConfig config, SimDisk disk, Files io, List<Throwable> failures, SafetyRules rules) {
         this.rules = rules;
-        this.failures = failures;
+        this.failures = SweptRun.watch(failures);
         this.config = config;
         this.disk = disk;
         this.io = io;
@@ -86,7 +87,7 @@ final class LogRig {
         scheduler = new ManualScheduler(clock, (runner, failure) -> failures.add(failure));
         LogDirectories.Settings settings =
                 new LogDirectories.Settings(List.of(DIRECTORY), config, RECORDING_PERIOD, 4, 4, rules);
-        directories = SweptRun.load(this, files -> load(files, settings));
+        directories = SweptRun.load(disk, io, settings, files -> load(files, settings));
     }
 
     private LogDirectories load(Files files, LogDirectories.Settings settings) {

@@ -8,6 +8,7 @@ import io.tidemark.core.config.CleanupPolicy;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.runtime.Randomness;
+import io.tidemark.sweep.SweptRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,15 +161,12 @@ final class LogRollTest {
         rig.config = HOUR.with(HOUR.segments().withAge(Duration.ofHours(1), jitter));
         Randomness random = new SeededRandomness(7);
         rig.directories.closeCleanly();
-        rig.directories = LogDirectories.load(
+        LogDirectories.Settings settings = LogDirectories.Settings.of(List.of(LogRig.DIRECTORY), rig.config);
+        rig.directories = SweptRun.load(
+                rig.disk,
                 new LogDirectories.World(
-                        rig.io,
-                        rig.scheduler,
-                        random,
-                        LogFlushers.onScheduler(List.of(LogRig.DIRECTORY), rig.scheduler)),
-                LogDirectories.Settings.of(List.of(LogRig.DIRECTORY), rig.config),
-                Runnable::run,
-                LoadProgress.SILENT);
+                        rig.io, rig.scheduler, random, LogFlushers.onScheduler(settings.paths(), rig.scheduler)),
+                settings);
         Log log = rig.leader();
 
         // when

@@ -32,6 +32,7 @@ import io.tidemark.replication.produce.ProduceHandler;
 import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.replication.throttle.ReplicationThrottle;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.sweep.SweptRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class TestBroker {
     private final ReplicationThrottle throttle;
     private final TreeMap<TopicPartition, Partition> partitions = new TreeMap<>();
     private final List<Throwable> failures = new ArrayList<>();
-    private final List<KafkaStorageException> storageFailures = new ArrayList<>();
+    private final List<KafkaStorageException> storageFailures = SweptRun.watch(new ArrayList<>());
     private final StorageLatch storageLatch = new StorageLatch(storageFailures::add);
     private final List<IsrProposal> proposals = new ArrayList<>();
     private final FetchWaits waits;

@@ -3,7 +3,6 @@ package io.tidemark.replication.fetch;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.SimDisk;
-import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogRegistry;
@@ -17,6 +16,7 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatchBuilder;
 import io.tidemark.record.RecordBatches;
 import io.tidemark.runtime.Scheduler;
+import io.tidemark.sweep.SweptRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -41,7 +41,7 @@ public final class TestLogs {
 
     private LogRegistry load(Scheduler scheduler) {
         LogDirectories.Settings settings = LogDirectories.Settings.of(List.of(Path.of("/logs")), SMALL_SEGMENTS);
-        return LogDirectories.load(disk, scheduler, settings, Runnable::run, LoadProgress.SILENT);
+        return SweptRun.load(disk, scheduler, settings);
     }
 
     /** A new process reads the logs again; nothing that was appended is lost. */

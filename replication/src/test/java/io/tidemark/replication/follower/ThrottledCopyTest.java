@@ -155,6 +155,7 @@ final class ThrottledCopyTest {
 
     private void write(TopicPartition partition) {
         cluster.broker(X).produce(Acks.LEADER, 0, partition, TestLogs.batch("0123456789"));
+        assertThat(cluster.broker(X).storageFailures()).isEmpty();
     }
 
     private void throttle(int broker, long rate) {

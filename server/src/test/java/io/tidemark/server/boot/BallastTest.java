@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.core.config.DiskSpaceConfig;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.sweep.SweptRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,8 @@ final class BallastTest {
 
     private void restore(long sizeBytes) throws IOException {
         disk.createDirectory(DIRECTORY);
-        new Ballast(disk, new DiskSpaceConfig(FLOOR_BYTES, 1, sizeBytes), new SeededRandomness(1)).restore(DIRECTORY);
+        new Ballast(SweptRun.files(disk), new DiskSpaceConfig(FLOOR_BYTES, 1, sizeBytes), new SeededRandomness(1))
+                .restore(DIRECTORY);
     }
 
     @Test

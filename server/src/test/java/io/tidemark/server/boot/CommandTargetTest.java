@@ -9,7 +9,6 @@ import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.io.SimDisk;
-import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogFlushers;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -34,6 +33,7 @@ import io.tidemark.server.peer.PeerConnections;
 import io.tidemark.server.peer.PeerSettings;
 import io.tidemark.server.rpc.MessageLimits;
 import io.tidemark.server.status.States;
+import io.tidemark.sweep.SweptRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +53,8 @@ final class CommandTargetTest {
 
     private final MetadataCache metadata = new MetadataCache();
     private final List<ClusterUpdate> observed = new ArrayList<>();
-    private final StorageLatch storageFailures = new StorageLatch(failure -> {});
+    private final StorageLatch storageFailures =
+            new StorageLatch(SweptRun.<KafkaStorageException>watch(new ArrayList<>())::add);
     private boolean broken;
     private PeerConnections peers;
     private ReplicationAssembly replicas;
@@ -68,11 +69,7 @@ final class CommandTargetTest {
         ManualEventLoops loops = new ManualEventLoops(scheduler);
 
         LogFlushers flushers = LogFlushers.onLoops(List.of(LOGS), loops, storageFailures);
-        LogDirectories logs = LogDirectories.load(
-                new LogDirectories.World(disk, scheduler, new SeededRandomness(1), flushers),
-                LogDirectories.Settings.of(List.of(LOGS), LogConfig.DEFAULTS),
-                Runnable::run,
-                LoadProgress.SILENT);
+        LogDirectories logs = load(disk, scheduler, flushers);
         replicas = new ReplicationAssembly(
                 new ReplicationAssembly.Self(
                         1,
@@ -94,7 +91,7 @@ final class CommandTargetTest {
                 new ReplicationAssembly.Data(
                         logs,
                         flushers,
-                        new HighWatermarkCheckpointer(disk, logs.directories()),
+                        new HighWatermarkCheckpointer(SweptRun.files(disk), logs.directories()),
                         Duration.ofSeconds(5),
                         this::config,
                         partition -> LogConfig.DEFAULTS),
@@ -104,6 +101,12 @@ final class CommandTargetTest {
                         FetchSettings.DEFAULTS));
         replicas.replicas().startup();
         connect(scheduler, randomness);
+    }
+
+    private static LogDirectories load(SimDisk disk, ManualScheduler scheduler, LogFlushers flushers) {
+        LogDirectories.Settings settings = LogDirectories.Settings.of(List.of(LOGS), LogConfig.DEFAULTS);
+        return SweptRun.load(
+                disk, new LogDirectories.World(disk, scheduler, new SeededRandomness(1), flushers), settings);
     }
 
     private void connect(ManualScheduler scheduler, SeededRandomness randomness) {

@@ -6,6 +6,7 @@ import io.tidemark.core.checkpoint.MetaProperties;
 import io.tidemark.core.checkpoint.MetaPropertiesFile;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.sweep.SweptRun;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ final class NewDirectoriesTest {
         for (long seed = 0; seed < LOSSES; seed++) {
             // given
             SimDisk disk = new SimDisk();
-            NewDirectories directories = new NewDirectories(disk);
+            NewDirectories directories = new NewDirectories(SweptRun.files(disk));
             directories.begin(List.of(DIRECTORY));
             new MetaPropertiesFile(disk, DIRECTORY).write(new MetaProperties("cluster-1", 1, "directory-1"));
             directories.claimed(DIRECTORY);

@@ -10,7 +10,6 @@ import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.SimDisk;
-import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.ScrubPoint;
@@ -27,6 +26,7 @@ import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.status.BrokerState;
 import io.tidemark.server.status.States;
+import io.tidemark.sweep.SweptRun;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,12 +41,10 @@ final class BrokerMetersTest {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final SimDisk disk = new SimDisk();
-    private final LogDirectories logs = LogDirectories.load(
+    private final LogDirectories logs = SweptRun.load(
             disk,
             new ManualScheduler(new ManualClock(), (runner, failure) -> {}),
-            LogDirectories.Settings.of(List.of(DIRECTORY), LogConfig.DEFAULTS),
-            Runnable::run,
-            LoadProgress.SILENT);
+            LogDirectories.Settings.of(List.of(DIRECTORY), LogConfig.DEFAULTS));
     private final MetadataCache metadata = new MetadataCache();
     private final AtomicInteger looks = new AtomicInteger();
     private List<Partition> replicas = new ArrayList<>();

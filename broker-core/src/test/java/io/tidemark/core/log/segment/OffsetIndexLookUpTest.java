@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.SimDisk;
-import io.tidemark.core.log.SweptRun;
 import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.sweep.SweptRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.io.SimDisk;
-import io.tidemark.core.log.SweptRun;
+import io.tidemark.sweep.SweptRun;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

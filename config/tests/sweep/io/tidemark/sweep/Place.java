@@ -1,0 +1,47 @@
+package io.tidemark.sweep;
+
+import java.util.List;
+
+/**
+ * Where a file operation is called from.
+ *
+ * @param frames of our classes, as {@code class.method:line}, the innermost first
+ */
+record Place(List<String> frames) {
+    private static final String LOG = "io.tidemark.core.log.";
+
+    static Place here() {
+        return new Place(StackWalker.getInstance()
+                .walk(frames -> frames.takeWhile(frame -> !frame.getClassName().startsWith("org.junit"))
+                        .filter(frame -> frame.getClassName().startsWith("io.tidemark"))
+                        .map(frame -> frame.getClassName() + "." + frame.getMethodName() + ":" + frame.getLineNumber())
+                        .toList()));
+    }
+
+    /** The scrubber passes over what it cannot read (decision 0007), and a broker can do without its ballast. */
+    boolean mayFail() {
+        return isIn(LOG + "LogScrub.") || isIn("io.tidemark.server.boot.Ballast.");
+    }
+
+    /** Whether a failure here changes nothing of the log, and so is a storage failure without a fence (docs/storage-format.md). */
+    boolean leavesLogAsItIs() {
+        return isIn(LOG + "LogReader.")
+                || isIn(LOG + "LogTimeSearch.")
+                || (isIn(LOG + "cleaner.") && !isIn(LOG + "LogCleaning."));
+    }
+
+    private boolean isIn(String prefix) {
+        return frames.stream().anyMatch(frame -> frame.startsWith(prefix));
+    }
+
+    @Override
+    public String toString() {
+        return String.join(
+                " < ",
+                frames.stream()
+                        .filter(frame -> !frame.matches("io\\.tidemark\\.(sweep|core\\.io)\\..*"))
+                        .map(frame -> frame.replaceFirst("^[a-z.]*", ""))
+                        .limit(8)
+                        .toList());
+    }
+}
