@@ -17,6 +17,7 @@ final class DiskHandle implements FileHandle {
 
     private final Path path;
     private final FileChannel channel;
+    private final MappedWrites overwrites;
 
     /** Where the channel stands: the end of the file as of this handle's last write. Used by the one writer only. */
     private long writePosition;
@@ -24,6 +25,7 @@ final class DiskHandle implements FileHandle {
     DiskHandle(Path path, FileChannel channel) {
         this.path = path;
         this.channel = channel;
+        this.overwrites = new MappedWrites(path, channel);
     }
 
     @Override
@@ -115,6 +117,9 @@ final class DiskHandle implements FileHandle {
     @Override
     public void overwrite(ByteBuffer source, long position) throws IOException {
         try {
+            if (overwrites.tryWrite(source, position)) {
+                source.position(source.limit());
+            }
             long at = position;
             while (source.hasRemaining()) {
                 at += progress(channel.write(source, at));
@@ -149,8 +154,8 @@ final class DiskHandle implements FileHandle {
 
     @Override
     public void close() throws IOException {
-        try {
-            channel.close();
+        try (channel) {
+            overwrites.close();
         } catch (IOException e) {
             throw named("close", e);
         }

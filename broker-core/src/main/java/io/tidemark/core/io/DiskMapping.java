@@ -48,11 +48,12 @@ final class DiskMapping implements MappedFile {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            unmap();
+            unmap(mapping, path);
         }
     }
 
-    private void unmap() {
+    /** Nobody may touch the mapping, or a view of it, from now on. */
+    static void unmap(ByteBuffer mapping, Path path) {
         try {
             UNMAP.invoke(mapping);
         } catch (RuntimeException | Error e) {

@@ -1,0 +1,108 @@
+package io.tidemark.core.io;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.Pipe;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Overwrites a few bytes of a file again and again, without waiting for their write-back.
+ *
+ * <p>A write needs the lock of its page, and a {@code sync} of the machine holds that lock until the page's last write-back has come
+ * through the disk's queue: hundreds of milliseconds behind a discard or a flush. A store into a mapping takes it only
+ * to make a clean page dirty, and {@code sync} waits with it only for a page that is dirty again.
+ *
+ * <p>The kernel makes that store, as a read from a pipe into the mapping. If Java made it, a failing disk would be an {@link
+ * InternalError} at some later point, and a page fault would hold up every thread's next safepoint.
+ *
+ * <p>Thread-safe.
+ */
+final class MappedWrites implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(MappedWrites.class);
+
+    /** What any pipe takes without a reader: {@code PIPE_BUF} of POSIX. */
+    private static final int MAX_BYTES = 512;
+
+    private final Path path;
+    private final FileChannel file;
+    private @Nullable Pipe pipe;
+    private @Nullable ByteBuffer mapping;
+    private boolean closed;
+
+    /** Takes nothing from the system before the first write. */
+    MappedWrites(Path path, FileChannel file) {
+        this.path = path;
+        this.file = file;
+    }
+
+    /**
+     * Replaces bytes that the file has; {@code source} stays as it is. After one failure it tries no more.
+     *
+     * @return false if a plain write has to do it, which also says what is wrong with the disk
+     */
+    synchronized boolean tryWrite(ByteBuffer source, long position) throws IOException {
+        long end = position + source.remaining();
+        if (closed || source.remaining() > MAX_BYTES || end > Integer.MAX_VALUE) {
+            return false;
+        }
+        try {
+            ByteBuffer mapped = mapUpTo(end);
+            if (mapped.limit() < end) {
+                return false;
+            }
+            copy(source.duplicate(), mapped.slice((int) position, source.remaining()));
+            return true;
+        } catch (IOException e) {
+            LOG.warn("cannot write to {} through a mapping; plain writes from now on", path, e);
+            close();
+            return false;
+        }
+    }
+
+    private ByteBuffer mapUpTo(long end) throws IOException {
+        ByteBuffer mapped = mapping;
+        if (mapped == null || mapped.limit() < end) {
+            unmap();
+            mapped = file.map(FileChannel.MapMode.READ_WRITE, 0, Math.min(file.size(), Integer.MAX_VALUE));
+            mapping = mapped;
+        }
+        return mapped;
+    }
+
+    private void copy(ByteBuffer source, ByteBuffer target) throws IOException {
+        Pipe through = pipe == null ? Pipe.open() : pipe;
+        pipe = through;
+        if (through.sink().write(source) != target.remaining()
+                || through.source().read(target) != target.limit()) {
+            throw new IOException("a pipe passed on a part of " + target.limit() + " bytes");
+        }
+    }
+
+    private void unmap() {
+        ByteBuffer mapped = mapping;
+        mapping = null;
+        if (mapped != null) {
+            DiskMapping.unmap(mapped, path);
+        }
+    }
+
+    /** Leaves the file open. Idempotent. */
+    @Override
+    public synchronized void close() throws IOException {
+        closed = true;
+        unmap();
+        Pipe open = pipe;
+        if (open != null) {
+            try {
+                open.sink().close();
+            } finally {
+                open.source().close();
+            }
+        }
+    }
+}
