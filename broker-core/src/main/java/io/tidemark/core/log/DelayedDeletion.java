@@ -33,7 +33,7 @@ final class DelayedDeletion {
     private final LogState state;
 
     /** Renamed files of one segment. */
-    private record Doomed(List<Path> files, long sizeBytes) {
+    record Doomed(List<Path> files, long sizeBytes) {
         Duration rest() {
             return Duration.ofMillis(sizeBytes * MS_PER_SECOND / BYTES_PER_SECOND);
         }
@@ -49,6 +49,11 @@ final class DelayedDeletion {
      * @throws io.tidemark.core.runtime.KafkaStorageException if a file could not be renamed
      */
     void discard(Collection<Segment> segments) {
+        unlinkLater(rename(segments));
+    }
+
+    /** The first half of {@link #discard}. */
+    Deque<Doomed> rename(Collection<Segment> segments) {
         Deque<Doomed> doomed = new ArrayDeque<>();
         for (Segment segment : segments) {
             long sizeBytes = segment.sizeBytes();
@@ -57,6 +62,11 @@ final class DelayedDeletion {
                 doomed.add(new Doomed(renamed, sizeBytes));
             }
         }
+        return doomed;
+    }
+
+    /** The second half: the delay begins, and the queue is the task's. Under the log's lock too. */
+    void unlinkLater(Deque<Doomed> doomed) {
         if (doomed.isEmpty()) {
             return;
         }

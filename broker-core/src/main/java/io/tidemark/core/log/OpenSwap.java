@@ -6,7 +6,9 @@ import io.tidemark.core.log.cleaner.SegmentSwap;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentFiles;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,7 @@ final class OpenSwap {
     private @Nullable Replacement replacement;
     private @Nullable SegmentFiles files;
     private @Nullable Segment interim;
+    private Deque<DelayedDeletion.Doomed> old = new ArrayDeque<>();
 
     OpenSwap(LogState state, DelayedDeletion deletion) {
         this.state = state;
@@ -45,12 +48,12 @@ final class OpenSwap {
      */
     boolean publish(Replacement begun) throws IOException {
         SegmentFiles swap = files;
-        if (!begun.equals(replacement) || swap == null) {
+        if (!isOpen(begun) || swap == null) {
             return false;
         }
         Segment opened = Segment.open(state.space, swap, begun.first().startPosition(), state.config());
         publish(begun.segments(), opened);
-        deletion.discard(begun.segments());
+        old = deletion.rename(begun.segments());
         interim = opened;
         return true;
     }
@@ -58,11 +61,14 @@ final class OpenSwap {
     /** Step 4; nothing happens if the swap was settled meanwhile, which did it. */
     void finish(Replacement begun) throws IOException {
         Segment opened = interim;
-        if (!begun.equals(replacement) || opened == null) {
+        if (!isOpen(begun) || opened == null) {
             return;
         }
         opened.moveTo(new SegmentFiles(state.space.directory(), opened.base()));
         publish(List.of(opened), Segment.open(state.space, opened.base(), opened.startPosition(), state.config()));
+        // Not earlier: an unlink may fill the disk's queue, and appends would wait with this step for whatever it has
+        // to read.
+        deletion.unlinkLater(old);
         forget();
     }
 
@@ -83,15 +89,21 @@ final class OpenSwap {
         }
     }
 
+    /** Not by the record's {@code equals}, for which the JVM spins classes, at first and again later: with the lock held. */
+    private boolean isOpen(Replacement begun) {
+        return replacement != null && replacement.segments().equals(begun.segments());
+    }
+
     private void forget() {
         replacement = null;
         files = null;
+        old = new ArrayDeque<>();
         interim = null;
     }
 
-    private void publish(Collection<Segment> old, Segment segment) {
+    private void publish(Collection<Segment> replaced, Segment segment) {
         LogView view = state.view();
-        state.publish(
-                new LogView(view.segments().replaced(old, segment), view.end(), view.startOffset(), view.epochs()));
+        state.publish(new LogView(
+                view.segments().replaced(replaced, segment), view.end(), view.startOffset(), view.epochs()));
     }
 }

@@ -1,12 +1,15 @@
 package io.tidemark.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.tidemark.core.io.Files;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.testkit.SeededRandomness;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +86,27 @@ final class OpenSwapTest {
         assertThat(log.end().offset()).isEqualTo(RECORDS + calls);
         assertThat(CleanerRig.replay(log)).isEqualTo(Map.of("k0", "later", "k1", "10", "k2", "11"));
         requireNoLeftovers("appended");
+    }
+
+    // Issue 4 (6): the last step holds the log's lock, and is not to wait for the disk behind an unlink
+    // Fails if: OpenSwap.publish begins the delay of the old files, or finish does not.
+    @Test
+    void shouldUnlinkTheOldFilesOnlyWhenTheSwapIsOver() throws Exception {
+        // given
+        Duration delay = filled().config().retention().deleteDelay();
+        List<String> keptInASwap = new ArrayList<>();
+        hook = () -> {
+            logs.scheduler.advance(delay);
+            keptInASwap.addAll(assertDoesNotThrow(() -> logs.filesWith(".log.deleted")));
+        };
+
+        // when
+        clean();
+        rig.advance(delay);
+
+        // then
+        assertThat(keptInASwap).contains("00000000000000000000.log.deleted");
+        assertThat(logs.filesWith(".deleted")).isEmpty();
     }
 
     private enum Change {
