@@ -50,20 +50,26 @@ launch() {
     ${TIDEMARK_OPTS:-} -cp "$TIDEMARK_HOME/lib/*" "$main" "$@"
 }
 
+# The optimising compiler waits twenty times as long as by default: a failover calls each of its methods once for every
+# partition, and compiling them would take the processors that it needs. While all threads stand still the JVM writes
+# neither its counters nor its log to a file, which may have to wait for the disk.
+server_tuning=(
+  -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
+  -XX:MetaspaceSize=96m
+  -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000
+  -XX:Tier4BackEdgeThreshold=800000
+  -XX:+PerfDisableSharedMem -Xlog:async
+)
+
 # launch_server NAME DEFAULT_HEAP MAIN_CLASS ARGUMENTS...
 # NAME names the log files. A process that is out of memory ends with status 1, for 3 says that storage failed; it leaves
-# one heap dump, and never a second beside the first. The optimising compiler waits twenty times as long as by default: a
-# failover calls each of its methods once for every partition, and compiling them would take the processors that it needs.
+# one heap dump, and never a second beside the first.
 launch_server() {
   local name=$1 heap=$2 main=$3 logs=${TIDEMARK_LOG_DIR:-$TIDEMARK_HOME/logs}
   shift 3
   find_java
   mkdir -p "$logs"
-  launch "$heap" "$main" \
-    -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent \
-    -XX:MetaspaceSize=96m \
-    -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 \
-    -XX:Tier4BackEdgeThreshold=800000 \
+  launch "$heap" "$main" "${server_tuning[@]}" \
     -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:+HeapDumpOnOutOfMemoryError \
     "-XX:HeapDumpPath=$logs/$name.hprof" "-XX:ErrorFile=$logs/$name-hs_err.log" \
     "-Xlog:gc*:file=$logs/$name-gc.log:time,tags:filecount=10,filesize=10M" \
