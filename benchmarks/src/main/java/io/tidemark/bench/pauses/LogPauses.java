@@ -72,6 +72,9 @@ public final class LogPauses implements Callable<Integer> {
             description = "of each round without anything, at least; default 8")
     private int idleSeconds;
 
+    @Option(names = "--control", description = "a further row: beside a thread that only computes, and touches no log")
+    private boolean control;
+
     @Option(names = "--quick", description = "one round with small logs: does it work?")
     private boolean quick;
 
@@ -140,9 +143,13 @@ public final class LogPauses implements Callable<Integer> {
         LogConfig compacted = config().with(config().compaction().withPolicy(CleanupPolicy.COMPACT));
         AppendedLog shortened = new AppendedLog(disk.logs(), 1, config(), batches);
         AppendedLog cleaned = new AppendedLog(disk.logs(), 2, compacted, batches);
-        return List.of(
-                new Deletion(shortened, config(), mebibytes(deleteMebibytes), disk.clock()),
-                new Cleaning(cleaned, disk, mebibytes(cleanMebibytes)));
+        List<Disturbance> all = new ArrayList<>();
+        all.add(new Deletion(shortened, config(), mebibytes(deleteMebibytes), disk.clock()));
+        all.add(new Cleaning(cleaned, disk, mebibytes(cleanMebibytes)));
+        if (control) {
+            all.add(new Computing(shortened, disk.clock(), idleTime().multipliedBy(2)));
+        }
+        return all;
     }
 
     /** Different ones, so that most of what the cleaner reads stays the last of its key for a while. */
