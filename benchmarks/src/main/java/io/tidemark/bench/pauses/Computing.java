@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A control: a thread that keeps a core as busy as the cleaner does, yields and rests about as often, and has no file, lock or garbage.
- * What appends lose beside it is the machine's doing.
+ * What appends lose beside it, they lose beside any cleaner that uses a core.
  */
 final class Computing implements Disturbance {
     private static final long WORK_NS = 160_000;
