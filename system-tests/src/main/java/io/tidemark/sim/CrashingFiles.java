@@ -113,6 +113,11 @@ final class CrashingFiles implements Files {
     }
 
     @Override
+    public boolean hasOtherName(Path file) throws IOException {
+        return looking().hasOtherName(file);
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         return looking().list(directory);
     }

@@ -58,6 +58,12 @@ public final class DiskFiles implements Files {
     }
 
     @Override
+    public boolean hasOtherName(Path file) throws IOException {
+        return java.nio.file.Files.isSymbolicLink(file)
+                || (int) java.nio.file.Files.getAttribute(file, "unix:nlink") > 1;
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         try (Stream<Path> children = java.nio.file.Files.list(directory)) {
             return children.map(child -> String.valueOf(child.getFileName()))

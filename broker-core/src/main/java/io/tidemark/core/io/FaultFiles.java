@@ -57,6 +57,12 @@ public final class FaultFiles implements Files {
     }
 
     @Override
+    public boolean hasOtherName(Path file) throws IOException {
+        pass(FileOperation.LINKS, file);
+        return delegate.hasOtherName(file);
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         pass(FileOperation.LIST, directory);
         return delegate.list(directory);

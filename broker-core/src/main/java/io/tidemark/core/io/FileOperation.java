@@ -22,7 +22,9 @@ public enum FileOperation {
     OVERWRITE,
     TRUNCATE,
     FORCE,
-    CLOSE;
+    CLOSE,
+    /** Whether a file has another name. */
+    LINKS;
 
     /** The name in a fault's text: {@code FORCE_DIRECTORY} is {@code force-directory}. */
     public String specName() {

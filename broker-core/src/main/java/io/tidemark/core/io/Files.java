@@ -31,6 +31,9 @@ public interface Files {
     /** Whether the path exists and is a directory. */
     boolean isDirectory(Path path);
 
+    /** Whether the bytes of the file have another name as well, by a hard or a symbolic link: to cut it would cut that one. */
+    boolean hasOtherName(Path file) throws IOException;
+
     /** Names (not paths) of what the directory holds, sorted. */
     List<String> list(Path directory) throws IOException;
 

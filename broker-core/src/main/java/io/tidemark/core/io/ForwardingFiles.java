@@ -43,6 +43,11 @@ public abstract class ForwardingFiles implements Files {
     }
 
     @Override
+    public boolean hasOtherName(Path file) throws IOException {
+        return delegate.hasOtherName(file);
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         return delegate.list(directory);
     }

@@ -104,6 +104,12 @@ public final class SimDisk implements Files {
     }
 
     @Override
+    public synchronized boolean hasOtherName(Path file) throws IOException {
+        existingFile(file);
+        return false;
+    }
+
+    @Override
     public synchronized List<String> list(Path directory) throws IOException {
         return existingDirectory(directory).names();
     }

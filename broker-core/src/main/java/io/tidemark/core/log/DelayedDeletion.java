@@ -15,29 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one way in which a segment goes (S43, S51): its files are renamed at once and unlinked after {@code
+ * The one way in which a segment goes (S43, S51): its files are renamed at once and {@linkplain Unlinking unlinked} after {@code
  * file.delete.delay.ms} on the scheduler. The task holds the renamed files, so that it cannot hit a new file of the old name
  * (KAFKA-12964). A task that never runs, or fails, leaves its files to the sweep of the next start (S54).
- *
- * <p>Large files go one after the other with a rest in between: to unlink gigabytes at once keeps a core, and the file
- * system's journal, busy for seconds, and appends wait for both.
  */
 final class DelayedDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedDeletion.class);
 
-    /** Of segments that go together, the first apart. Not of a log: one that is written faster would never be rid of its files. */
-    private static final long BYTES_PER_SECOND = 256L << 20;
-
-    private static final long MS_PER_SECOND = 1_000;
-
     private final LogState state;
 
-    /** Renamed files of one segment. */
-    record Doomed(List<Path> files, long sizeBytes) {
-        Duration rest() {
-            return Duration.ofMillis(sizeBytes * MS_PER_SECOND / BYTES_PER_SECOND);
-        }
-    }
+    /** Renamed files of one segment, its batches first. */
+    record Doomed(List<Path> files, long sizeBytes) {}
 
     DelayedDeletion(LogState state) {
         this.state = state;
@@ -71,19 +59,8 @@ final class DelayedDeletion {
             return;
         }
         Duration delay = state.config().retention().deleteDelay();
-        state.afterUnlock(() -> state.scheduler.schedule(delay, () -> unlinkAll(doomed)));
-    }
-
-    private void unlinkAll(Deque<Doomed> doomed) {
-        Duration rest = Duration.ZERO;
-        while (!doomed.isEmpty() && rest.isZero()) {
-            Doomed next = doomed.remove();
-            unlink(state.space.io(), next.files());
-            rest = next.rest();
-        }
-        if (!doomed.isEmpty()) {
-            state.scheduler.schedule(rest, () -> unlinkAll(doomed));
-        }
+        Unlinking unlinking = new Unlinking(state, doomed);
+        state.afterUnlock(() -> state.scheduler.schedule(delay, unlinking::step));
     }
 
     /**

@@ -26,6 +26,20 @@ final class DiskFilesTest extends FilesContractTest {
         }
     }
 
+    // Fails if: DiskFiles.hasOtherName overlooks one of the two kinds of link
+    @Test
+    void shouldTellAFileWithAnotherName() throws IOException {
+        // given
+        java.nio.file.Files.createFile(path("alone"));
+        java.nio.file.Files.createLink(path("hard"), java.nio.file.Files.createFile(path("linked")));
+        java.nio.file.Files.createSymbolicLink(path("symbolic"), java.nio.file.Files.createFile(path("target")));
+
+        // when / then
+        assertThat(files.hasOtherName(path("alone"))).isFalse();
+        assertThat(files.hasOtherName(path("linked"))).isTrue();
+        assertThat(files.hasOtherName(path("symbolic"))).isTrue();
+    }
+
     @Test
     void shouldAppendMoreBuffersThanOneSystemCallTakes() throws IOException {
         // given

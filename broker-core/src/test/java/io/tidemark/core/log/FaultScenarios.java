@@ -57,6 +57,15 @@ final class FaultScenarios {
                 log.append(1);
                 log.read();
             }),
+            new Scenario("free a large segment step by step", log -> {
+                log.appendLarge();
+                log.append(2);
+                log.force();
+                log.retain(1);
+                log.pass(DELETED.plus(A_SECOND));
+                log.append(1);
+                log.read();
+            }),
             new Scenario("delete records and records of them", log -> {
                 log.append(6);
                 log.force();

@@ -131,6 +131,14 @@ final class SweptLog {
         append(batches(count, log.end().offset()));
     }
 
+    /** Appends a batch whose segment does not go in one step of {@link Unlinking}. */
+    void appendLarge() {
+        long timestampMs = timeOfNextMs();
+        String value = "batch " + batches++;
+        String rest = "-".repeat((int) Unlinking.stepBytes(0));
+        append(Batches.at(log.end().offset(), epoch, Batches.of(ProducerStamp.NONE, () -> timestampMs, value, rest)));
+    }
+
     /** Appends so many batches of one idempotent producer, one by one. */
     void appendOfProducer(int count) {
         for (int i = 0; i < count; i++) {

@@ -131,7 +131,7 @@ final class OnDemand<T extends AutoCloseable> {
         Shared<T> open = current;
         current = null;
         if (open != null) {
-            open.release();
+            cache.closeWhenUnused(open);
         }
     }
 }

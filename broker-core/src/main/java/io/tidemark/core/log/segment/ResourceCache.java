@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Bounds how many resources of one kind are open at once, over all logs of a broker: hosts cap descriptors and mappings
@@ -15,6 +16,7 @@ import java.util.Set;
 public final class ResourceCache {
     private final int capacity;
     private final Set<OnDemand<?>> open = new LinkedHashSet<>();
+    private final AtomicInteger lingering = new AtomicInteger();
 
     /**
      * @param capacity resources that stay open, at least 1
@@ -29,6 +31,20 @@ public final class ResourceCache {
     /** Resources that are open and not pinned. */
     public synchronized int size() {
         return open.size();
+    }
+
+    /**
+     * Whether somebody is still inside a resource that was evicted, replaced or retired. If not, nobody reads a segment that was
+     * removed before this call, nor will.
+     */
+    public boolean hasLingeringUsers() {
+        return lingering.get() > 0;
+    }
+
+    /** Takes over a resource from its owner. */
+    void closeWhenUnused(Shared<?> resource) {
+        lingering.incrementAndGet();
+        resource.disown(lingering::decrementAndGet);
     }
 
     /** Counts a resource that was just opened, and closes others beyond the bound. The caller holds no lock. */

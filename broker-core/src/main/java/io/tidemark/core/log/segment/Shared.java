@@ -16,6 +16,7 @@ final class Shared<T extends AutoCloseable> {
     private final T resource;
     private final AtomicInteger users;
     private volatile boolean used;
+    private volatile Runnable onClosed = () -> {};
 
     private Shared(T resource, int users) {
         this.resource = resource;
@@ -50,7 +51,13 @@ final class Shared<T extends AutoCloseable> {
         return false;
     }
 
-    /** A user, or the owner, leaves. A failed close loses nothing that was acknowledged: it is logged. */
+    /** The owner leaves; {@code closed} is run once the last user has too, perhaps at once. */
+    void disown(Runnable closed) {
+        onClosed = closed;
+        release();
+    }
+
+    /** A user leaves. A failed close loses nothing that was acknowledged: it is logged. */
     void release() {
         if (users.decrementAndGet() > 0) {
             return;
@@ -60,6 +67,7 @@ final class Shared<T extends AutoCloseable> {
         } catch (Exception e) {
             LOG.warn("cannot close {}", resource, e);
         }
+        onClosed.run();
     }
 
     /** Whether there was a user since the last call. */

@@ -1,0 +1,213 @@
+package io.tidemark.core.log;
+
+import static io.tidemark.core.log.LogRig.append;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.config.RetentionConfig;
+import io.tidemark.core.io.FaultFiles;
+import io.tidemark.core.io.FaultPlan;
+import io.tidemark.core.io.FaultRule;
+import io.tidemark.core.io.FileHandle;
+import io.tidemark.core.io.FileOperation;
+import io.tidemark.core.io.ForwardingFiles;
+import io.tidemark.core.io.SimDisk;
+import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.core.testkit.SeededRandomness;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** How the space of large segments is freed. */
+final class UnlinkingTest {
+    private static final int MEBIBYTE = 1 << 20;
+    private static final int BATCH_BYTES = MEBIBYTE / 2;
+    private static final Duration DELAY = Duration.ofSeconds(60);
+    private static final Duration REST = Duration.ofMillis(3);
+    private static final LogConfig CONFIG =
+            LogRig.CONFIG.withSegmentBytes(3 * MEBIBYTE).withDeleteDelay(DELAY);
+    private static final String FIRST = "00000000000000000000.log.deleted";
+
+    private final SimDisk disk = new SimDisk();
+    private final FaultPlan plan = new FaultPlan();
+    private Runnable inSlowCall = () -> {};
+    private LogRig rig = new LogRig(CONFIG, disk, new FaultFiles(disk, plan, delay -> inSlowCall.run()));
+
+    /** So many batches in segments that are full, and one in the active segment; all durable and committed. */
+    private SegmentedLog filled(int batches) {
+        SegmentedLog log = rig.leader();
+        for (int i = 0; i <= batches; i++) {
+            append(log, 0, Batches.ofSize(BATCH_BYTES));
+        }
+        log.committedBound(log.force().offset());
+        rig.scheduler.runDue();
+        return log;
+    }
+
+    private void deleteSealed(Log log) {
+        log.reconfigure(rig.config.with(rig.config.retention().withLimits(RetentionConfig.UNLIMITED, 1)));
+        log.applyRetention(rig.scheduler.clock().wallMs());
+    }
+
+    private long deletedBytes() throws Exception {
+        long bytes = 0;
+        for (String name : rig.filesWith(".log.deleted")) {
+            bytes += disk.size(rig.partitionDirectory().resolve(name));
+        }
+        return bytes;
+    }
+
+    // S49
+    // Fails if: Unlinking.step unlinks a large file as it is, or does not rest
+    @Test
+    void shouldFreeAMebibyteAtATime() throws Exception {
+        // given
+        deleteSealed(filled(12));
+        rig.scheduler.advance(DELAY.minus(REST));
+
+        for (long left = 6; left >= 0; left--) {
+            // when / then
+            assertThat(deletedBytes()).isEqualTo(left * MEBIBYTE);
+            rig.scheduler.advance(REST);
+        }
+        assertThat(rig.filesWith(".deleted")).isEmpty();
+    }
+
+    // S49
+    // Fails if: Unlinking.step counts each small segment for nothing, or for a whole step
+    @Test
+    void shouldUnlinkAsManySmallSegmentsAtATimeAsMakeAStep() throws Exception {
+        rig.config = CONFIG.withSegmentBytes(BATCH_BYTES);
+        deleteSealed(filled(5));
+
+        rig.scheduler.advance(DELAY);
+
+        assertThat(rig.filesWith(".log.deleted")).hasSize(3);
+    }
+
+    // Fails if: the steps of Unlinking have one size, however much is to be freed
+    @Test
+    void shouldTakeLargerStepsWhenMuchGoes() {
+        assertThat(Unlinking.stepBytes(8L << 30)).isEqualTo(MEBIBYTE);
+        assertThat(Unlinking.stepBytes(800L << 30)).isEqualTo(100 * MEBIBYTE);
+    }
+
+    // S44
+    // Fails if: Unlinking does not ask for lingering users, or OnDemand.letGo does not count them
+    @Test
+    void shouldNotCutASegmentThatAReaderIsInside() throws Exception {
+        // given: the segment goes between the look-up and the bytes
+        SegmentedLog log = filled(6);
+        plan.add(FaultRule.failing(FileOperation.READ, "*0.log").times(1).slowing(REST));
+        inSlowCall = () -> {
+            deleteSealed(log);
+            rig.scheduler.advance(DELAY.plusSeconds(1));
+        };
+
+        // when
+        ReadResult.Data data = LogRig.read(log, 5);
+
+        // then
+        assertThat(Batches.outline(data.batches())).containsExactly("5-5@0");
+        assertThat(log.startOffset()).isEqualTo(6);
+        assertThat(rig.filesWith(".deleted")).isEmpty();
+    }
+
+    // Fails if: Unlinking does not ask whether the file has another name
+    @Test
+    void shouldNotCutASegmentThatABackupLinksTo() throws Exception {
+        // given
+        rig.directories.closeCleanly();
+        rig = new LogRig(CONFIG, disk, new ForwardingFiles(disk) {
+            @Override
+            public boolean hasOtherName(Path file) {
+                return true;
+            }
+        });
+        deleteSealed(filled(6));
+
+        try (FileHandle backup = disk.openForRead(rig.partitionDirectory().resolve(FIRST))) {
+            // when
+            rig.scheduler.advance(DELAY.plusSeconds(1));
+
+            // then
+            assertThat(rig.filesWith(".deleted")).isEmpty();
+            assertThat(backup.size()).isEqualTo(3 * MEBIBYTE);
+        }
+    }
+
+    // Fails if: Unlinking opens the file by its name for each step
+    @Test
+    void shouldNotCutALaterSegmentOfTheSameName() throws IOException {
+        // given
+        deleteSealed(filled(6));
+        rig.scheduler.advance(DELAY);
+        Path later = rig.partitionDirectory().resolve("later.tmp");
+
+        try (FileHandle reader = disk.openForAppend(later)) {
+            reader.append(ByteBuffer.allocate(3 * MEBIBYTE));
+
+            // when
+            disk.rename(later, later.resolveSibling(FIRST));
+            rig.scheduler.advance(Duration.ofSeconds(1));
+
+            // then
+            assertThat(reader.size()).isEqualTo(3 * MEBIBYTE);
+        }
+    }
+
+    // Fails if: Unlinking cuts a file before its new name is durable
+    @Test
+    void shouldNotBringASegmentBackCutShortAfterAPowerLoss() throws Exception {
+        for (int seed = 0; seed < 20; seed++) {
+            // given
+            rig = new LogRig(CONFIG.withDeleteDelay(Duration.ZERO));
+            deleteSealed(filled(6));
+            rig.scheduler.runDue();
+
+            // when
+            rig.disk.powerLoss(new SeededRandomness(seed));
+
+            // then
+            assertThat(rig.filesWith(".log")).as("seed " + seed).containsExactly("00000000000000000006.log");
+        }
+    }
+
+    // Fails if: Unlinking takes a failed force for a failed cut; the next force would not hear of it
+    @Test
+    void shouldFenceTheLogAndCutNothingIfTheDirectoryCannotBeForced() throws Exception {
+        // given
+        SegmentedLog log = filled(6);
+        deleteSealed(log);
+        rig.scheduler.advance(DELAY.minus(REST));
+        plan.add(FaultRule.failing(FileOperation.FORCE_DIRECTORY, LogRig.PARTITION.toString()));
+
+        // when
+        rig.scheduler.advance(Duration.ofSeconds(1));
+
+        // then
+        assertThat(rig.failures).hasAtLeastOneElementOfType(KafkaStorageException.class);
+        assertThatThrownBy(() -> append(log, 0, Batches.ofSize(100))).isInstanceOf(KafkaStorageException.class);
+        assertThat(deletedBytes()).isEqualTo(3 * MEBIBYTE);
+    }
+
+    // Fails if: Unlinking.shrink lets a failure through, or tries again
+    @Test
+    void shouldUnlinkAsItIsWhatCannotBeCut() throws Exception {
+        // given
+        SegmentedLog log = filled(6);
+        deleteSealed(log);
+        plan.add(FaultRule.failing(FileOperation.TRUNCATE, "*.deleted"));
+
+        // when
+        rig.scheduler.advance(DELAY);
+
+        // then
+        assertThat(rig.filesWith(".deleted")).isEmpty();
+        assertThat(rig.failures).isEmpty();
+        assertThat(append(log, 0, Batches.ofSize(100)).end().offset()).isEqualTo(8);
+    }
+}
