@@ -14,8 +14,6 @@ final class RecordGlance {
     /** In place of a number that is longer, or too near the end of the buffer; below all that have three bytes. */
     private static final int UNUSUAL = Integer.MIN_VALUE;
 
-    private static final int MAX_NUMBER_BYTES = 3;
-
     private final int maxRecordBytes;
     private int at;
     private int timestampDelta;
@@ -88,17 +86,19 @@ final class RecordGlance {
     /** As {@link Varint#readInt}. */
     private int number(ByteBuffer bytes) {
         int from = at;
-        if (bytes.limit() - from < MAX_NUMBER_BYTES) {
+        if (bytes.limit() - from < Integer.BYTES) {
             return UNUSUAL;
         }
-        int raw = bytes.get(from);
+        // One load: each has its own checks of the bounds, which cost more than the shifts.
+        int word = bytes.getInt(from);
+        int raw = word >> 24;
         at = from + 1;
         if (raw < 0) {
             // A byte that is not the last is negative, and so makes what it is put on top of.
-            raw = (raw & 0x7f) | bytes.get(from + 1) << 7;
+            raw = (raw & 0x7f) | (byte) (word >> 16) << 7;
             at = from + 2;
             if (raw < 0) {
-                raw = (raw & 0x3fff) | bytes.get(from + 2) << 14;
+                raw = (raw & 0x3fff) | (byte) (word >> 8) << 14;
                 at = from + 3;
             }
         }
