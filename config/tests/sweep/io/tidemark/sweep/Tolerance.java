@@ -12,7 +12,7 @@ public record Tolerance(String pattern, String why) {
     public static final List<Tolerance> ALL = List.of(
             new Tolerance("delete .*\\.deleted", "a delayed unlink (S46): the next start sweeps it"),
             new Tolerance(
-                    "(links|open-for-append|size|truncate|close) .*\\.deleted",
+                    "(links|open-for-append|truncate|close) .*\\.deleted",
                     "a large file shrinks before its unlink: it is unlinked as it is"),
             new Tolerance("delete .*-delete(/.*)?", "a deleted partition's files: the next start deletes them"),
             new Tolerance("list .*-delete", "a deleted partition's files: the next start deletes them"),

@@ -5,11 +5,9 @@ import io.tidemark.core.log.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +21,11 @@ final class DelayedDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedDeletion.class);
 
     private final LogState state;
+    private final Unlinking unlinking;
 
-    /** Renamed files of one segment, its batches first. */
-    record Doomed(List<Path> files, long sizeBytes) {}
-
-    DelayedDeletion(LogState state) {
+    DelayedDeletion(LogState state, Unlinking unlinking) {
         this.state = state;
+        this.unlinking = unlinking;
     }
 
     /**
@@ -41,26 +38,25 @@ final class DelayedDeletion {
     }
 
     /** The first half of {@link #discard}. */
-    Deque<Doomed> rename(Collection<Segment> segments) {
-        Deque<Doomed> doomed = new ArrayDeque<>();
+    List<DoomedSegment> rename(Collection<Segment> segments) {
+        List<DoomedSegment> doomed = new ArrayList<>();
         for (Segment segment : segments) {
             long sizeBytes = segment.sizeBytes();
             List<Path> renamed = segment.remove();
             if (!renamed.isEmpty()) {
-                doomed.add(new Doomed(renamed, sizeBytes));
+                doomed.add(new DoomedSegment(state, renamed, sizeBytes));
             }
         }
         return doomed;
     }
 
-    /** The second half: the delay begins, and the queue is the task's. Under the log's lock too. */
-    void unlinkLater(Deque<Doomed> doomed) {
+    /** The second half: the delay begins, and the list is the task's. Under the log's lock too. */
+    void unlinkLater(List<DoomedSegment> doomed) {
         if (doomed.isEmpty()) {
             return;
         }
         Duration delay = state.config().retention().deleteDelay();
-        Unlinking unlinking = new Unlinking(state, doomed);
-        state.afterUnlock(() -> state.scheduler.schedule(delay, unlinking::step));
+        state.afterUnlock(() -> state.scheduler.schedule(delay, () -> unlinking.take(doomed, state.scheduler)));
     }
 
     /**

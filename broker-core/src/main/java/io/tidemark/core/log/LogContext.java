@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param recoveryPoints told before a truncation cuts below what was recorded as durable
  * @param witness told of every new end
  * @param flusher of the log directory; asked after appends, as {@link FlushTrigger} decides
+ * @param unlinking of the log directory
  * @param waitingEpochWrites of all logs of the broker
  * @param rules that are kept
  */
@@ -33,5 +34,6 @@ record LogContext(
         RecoveryPoints recoveryPoints,
         EndWitness witness,
         LogFlusher flusher,
+        Unlinking unlinking,
         AtomicInteger waitingEpochWrites,
         SafetyRules rules) {}

@@ -374,6 +374,7 @@ public final class LogDirectories implements LogRegistry {
                 directory,
                 directory.witnessOf(partition, topicId),
                 flushers.of(directory.path()),
+                directory.unlinking(),
                 waitingEpochWrites,
                 settings.rules());
     }

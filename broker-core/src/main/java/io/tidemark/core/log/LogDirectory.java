@@ -39,6 +39,7 @@ final class LogDirectory implements RecoveryPoints {
     private final OffsetCheckpointFile startOffsetFile;
     private final CleanerCheckpoint cleanerCheckpoint;
     private final LogLoader.Stop stop;
+    private final Unlinking unlinking = new Unlinking();
     private SortedMap<TopicPartition, Long> recoveryPoints;
     private SortedMap<TopicPartition, Long> startOffsets;
     private volatile Optional<LogEnds> ends = Optional.empty();
@@ -92,6 +93,10 @@ final class LogDirectory implements RecoveryPoints {
 
     Path path() {
         return path;
+    }
+
+    Unlinking unlinking() {
+        return unlinking;
     }
 
     /** Keeps a record of where logs end on this boot; before any is loaded. */

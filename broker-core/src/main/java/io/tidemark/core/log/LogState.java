@@ -163,6 +163,11 @@ final class LogState {
         gaps.close();
     }
 
+    /** Neither fenced nor closed. */
+    boolean isUsable() {
+        return failure == null && !closed;
+    }
+
     /** Throws if the log is fenced by a storage failure, or closed. */
     void requireUsable() {
         KafkaStorageException fence = failure;

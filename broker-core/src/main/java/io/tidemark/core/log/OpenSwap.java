@@ -6,9 +6,7 @@ import io.tidemark.core.log.cleaner.SegmentSwap;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentFiles;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +24,7 @@ final class OpenSwap {
     private @Nullable Replacement replacement;
     private @Nullable SegmentFiles files;
     private @Nullable Segment interim;
-    private Deque<DelayedDeletion.Doomed> old = new ArrayDeque<>();
+    private List<DoomedSegment> old = List.of();
 
     OpenSwap(LogState state, DelayedDeletion deletion) {
         this.state = state;
@@ -97,7 +95,7 @@ final class OpenSwap {
     private void forget() {
         replacement = null;
         files = null;
-        old = new ArrayDeque<>();
+        old = List.of();
         interim = null;
     }
 

@@ -66,7 +66,7 @@ final class SegmentedLog implements Log {
         this.state = new LogState(context, view, producers, gaps);
         LeaderEpochCheckpoint epochFile =
                 new LeaderEpochCheckpoint(context.space().io(), context.space().directory());
-        DelayedDeletion deletion = new DelayedDeletion(state);
+        DelayedDeletion deletion = new DelayedDeletion(state, context.unlinking());
         OpenSwap swap = new OpenSwap(state, deletion);
         this.snapshots = snapshots;
         this.epochWriter = new EpochWriter(state, epochFile, writtenEpochs, context.waitingEpochWrites());

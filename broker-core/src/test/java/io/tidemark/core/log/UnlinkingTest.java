@@ -15,6 +15,8 @@ import io.tidemark.core.io.ForwardingFiles;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -39,12 +41,16 @@ final class UnlinkingTest {
     /** So many batches in segments that are full, and one in the active segment; all durable and committed. */
     private SegmentedLog filled(int batches) {
         SegmentedLog log = rig.leader();
+        fill(log, batches);
+        return log;
+    }
+
+    private void fill(Log log, int batches) {
         for (int i = 0; i <= batches; i++) {
             append(log, 0, Batches.ofSize(BATCH_BYTES));
         }
         log.committedBound(log.force().offset());
         rig.scheduler.runDue();
-        return log;
     }
 
     private void deleteSealed(Log log) {
@@ -88,6 +94,39 @@ final class UnlinkingTest {
         assertThat(rig.filesWith(".log.deleted")).hasSize(3);
     }
 
+    // Fails if: each log has an Unlinking of its own, or Unlinking.take makes a step while another is due
+    @Test
+    void shouldFreeOneSegmentOfADirectoryAtATime() throws Exception {
+        // given
+        Log other = rig.directories.open(new TopicPartition("other", 0), new TopicId(3, 4), CONFIG);
+        other.becomeLeader(0);
+        fill(other, 6);
+        SegmentedLog log = filled(6);
+        deleteSealed(other);
+        deleteSealed(log);
+
+        // when / then
+        rig.scheduler.advance(DELAY.plus(REST.multipliedBy(2)));
+        assertThat(deletedBytes()).isEqualTo(3 * MEBIBYTE);
+        rig.scheduler.advance(REST);
+        assertThat(deletedBytes()).isEqualTo(2 * MEBIBYTE);
+    }
+
+    // Fails if: DoomedSegment takes whichever file comes first for the batches; an index may still be mapped
+    @Test
+    void shouldCutNoIndexOfASegmentWhoseBatchesAreMissing() throws Exception {
+        // given
+        SegmentedLog log = filled(6);
+        disk.delete(rig.partitionDirectory().resolve("00000000000000000000.log"));
+        deleteSealed(log);
+
+        // when
+        rig.scheduler.advance(DELAY);
+
+        // then: at once, not in three steps
+        assertThat(rig.filesWith(".deleted")).isEmpty();
+    }
+
     // Fails if: the steps of Unlinking have one size, however much is to be freed
     @Test
     void shouldTakeLargerStepsWhenMuchGoes() {
@@ -96,7 +135,7 @@ final class UnlinkingTest {
     }
 
     // S44
-    // Fails if: Unlinking does not ask for lingering users, or OnDemand.letGo does not count them
+    // Fails if: DoomedSegment does not ask for lingering users, or OnDemand.letGo does not count them
     @Test
     void shouldNotCutASegmentThatAReaderIsInside() throws Exception {
         // given: the segment goes between the look-up and the bytes
@@ -116,7 +155,7 @@ final class UnlinkingTest {
         assertThat(rig.filesWith(".deleted")).isEmpty();
     }
 
-    // Fails if: Unlinking does not ask whether the file has another name
+    // Fails if: DoomedSegment does not ask whether the file has another name
     @Test
     void shouldNotCutASegmentThatABackupLinksTo() throws Exception {
         // given
@@ -139,7 +178,7 @@ final class UnlinkingTest {
         }
     }
 
-    // Fails if: Unlinking opens the file by its name for each step
+    // Fails if: DoomedSegment opens the file by its name for each step
     @Test
     void shouldNotCutALaterSegmentOfTheSameName() throws IOException {
         // given
@@ -159,7 +198,7 @@ final class UnlinkingTest {
         }
     }
 
-    // Fails if: Unlinking cuts a file before its new name is durable
+    // Fails if: DoomedSegment cuts a file before its new name is durable
     @Test
     void shouldNotBringASegmentBackCutShortAfterAPowerLoss() throws Exception {
         for (int seed = 0; seed < 20; seed++) {
@@ -176,7 +215,7 @@ final class UnlinkingTest {
         }
     }
 
-    // Fails if: Unlinking takes a failed force for a failed cut; the next force would not hear of it
+    // Fails if: DoomedSegment takes a failed force for a failed cut; the next force would not hear of it
     @Test
     void shouldFenceTheLogAndCutNothingIfTheDirectoryCannotBeForced() throws Exception {
         // given
@@ -185,29 +224,32 @@ final class UnlinkingTest {
         rig.scheduler.advance(DELAY.minus(REST));
         plan.add(FaultRule.failing(FileOperation.FORCE_DIRECTORY, LogRig.PARTITION.toString()));
 
-        // when
-        rig.scheduler.advance(Duration.ofSeconds(1));
+        try (FileHandle file = disk.openForRead(rig.partitionDirectory().resolve(FIRST))) {
+            // when
+            rig.scheduler.advance(Duration.ofSeconds(1));
 
-        // then
+            // then
+            assertThat(file.size()).isEqualTo(3 * MEBIBYTE);
+        }
         assertThat(rig.failures).hasAtLeastOneElementOfType(KafkaStorageException.class);
         assertThatThrownBy(() -> append(log, 0, Batches.ofSize(100))).isInstanceOf(KafkaStorageException.class);
-        assertThat(deletedBytes()).isEqualTo(3 * MEBIBYTE);
     }
 
-    // Fails if: Unlinking.shrink lets a failure through, or tries again
+    // Fails if: DoomedSegment.cutTo lets a failure through, or Unlinking.step rests behind a whole file as behind one
+    // step
     @Test
-    void shouldUnlinkAsItIsWhatCannotBeCut() throws Exception {
+    void shouldUnlinkAsItIsWhatCannotBeCutAndRestForAllOfIt() throws Exception {
         // given
-        SegmentedLog log = filled(6);
+        SegmentedLog log = filled(12);
         deleteSealed(log);
         plan.add(FaultRule.failing(FileOperation.TRUNCATE, "*.deleted"));
 
-        // when
-        rig.scheduler.advance(DELAY);
-
-        // then
+        // when / then
+        rig.scheduler.advance(DELAY.plus(REST.multipliedBy(2)));
+        assertThat(deletedBytes()).isEqualTo(3 * MEBIBYTE);
+        rig.scheduler.advance(REST);
         assertThat(rig.filesWith(".deleted")).isEmpty();
         assertThat(rig.failures).isEmpty();
-        assertThat(append(log, 0, Batches.ofSize(100)).end().offset()).isEqualTo(8);
+        assertThat(append(log, 0, Batches.ofSize(100)).end().offset()).isEqualTo(14);
     }
 }

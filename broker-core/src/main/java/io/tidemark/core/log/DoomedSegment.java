@@ -1,0 +1,119 @@
+package io.tidemark.core.log;
+
+import io.tidemark.core.io.FileHandle;
+import io.tidemark.core.io.Files;
+import io.tidemark.core.log.segment.SegmentFiles;
+import io.tidemark.core.runtime.KafkaStorageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The renamed files of a segment. Its batches are cut off piece by piece before the unlink, unless somebody would miss them: a reader
+ * inside the file (S44), or another name of it. For one thread at a time, without the log's lock.
+ */
+final class DoomedSegment {
+    private static final Logger LOG = LoggerFactory.getLogger(DoomedSegment.class);
+
+    private final LogState state;
+    private final List<Path> files;
+    private long leftBytes;
+    private boolean gone;
+
+    /** Kept open, for a later segment may be renamed to the same name. */
+    private @Nullable FileHandle batches;
+
+    /** @param files at least one; that of the batches first, if there is one */
+    DoomedSegment(LogState state, List<Path> files, long sizeBytes) {
+        this.state = state;
+        this.files = List.copyOf(files);
+        this.leftBytes = sizeBytes;
+    }
+
+    long leftBytes() {
+        return leftBytes;
+    }
+
+    boolean isGone() {
+        return gone;
+    }
+
+    /**
+     * Cuts {@code stepBytes} off; unlinks the files instead if no more is left, or if they cannot be cut.
+     *
+     * @return bytes by which {@link #leftBytes()} fell
+     * @throws KafkaStorageException if the directory could not be forced; the log is fenced
+     */
+    long free(long stepBytes) {
+        long before = leftBytes;
+        if (leftBytes > stepBytes && cutTo(leftBytes - stepBytes)) {
+            leftBytes -= stepBytes;
+        } else {
+            close();
+            DelayedDeletion.unlink(state.space.io(), files);
+            leftBytes = 0;
+            gone = true;
+        }
+        return before - leftBytes;
+    }
+
+    private boolean cutTo(long sizeBytes) {
+        try {
+            if (batches == null) {
+                openUnlessNeeded(files.get(0));
+            }
+            if (batches == null) {
+                return false;
+            }
+            batches.truncate(sizeBytes);
+            return true;
+        } catch (IOException e) {
+            LOG.warn("cannot shrink {}; it is unlinked as it is", files.get(0), e);
+            return false;
+        }
+    }
+
+    private void openUnlessNeeded(Path file) throws IOException {
+        Files io = state.space.io();
+        boolean holdsBatches = String.valueOf(file.getFileName()).contains(SegmentFiles.LOG_SUFFIX);
+        if (!holdsBatches || !state.isUsable() || !io.exists(file) || io.hasOtherName(file)) {
+            return;
+        }
+        batches = io.openForAppend(file);
+        // Asked with the file open, so that the answers hold for it even if its name has just passed to a later one.
+        if (io.hasOtherName(file) || state.space.descriptors().hasLingeringUsers()) {
+            close();
+        } else {
+            forceRename();
+        }
+    }
+
+    /** Else a power loss could bring the segment back under its old name, cut short. */
+    private void forceRename() {
+        try {
+            state.space.io().forceDirectory(state.space.directory());
+        } catch (IOException e) {
+            close();
+            RuntimeException failure = state.fenceUnlocked("force", e);
+            if (!(failure instanceof LogClosedException)) {
+                throw failure;
+            }
+        }
+    }
+
+    private void close() {
+        FileHandle open = batches;
+        batches = null;
+        if (open == null) {
+            return;
+        }
+        try {
+            open.close();
+        } catch (IOException e) {
+            LOG.warn("cannot close {}", files.get(0), e);
+        }
+    }
+}
