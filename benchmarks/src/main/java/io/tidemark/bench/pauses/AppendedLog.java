@@ -8,12 +8,19 @@ import io.tidemark.core.log.LogDirectories;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.BatchValidator;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** A log that is led and appended to, each batch checked as a client's and committed at once. For one thread. */
 final class AppendedLog {
     private static final int EPOCH = 1;
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
 
     private final Log log;
     private final List<ByteBuffer> batches;
@@ -55,5 +62,19 @@ final class AppendedLog {
             append();
         }
         log.force();
+    }
+
+    /** Waits until the space of its deleted segments is free; from any thread. */
+    void awaitUnlinked() throws IOException {
+        while (holdsDeleted()) {
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+        }
+    }
+
+    private boolean holdsDeleted() throws IOException {
+        Path directory = log.logDirectory().resolve(log.partition().toString());
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.anyMatch(file -> file.toString().endsWith(".deleted"));
+        }
     }
 }

@@ -6,18 +6,13 @@ import io.tidemark.core.log.Log;
 import io.tidemark.core.log.RetentionResult;
 import io.tidemark.runtime.Clock;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * Retention takes away all segments but the active one: they are renamed, and unlinked at once, for with a delay it would be over
  * before it began.
  */
 final class Deletion implements Disturbance {
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
     private static final long KEEP_ACTIVE_ONLY = 1;
 
     private final AppendedLog appended;
@@ -67,15 +62,6 @@ final class Deletion implements Disturbance {
         if (result.isNothing()) {
             throw new IllegalStateException("nothing was deleted");
         }
-        Path directory = log.logDirectory().resolve(log.partition().toString());
-        while (holdsDeleted(directory)) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
-        }
-    }
-
-    private static boolean holdsDeleted(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.anyMatch(file -> file.toString().endsWith(".deleted"));
-        }
+        appended.awaitUnlinked();
     }
 }

@@ -106,7 +106,7 @@ public final class LogPauses implements Callable<Integer> {
         return 0;
     }
 
-    private List<PausesTable.Line> measure(DiskLogs disk, ExecutorService others) {
+    private List<PausesTable.Line> measure(DiskLogs disk, ExecutorService others) throws IOException {
         AppendLoad load = new AppendLoad(disk.clock(), perSecond, LIMIT);
         List<PausesTable.Line> lines = new ArrayList<>();
         List<Disturbance> disturbances = disturbances(disk);
@@ -121,6 +121,8 @@ public final class LogPauses implements Callable<Integer> {
                 disturbance.prepare();
                 Latencies idle = load.idle(disturbance.log(), lengths.get(i));
                 Latencies beside = load.beside(disturbance, others);
+                // What the cleaner has replaced would else go beside the next idle stretch.
+                disturbance.log().awaitUnlinked();
                 // The longer stretch would else meet more of the machine's own stalls, and more rolls.
                 lengths.set(
                         i,
