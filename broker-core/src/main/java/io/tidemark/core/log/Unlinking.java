@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Unlinking {
     private static final long MIN_STEP_BYTES = 1 << 20;
-
-    /** A slow disk takes 3 ms to discard a step; others have it for three quarters of the time. */
-    private static final Duration REST = Duration.ofMillis(9);
+    private static final Duration REST = Duration.ofMillis(3);
 
     /** Beyond 8 GiB a step takes this share of what waits, so that no rate of appends outruns it. */
     private static final int STEPS = 8_192;

@@ -28,7 +28,7 @@ final class UnlinkingTest {
     private static final int MEBIBYTE = 1 << 20;
     private static final int BATCH_BYTES = MEBIBYTE / 2;
     private static final Duration DELAY = Duration.ofSeconds(60);
-    private static final Duration REST = Duration.ofMillis(9);
+    private static final Duration REST = Duration.ofMillis(3);
     private static final LogConfig CONFIG =
             LogRig.CONFIG.withSegmentBytes(3 * MEBIBYTE).withDeleteDelay(DELAY);
     private static final String FIRST = "00000000000000000000.log.deleted";
