@@ -60,8 +60,8 @@ final class UnlinkingTest {
 
     private long deletedBytes() throws Exception {
         long bytes = 0;
-        for (String name : rig.filesWith(".log.deleted")) {
-            bytes += disk.size(rig.partitionDirectory().resolve(name));
+        for (String name : rig.filesWith(".deleted")) {
+            bytes += name.contains(".log.") ? disk.size(rig.partitionDirectory().resolve(name)) : 0;
         }
         return bytes;
     }
@@ -196,6 +196,32 @@ final class UnlinkingTest {
             // then
             assertThat(reader.size()).isEqualTo(3 * MEBIBYTE);
         }
+    }
+
+    // S43, S45
+    // Fails if: SegmentFiles renames a file onto one that waits for its unlink, which frees that under the log's lock
+    @Test
+    void shouldKeepEachOfSeveralSegmentsOfOneBaseForItsOwnDelay() throws Exception {
+        // given
+        SegmentedLog log = rig.leader();
+        Duration apart = Duration.ofSeconds(10);
+
+        // when: segments of 1, 2 and 3 batches go
+        for (int batches = 1; batches <= 3; batches++) {
+            log.becomeLeader(0);
+            fill(log, batches - 1);
+            log.truncateFullyAndStartAt(0);
+            rig.scheduler.advance(apart);
+        }
+
+        // then
+        assertThat(deletedBytes()).isEqualTo(6 * BATCH_BYTES);
+        rig.scheduler.advance(DELAY.minus(apart.multipliedBy(3)).plusSeconds(1));
+        assertThat(deletedBytes()).isEqualTo(5 * BATCH_BYTES);
+        rig.scheduler.advance(apart);
+        assertThat(deletedBytes()).isEqualTo(3 * BATCH_BYTES);
+        rig.scheduler.advance(apart);
+        assertThat(rig.filesWith(".deleted")).isEmpty();
     }
 
     // Fails if: DoomedSegment cuts a file before its new name is durable

@@ -139,7 +139,7 @@ public final class SegmentFiles {
 
     private static @Nullable KafkaStorageException markDeleted(
             Files io, Path file, List<Path> renamed, @Nullable KafkaStorageException before) {
-        Path target = file.resolveSibling(file.getFileName() + DELETED_SUFFIX);
+        Path target = unusedDeletedName(io, file);
         try {
             io.rename(file, target);
             renamed.add(target);
@@ -149,6 +149,18 @@ public final class SegmentFiles {
             return before != null ? before : new KafkaStorageException("rename for deletion", file, e);
         }
         return before;
+    }
+
+    /**
+     * {@code X.deleted}, or {@code X.2.deleted} and so on while earlier segments of the same base wait for their unlink, as they do
+     * when the cleaner comes by twice within the delay. A rename onto such a file would free all its blocks under the log's lock (S43).
+     */
+    private static Path unusedDeletedName(Files io, Path file) {
+        Path target = file.resolveSibling(file.getFileName() + DELETED_SUFFIX);
+        for (int number = 2; io.exists(target); number++) {
+            target = file.resolveSibling(file.getFileName() + "." + number + DELETED_SUFFIX);
+        }
+        return target;
     }
 
     private Path path(String suffix) {
