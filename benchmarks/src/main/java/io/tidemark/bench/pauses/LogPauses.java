@@ -1,10 +1,10 @@
 package io.tidemark.bench.pauses;
 
-import io.tidemark.bench.disk.DiskLogs;
 import io.tidemark.bench.disk.Workspace;
 import io.tidemark.bench.logs.Batches;
 import io.tidemark.core.config.CleanupPolicy;
-import io.tidemark.core.config.LogConfig;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.SystemClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -48,6 +48,8 @@ public final class LogPauses implements Callable<Integer> {
     private static final Duration QUICK_IDLE = Duration.ofSeconds(1);
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
+    private final Clock clock = new SystemClock();
+
     @Option(names = "--dir", required = true, description = "directory whose disk is used; what is written there goes")
     private Path directory = Path.of(".");
 
@@ -75,6 +77,9 @@ public final class LogPauses implements Callable<Integer> {
     @Option(names = "--control", description = "a further row: beside a thread that only computes, and touches no log")
     private boolean control;
 
+    @Option(names = "--kafka", description = "the log of Kafka 3.9.1 instead of Tidemark's")
+    private boolean kafka;
+
     @Option(names = "--quick", description = "one round with small logs: does it work?")
     private boolean quick;
 
@@ -90,26 +95,26 @@ public final class LogPauses implements Callable<Integer> {
             thread.setDaemon(true);
             return thread;
         });
+        PausesTable table;
         try (Workspace workspace = Workspace.below(directory, "log-pauses");
-                DiskLogs disk = new DiskLogs(workspace.path(), config(), Runnable::run)) {
-            PausesTable table = new PausesTable(measure(disk, others));
-            disk.requireSound();
-            System.out.print(table.columns().text());
-            System.out.println();
-            System.out.print(table.columns().markdown());
+                BrokerLogs logs = logs(workspace.path())) {
+            table = new PausesTable(measure(logs, others));
         } finally {
             others.shutdown();
         }
+        System.out.print(table.columns().text());
+        System.out.println();
+        System.out.print(table.columns().markdown());
         if (quick) {
             System.out.println("--quick: these figures mean nothing");
         }
         return 0;
     }
 
-    private List<PausesTable.Line> measure(DiskLogs disk, ExecutorService others) throws IOException {
-        AppendLoad load = new AppendLoad(disk.clock(), perSecond, LIMIT);
+    private List<PausesTable.Line> measure(BrokerLogs logs, ExecutorService others) throws IOException {
+        AppendLoad load = new AppendLoad(clock, perSecond, LIMIT);
         List<PausesTable.Line> lines = new ArrayList<>();
-        List<Disturbance> disturbances = disturbances(disk);
+        List<Disturbance> disturbances = disturbances(logs);
         for (Disturbance disturbance : disturbances) {
             lines.add(new PausesTable.Line(disturbance.what(), new Latencies(), new Latencies()));
         }
@@ -140,16 +145,15 @@ public final class LogPauses implements Callable<Integer> {
         return lines;
     }
 
-    private List<Disturbance> disturbances(DiskLogs disk) {
+    private List<Disturbance> disturbances(BrokerLogs logs) {
         List<ByteBuffer> batches = batches();
-        LogConfig compacted = config().with(config().compaction().withPolicy(CleanupPolicy.COMPACT));
-        AppendedLog shortened = new AppendedLog(disk.logs(), 1, config(), batches);
-        AppendedLog cleaned = new AppendedLog(disk.logs(), 2, compacted, batches);
+        AppendedLog shortened = new AppendedLog(logs.create(CleanupPolicy.DELETE), batches);
+        AppendedLog cleaned = new AppendedLog(logs.create(CleanupPolicy.COMPACT), batches);
         List<Disturbance> all = new ArrayList<>();
-        all.add(new Deletion(shortened, config(), mebibytes(deleteMebibytes), disk.clock()));
-        all.add(new Cleaning(cleaned, disk, mebibytes(cleanMebibytes)));
+        all.add(new Deletion(shortened, mebibytes(deleteMebibytes)));
+        all.add(new Cleaning(cleaned, mebibytes(cleanMebibytes)));
         if (control) {
-            all.add(new Computing(shortened, disk.clock(), idleTime().multipliedBy(2)));
+            all.add(new Computing(shortened, clock, idleTime().multipliedBy(2)));
         }
         return all;
     }
@@ -163,9 +167,9 @@ public final class LogPauses implements Callable<Integer> {
                 .toList();
     }
 
-    private LogConfig config() {
+    private BrokerLogs logs(Path logDirectory) {
         int bytes = Math.multiplyExact(quick ? QUICK_SEGMENT_MEBIBYTES : segmentMebibytes, MEBIBYTE);
-        return LogConfig.DEFAULTS.withSegmentBytes(bytes).withDeleteDelay(Duration.ZERO);
+        return kafka ? new KafkaLogs(logDirectory, bytes) : new TidemarkLogs(logDirectory, bytes);
     }
 
     private long mebibytes(int count) {

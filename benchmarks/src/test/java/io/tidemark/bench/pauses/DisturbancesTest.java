@@ -2,25 +2,23 @@ package io.tidemark.bench.pauses;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.bench.disk.DiskLogs;
 import io.tidemark.bench.logs.Batches;
 import io.tidemark.core.config.CleanupPolicy;
-import io.tidemark.core.config.LogConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is measured beside the appends really happens. */
+/** What is measured beside the appends really happens, in either system. */
 final class DisturbancesTest {
     private static final int BATCH_BYTES = 4 << 10;
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final long BYTES = 1 << 20;
 
-    private final LogConfig config = LogConfig.DEFAULTS.withSegmentBytes(SEGMENT_BYTES);
     private final List<ByteBuffer> batches = batches();
 
     @TempDir
@@ -31,46 +29,52 @@ final class DisturbancesTest {
         return IntStream.range(0, 32).mapToObj(each -> source.keyed(100)).toList();
     }
 
-    @Test
-    void shouldDeleteAllButTheActiveSegment() throws IOException {
-        try (DiskLogs disk = new DiskLogs(directory, config, Runnable::run)) {
+    private BrokerLogs logsOf(String system) {
+        return system.equals("kafka")
+                ? new KafkaLogs(directory, SEGMENT_BYTES)
+                : new TidemarkLogs(directory, SEGMENT_BYTES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tidemark", "kafka"})
+    void shouldDeleteAllButTheActiveSegment(String system) throws IOException {
+        try (BrokerLogs logs = logsOf(system)) {
             // given
-            AppendedLog log = new AppendedLog(disk.logs(), 1, config, batches);
-            Deletion deletion = new Deletion(log, config, BYTES, disk.clock());
+            BrokerLog log = logs.create(CleanupPolicy.DELETE);
+            Deletion deletion = new Deletion(new AppendedLog(log, batches), BYTES);
 
             for (int round = 0; round < 2; round++) {
                 deletion.prepare();
-                assertThat(log.log().sizeBytes()).isGreaterThanOrEqualTo(BYTES);
+                assertThat(log.sizeBytes()).isGreaterThanOrEqualTo(BYTES);
 
                 // when
                 deletion.run();
 
                 // then
-                assertThat(log.log().sizeBytes()).isLessThanOrEqualTo(SEGMENT_BYTES);
+                assertThat(log.sizeBytes()).isLessThanOrEqualTo(SEGMENT_BYTES);
             }
-            disk.requireSound();
         }
     }
 
-    @Test
-    void shouldCleanWhatWasAppended() {
-        LogConfig compacted = config.with(config.compaction().withPolicy(CleanupPolicy.COMPACT));
-        try (DiskLogs disk = new DiskLogs(directory, compacted, Runnable::run)) {
+    @ParameterizedTest
+    @ValueSource(strings = {"tidemark", "kafka"})
+    void shouldCleanWhatWasAppended(String system) throws IOException {
+        try (BrokerLogs logs = logsOf(system)) {
             // given
-            AppendedLog log = new AppendedLog(disk.logs(), 2, compacted, batches);
-            Cleaning cleaning = new Cleaning(log, disk, BYTES);
+            BrokerLog log = logs.create(CleanupPolicy.COMPACT);
+            Cleaning cleaning = new Cleaning(new AppendedLog(log, batches), BYTES);
 
             for (int round = 0; round < 2; round++) {
                 cleaning.prepare();
-                assertThat(log.log().sizeBytes()).isGreaterThanOrEqualTo(BYTES);
+                assertThat(log.sizeBytes()).isGreaterThanOrEqualTo(BYTES);
 
                 // when
                 cleaning.run();
+                cleaning.log().awaitUnlinked();
 
                 // then
-                assertThat(log.log().sizeBytes()).isLessThan(3 * SEGMENT_BYTES);
+                assertThat(log.sizeBytes()).isLessThan(3 * SEGMENT_BYTES);
             }
-            disk.requireSound();
         }
     }
 }
