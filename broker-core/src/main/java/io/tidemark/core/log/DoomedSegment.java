@@ -23,7 +23,7 @@ final class DoomedSegment {
     private long leftBytes;
     private boolean gone;
 
-    /** Kept open, for a later segment may be renamed to the same name. */
+    /** Kept open, for the name may pass to a file of a later log in the same directory. */
     private @Nullable FileHandle batches;
 
     /** @param files at least one; that of the batches first, if there is one */

@@ -92,6 +92,53 @@ final class CleanerForcesTest {
     }
 
     @Test
+    void shouldWriteNoCopyOfASegmentThatStaysAsItIs() {
+        // given: issue 4, appends beside the cleaner; a copy that is not swapped in is unlinked in one go
+        // Fails if: SegmentRecopier writes before it has met a change
+        CleanerRig rig = new CleanerRig(logs);
+        SegmentedLog log = logs.leader();
+        String value = "v".repeat(VALUE_BYTES);
+        for (int i = 1; log.end().position() < SEGMENT_BYTES + MEBIBYTE; i++) {
+            CleanerRig.write(log, "k" + i + "=" + value);
+        }
+
+        // when
+        rig.tick();
+
+        // then
+        rig.requireHealthy();
+        assertThat(rig.cleaner.passes()).isEqualTo(1);
+        assertThat(forced).isEmpty();
+        assertThat(unforced).isZero();
+    }
+
+    @Test
+    void shouldCopyWhatLiesInFrontOfTheFirstChange() {
+        // given: a segment of a placeholder, a batch that will stay, one that will lose a record, and one that will go
+        // Fails if: SegmentRecopier.beginCopy does not rewind, or leftOf takes the batch of the change as it is
+        LogRig small = new LogRig(CleanerRig.compacted(ONE_BATCH_BYTES * 4 + 20));
+        CleanerRig rig = new CleanerRig(small);
+        SegmentedLog log = small.leader();
+        CleanerRig.write(log, "a=1");
+        CleanerRig.write(log, "a=2");
+        CleanerRig.write(log, "b=1", "c=1");
+        CleanerRig.write(log, "d=1");
+        CleanerRig.write(log, "b=2");
+        rig.tick();
+        assertThat(CleanerRig.records(log)).containsExactly("1:a=2", "2:b=1", "3:c=1", "4:d=1", "5:b=2");
+
+        // when
+        List.of("d=2", "e=1", "f=1", "g=1").forEach(entry -> CleanerRig.write(log, entry));
+        rig.tick();
+
+        // then
+        rig.requireHealthy();
+        assertThat(CleanerRig.records(log))
+                .containsExactly("1:a=2", "3:c=1", "5:b=2", "6:d=2", "7:e=1", "8:f=1", "9:g=1");
+        assertThat(LogRig.outline(log)).startsWith("0-0@0", "1-1@0", "2-3@0", "4-4@0", "5-5@0");
+    }
+
+    @Test
     void shouldLeaveTheActiveSegmentUnforced() {
         // given: issue 4, appends beside the cleaner
         // Fails if: LogCleaning.tryBegin forces the whole log

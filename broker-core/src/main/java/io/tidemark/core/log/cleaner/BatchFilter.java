@@ -48,7 +48,7 @@ final class BatchFilter {
     record Filtered(Fate fate, @Nullable ByteBuffer bytes) {
         private static final Filtered NOTHING = new Filtered(Fate.DROPPED, null);
 
-        private static Filtered asIs(RecordBatch batch) {
+        static Filtered asIs(RecordBatch batch) {
             return new Filtered(Fate.AS_IS, batch.bytes());
         }
     }

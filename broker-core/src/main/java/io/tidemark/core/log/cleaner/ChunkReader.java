@@ -74,6 +74,13 @@ final class ChunkReader {
         position = 0;
     }
 
+    /** Goes back to the start of the first segment. */
+    void rewind() {
+        index = 0;
+        position = 0;
+        lastOffset = -1;
+    }
+
     /** The batches of the last step; until the next one. */
     RecordBatches batches() {
         return RecordBatches.of(chunk);

@@ -215,7 +215,6 @@ final class CleaningPass implements CleanerWork {
     /** Whether the log has the copy now, or has no need of it. */
     private boolean swapIn(SegmentRecopier copied, Group group) {
         if (!copied.isWorthSwapping()) {
-            copied.abandon();
             return true;
         }
         return log.replace(new Replacement(begun().snapshot(), group.segments(), group.endBase())) == Replaced.DONE;

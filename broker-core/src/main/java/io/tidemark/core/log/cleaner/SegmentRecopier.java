@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each run of removed batches leaves one {@link Placeholder}, so the new segment covers the offsets that the old ones did and
  * neither makes a gap nor hides one. A run ends with its leader epoch: a follower learns where epochs begin from the batches that it copies, and one that
  * took an epoch for later than it is would, as a leader, let others keep records that were never committed (I2).
+ *
+ * <p>A single segment is only read until a batch of it changes, and then copied from its start. Most old segments of a log with lasting
+ * keys stay as they are, and a copy of one would be written, forced and unlinked for nothing, while appends wait for the disk.
  */
 final class SegmentRecopier {
     private static final int MAX_UNFORCED_BYTES = 4 << 20;
@@ -30,8 +33,11 @@ final class SegmentRecopier {
     private final ByteBuffer out;
     private @Nullable Segment destination;
     private @Nullable Placeholder removed;
-    private boolean changed;
+    private @Nullable Change firstChange;
     private int unforcedBytes;
+
+    /** What is left of the batch with that base offset. */
+    private record Change(long offset, BatchFilter.Filtered left) {}
 
     /**
      * What is copied where.
@@ -53,14 +59,16 @@ final class SegmentRecopier {
         this.out = ByteBuffer.allocate(Math.max(tools.ioBufferBytes(), RecordBatch.HEADER_BYTES));
     }
 
-    /** Copies some more batches; behind the last, the new segment is whole and durable. Bytes moved are counted. */
+    /** Copies some more batches; behind the last, the new segment is whole and durable if it is worth swapping. Bytes moved are counted. */
     Outcome step() throws IOException {
         ChunkReader.Outcome read = reader.next();
         if (read == ChunkReader.Outcome.GONE) {
             return Outcome.ABORTED;
         }
         if (read == ChunkReader.Outcome.END) {
-            finish();
+            if (isWorthSwapping()) {
+                finish();
+            }
             return Outcome.DONE;
         }
         stats.read(reader.chunkBytes());
@@ -68,9 +76,9 @@ final class SegmentRecopier {
         return Outcome.MORE;
     }
 
-    /** Whether the copy differs from its sources in more than nothing. */
+    /** Whether a copy would differ from its sources, as far as they were read; only then one is written. */
     boolean isWorthSwapping() {
-        return changed || sources.size() > 1;
+        return firstChange != null || sources.size() > 1;
     }
 
     /** Gives up: closes and deletes what was written. */
@@ -85,27 +93,51 @@ final class SegmentRecopier {
     private void copyChunk() throws IOException {
         for (RecordBatch batch : reader.batches()) {
             reader.giveWay(batch);
-            BatchFilter.Filtered left = filter.filter(batch);
+            BatchFilter.Filtered left = leftOf(batch);
+            if (!isWorthSwapping() && isChange(batch, left)) {
+                beginCopy(new Change(batch.baseOffset(), left));
+                return;
+            }
             ByteBuffer bytes = left.bytes();
             if (bytes == null) {
                 remove(batch);
             } else {
-                changed |= left.fate() == BatchFilter.Fate.CHANGED;
                 endRun();
                 write(bytes);
             }
         }
     }
 
+    /** No record is judged, and counted, a second time. */
+    private BatchFilter.Filtered leftOf(RecordBatch batch) {
+        Change first = firstChange;
+        if (first == null || batch.baseOffset() > first.offset() || batch.recordCount() == 0) {
+            return filter.filter(batch);
+        }
+        return batch.baseOffset() == first.offset() ? first.left() : BatchFilter.Filtered.asIs(batch);
+    }
+
+    private boolean isChange(RecordBatch batch, BatchFilter.Filtered left) {
+        return switch (left.fate()) {
+            case AS_IS -> false;
+            case CHANGED -> true;
+            case DROPPED -> Placeholder.in(batch).isEmpty() || (removed != null && removed.isContinuedBy(batch));
+        };
+    }
+
+    private void beginCopy(Change first) {
+        firstChange = first;
+        removed = null;
+        reader.rewind();
+    }
+
     private void remove(RecordBatch batch) throws IOException {
         Placeholder run = removed;
         if (run != null && run.isContinuedBy(batch)) {
             removed = run.through(batch.lastOffset());
-            changed = true;
         } else {
             endRun();
             removed = Placeholder.standingFor(batch);
-            changed |= Placeholder.in(batch).isEmpty();
         }
     }
 
@@ -127,6 +159,9 @@ final class SegmentRecopier {
     }
 
     private void write(ByteBuffer batch) throws IOException {
+        if (!isWorthSwapping()) {
+            return;
+        }
         if (batch.remaining() > out.remaining()) {
             flush();
         }
