@@ -40,9 +40,17 @@ public final class KafkaParts {
      * Opens a log as {@code LogManager} does, or makes one.
      *
      * @param directory of the partition
-     * @param wasClosed false to have it recovered
      */
-    public static UnifiedLog open(Path directory, LogConfig config, Scheduler scheduler, boolean wasClosed) {
+    public static UnifiedLog open(Path directory, LogConfig config, Scheduler scheduler) {
+        return load(directory, config, scheduler, true);
+    }
+
+    /** As {@link #open}, after an unclean stop. */
+    public static UnifiedLog recover(Path directory, LogConfig config, Scheduler scheduler) {
+        return load(directory, config, scheduler, false);
+    }
+
+    private static UnifiedLog load(Path directory, LogConfig config, Scheduler scheduler, boolean wasClosed) {
         return UnifiedLog.apply(
                 directory.toFile(),
                 config,

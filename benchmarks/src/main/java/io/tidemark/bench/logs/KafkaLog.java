@@ -38,8 +38,10 @@ final class KafkaLog implements MeasuredLog {
     /** Opens the log in a log directory, or makes one. */
     static KafkaLog open(Path directory, LogShape shape, LogSystem.Stop stop) {
         KafkaTasks tasks = new KafkaTasks();
-        UnifiedLog log = KafkaParts.open(
-                directory.resolve(PARTITION.toString()), config(shape), tasks, stop == LogSystem.Stop.CLEAN);
+        Path partition = directory.resolve(PARTITION.toString());
+        UnifiedLog log = stop == LogSystem.Stop.CLEAN
+                ? KafkaParts.open(partition, config(shape), tasks)
+                : KafkaParts.recover(partition, config(shape), tasks);
         return new KafkaLog(tasks, log);
     }
 

@@ -61,14 +61,12 @@ final class AppendLoad {
 
     private Latencies stretch(AppendedLog log, BooleanSupplier goesOn) {
         Latencies latencies = new Latencies();
-        Pacer pacer = new Pacer(clock, LockSupport::parkNanos, perSecond);
-        while (goesOn.getAsBoolean()) {
-            long dueNs = pacer.awaitNext();
+        new Pacer(clock, LockSupport::parkNanos, perSecond).pace(goesOn, dueNs -> {
             long startNs = clock.monotonicNs();
             log.append();
             long endNs = clock.monotonicNs();
             latencies.record(dueNs, startNs, endNs);
-        }
+        });
         return latencies;
     }
 }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** A log and what is appended to it. For one thread. */
 final class AppendedLog {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
+    private static final long MOST_LOOKS = Duration.ofMinutes(2).dividedBy(LOOK_AGAIN);
 
     private final BrokerLog log;
     private final List<ByteBuffer> batches;
@@ -47,7 +48,10 @@ final class AppendedLog {
 
     /** Waits until the space of its deleted segments is free; from any thread. */
     void awaitUnlinked() throws IOException {
-        while (holdsDeleted()) {
+        for (int looks = 0; holdsDeleted(); looks++) {
+            if (looks == MOST_LOOKS) {
+                throw new IllegalStateException("deleted files stay in " + log.directory());
+            }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
         }
     }

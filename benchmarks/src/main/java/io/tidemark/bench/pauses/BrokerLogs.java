@@ -10,7 +10,7 @@ interface BrokerLogs extends AutoCloseable {
     /**
      * Lets go of the logs and ends their threads.
      *
-     * @throws IllegalStateException if something is known to have failed in the background
+     * @throws IllegalStateException if a disk has failed a thread in the background
      */
     @Override
     void close();

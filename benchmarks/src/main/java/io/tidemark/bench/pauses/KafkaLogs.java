@@ -35,7 +35,7 @@ final class KafkaLogs implements BrokerLogs {
     @Override
     public BrokerLog create(CleanupPolicy policy) {
         Path partition = directory.resolve("pauses" + logs.size() + "-0");
-        UnifiedLog log = KafkaParts.open(partition, config(policy, UNLIMITED), scheduler, true);
+        UnifiedLog log = KafkaParts.open(partition, config(policy, UNLIMITED), scheduler);
         logs.add(log);
         return new Led(log, policy);
     }
@@ -59,6 +59,9 @@ final class KafkaLogs implements BrokerLogs {
         for (UnifiedLog log : logs) {
             log.removeLogMetrics();
             log.closeHandlers();
+        }
+        if (logs.stream().anyMatch(log -> log.logDirFailureChannel().hasOfflineLogDir(log.parentDir()))) {
+            throw new IllegalStateException("a task in the background failed");
         }
     }
 

@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  benchmarks/log-pauses --dir /tmp/pauses --quick          does it work? (its figures mean nothing)",
-            "  benchmarks/log-pauses --dir /tmp/pauses                  the table of docs/performance.md"
+            "  benchmarks/log-pauses --dir /tmp/pauses                  the table of docs/performance.md",
+            "  benchmarks/log-pauses --dir /tmp/pauses --kafka          the same of Kafka's log"
         })
 public final class LogPauses implements Callable<Integer> {
     private static final int MEBIBYTE = 1 << 20;
@@ -102,6 +103,7 @@ public final class LogPauses implements Callable<Integer> {
         } finally {
             others.shutdown();
         }
+        System.out.println(kafka ? "Kafka 3.9.1" : "Tidemark");
         System.out.print(table.columns().text());
         System.out.println();
         System.out.print(table.columns().markdown());

@@ -2,6 +2,7 @@ package io.tidemark.bench.pauses;
 
 import io.tidemark.runtime.Clock;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -28,9 +29,27 @@ final class Pacer {
         this.startNs = clock.monotonicNs();
     }
 
+    /**
+     * Hands over one due time after the other, each when it has come. Those that have come when it is to end are handed over too:
+     * a stall at the end would else count as one slow call.
+     */
+    void pace(BooleanSupplier goesOn, LongConsumer due) {
+        while (goesOn.getAsBoolean()) {
+            due.accept(awaitNext());
+        }
+        long endNs = clock.monotonicNs();
+        while (nextDueNs() - endNs <= 0) {
+            due.accept(awaitNext());
+        }
+    }
+
+    private long nextDueNs() {
+        return startNs + (long) (count * periodNs);
+    }
+
     /** Waits until the next is due, and answers when that was. */
     long awaitNext() {
-        long dueNs = startNs + (long) (count * periodNs);
+        long dueNs = nextDueNs();
         count++;
         long leftNs = dueNs - clock.monotonicNs();
         while (leftNs > 0) {

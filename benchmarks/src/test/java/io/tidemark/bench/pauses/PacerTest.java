@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.testkit.ManualClock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PacerTest {
@@ -19,6 +21,19 @@ final class PacerTest {
         assertThat(pacer.awaitNext()).isEqualTo(MS);
         assertThat(pacer.awaitNext()).isEqualTo(2 * MS);
         assertThat(clock.monotonicNs()).isEqualTo(2 * MS);
+    }
+
+    // Fails if: Pacer.pace ends as soon as it is to
+    @Test
+    void shouldLeaveNothingOutAfterAPauseAtTheEnd() {
+        List<Long> due = new ArrayList<>();
+
+        pacer.pace(due::isEmpty, dueNs -> {
+            due.add(dueNs);
+            clock.advance(Duration.ofMillis(3));
+        });
+
+        assertThat(due).containsExactly(0L, MS, 2 * MS, 3 * MS);
     }
 
     @Test
