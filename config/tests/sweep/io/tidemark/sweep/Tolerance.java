@@ -18,7 +18,7 @@ public record Tolerance(String pattern, String why) {
             new Tolerance("list .*-delete", "a deleted partition's files: the next start deletes them"),
             new Tolerance("delete .*\\.tmp", "a file that was not finished, at a start: the next one tries again"),
             new Tolerance("delete .*\\.snapshot", "an old snapshot of producers, which is right but not needed"),
-            new Tolerance("delete .*\\.cleaned", "a copy that is not swapped in: the next pass or start deletes it"),
+            new Tolerance("delete .*\\.cleaned", "a copy that is not swapped in: the next copy or start deletes it"),
             new Tolerance("close .*log-ends", "it is never forced, and what was written is in the page cache"),
             new Tolerance(
                     "close .*\\.log(\\.\\d+\\.(cleaned|swap))?",

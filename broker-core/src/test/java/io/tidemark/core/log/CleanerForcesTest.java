@@ -7,6 +7,7 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.record.Codec;
+import io.tidemark.record.Placeholder;
 import io.tidemark.record.ProducerStamp;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -115,7 +116,7 @@ final class CleanerForcesTest {
     @Test
     void shouldCopyWhatLiesInFrontOfTheFirstChange() {
         // given: a segment of a placeholder, a batch that will stay, one that will lose a record, and one that will go
-        // Fails if: SegmentRecopier.beginCopy does not rewind, or leftOf takes the batch of the change as it is
+        // Fails if: SegmentRecopier.scanChunk does not rewind, or leftOf takes the batch of the change as it is
         LogRig small = new LogRig(CleanerRig.compacted(ONE_BATCH_BYTES * 4 + 20));
         CleanerRig rig = new CleanerRig(small);
         SegmentedLog log = small.leader();
@@ -136,6 +137,48 @@ final class CleanerForcesTest {
         assertThat(CleanerRig.records(log))
                 .containsExactly("1:a=2", "3:c=1", "5:b=2", "6:d=2", "7:e=1", "8:f=1", "9:g=1");
         assertThat(LogRig.outline(log)).startsWith("0-0@0", "1-1@0", "2-3@0", "4-4@0", "5-5@0");
+    }
+
+    @Test
+    void shouldJoinAPlaceholderWithTheFirstBatchThatGoes() {
+        // given: a segment that begins with a placeholder
+        // Fails if: SegmentRecopier.leftOf takes a placeholder in front of the first change as it is
+        LogRig small = new LogRig(CleanerRig.compacted(ONE_BATCH_BYTES * 4));
+        CleanerRig rig = new CleanerRig(small);
+        SegmentedLog log = small.leader();
+        List.of("a=1", "a=2", "b=1", "c=1", "a=3").forEach(entry -> CleanerRig.write(log, entry));
+        rig.tick();
+        assertThat(CleanerRig.records(log)).startsWith("1:a=2");
+
+        // when
+        List.of("d=1", "e=1", "f=1", "g=1").forEach(entry -> CleanerRig.write(log, entry));
+        rig.tick();
+
+        // then
+        rig.requireHealthy();
+        assertThat(LogRig.outline(log)).startsWith("0-1@0", "2-2@0", "3-3@0", "4-4@0");
+    }
+
+    @Test
+    void shouldJoinTwoPlaceholdersThoughNothingElseChanges() {
+        // given: a copy of another log, in whose segments the two had been apart
+        // Fails if: SegmentRecopier.isChange takes every placeholder for unchanged
+        LogRig small = new LogRig(CleanerRig.compacted(ONE_BATCH_BYTES * 3));
+        CleanerRig rig = new CleanerRig(small);
+        SegmentedLog log = small.log();
+        log.becomeFollower(0);
+        log.appendAsFollower(new Placeholder(0, 1, 0, 1_000).bytes(), 0);
+        log.appendAsFollower(new Placeholder(2, 3, 0, 1_000).bytes(), 0);
+        log.becomeLeader(1);
+        List.of("a=1", "b=1").forEach(entry -> LogRig.append(log, 1, CleanerRig.batch(entry)));
+        log.committedBound(log.end().offset());
+
+        // when
+        rig.tick();
+
+        // then
+        rig.requireHealthy();
+        assertThat(LogRig.outline(log)).containsExactly("0-3@0", "4-4@1", "5-5@1");
     }
 
     @Test

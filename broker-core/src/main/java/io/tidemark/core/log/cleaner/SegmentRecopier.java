@@ -33,6 +33,7 @@ final class SegmentRecopier {
     private final ByteBuffer out;
     private @Nullable Segment destination;
     private @Nullable Placeholder removed;
+    private @Nullable Placeholder justScanned;
     private @Nullable Change firstChange;
     private int unforcedBytes;
 
@@ -72,7 +73,11 @@ final class SegmentRecopier {
             return Outcome.DONE;
         }
         stats.read(reader.chunkBytes());
-        copyChunk();
+        if (isWorthSwapping()) {
+            copyChunk();
+        } else {
+            scanChunk();
+        }
         return Outcome.MORE;
     }
 
@@ -90,14 +95,33 @@ final class SegmentRecopier {
         SegmentSwap.discard(log.space().io(), files);
     }
 
+    private void scanChunk() {
+        for (RecordBatch batch : reader.batches()) {
+            reader.giveWay(batch);
+            BatchFilter.Filtered left = filter.filter(batch);
+            if (isChange(batch, left.fate())) {
+                firstChange = new Change(batch.baseOffset(), left);
+                reader.rewind();
+                return;
+            }
+            justScanned = left.fate() == BatchFilter.Fate.DROPPED ? Placeholder.standingFor(batch) : null;
+        }
+    }
+
+    /** A placeholder is dropped and written again as it was, unless it joins the one in front of it. */
+    private boolean isChange(RecordBatch batch, BatchFilter.Fate fate) {
+        return switch (fate) {
+            case AS_IS -> false;
+            case CHANGED -> true;
+            case DROPPED ->
+                Placeholder.in(batch).isEmpty() || (justScanned != null && justScanned.isContinuedBy(batch));
+        };
+    }
+
     private void copyChunk() throws IOException {
         for (RecordBatch batch : reader.batches()) {
             reader.giveWay(batch);
             BatchFilter.Filtered left = leftOf(batch);
-            if (!isWorthSwapping() && isChange(batch, left)) {
-                beginCopy(new Change(batch.baseOffset(), left));
-                return;
-            }
             ByteBuffer bytes = left.bytes();
             if (bytes == null) {
                 remove(batch);
@@ -108,27 +132,13 @@ final class SegmentRecopier {
         }
     }
 
-    /** No record is judged, and counted, a second time. */
+    /** No record is judged, and counted, a second time; a placeholder is, for it may join what is removed behind it. */
     private BatchFilter.Filtered leftOf(RecordBatch batch) {
         Change first = firstChange;
         if (first == null || batch.baseOffset() > first.offset() || batch.recordCount() == 0) {
             return filter.filter(batch);
         }
         return batch.baseOffset() == first.offset() ? first.left() : BatchFilter.Filtered.asIs(batch);
-    }
-
-    private boolean isChange(RecordBatch batch, BatchFilter.Filtered left) {
-        return switch (left.fate()) {
-            case AS_IS -> false;
-            case CHANGED -> true;
-            case DROPPED -> Placeholder.in(batch).isEmpty() || (removed != null && removed.isContinuedBy(batch));
-        };
-    }
-
-    private void beginCopy(Change first) {
-        firstChange = first;
-        removed = null;
-        reader.rewind();
     }
 
     private void remove(RecordBatch batch) throws IOException {
@@ -159,9 +169,6 @@ final class SegmentRecopier {
     }
 
     private void write(ByteBuffer batch) throws IOException {
-        if (!isWorthSwapping()) {
-            return;
-        }
         if (batch.remaining() > out.remaining()) {
             flush();
         }
