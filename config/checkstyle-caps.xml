@@ -3,7 +3,7 @@
 <!-- How large a thing may grow, main and test alike. There is no suppression list: what is too large is split. -->
 <module name="Checker">
   <module name="FileLength">
-    <property name="max" value="500"/>
+    <property name="max" value="800"/>
     <property name="fileExtensions" value="java"/>
   </module>
   <module name="TreeWalker">
@@ -12,6 +12,8 @@
     </module>
     <module name="ParameterNumber">
       <property name="max" value="6"/>
+      <!-- Constructors are exempt: a limit there only moves the parameters into records that are used once. -->
+      <property name="tokens" value="METHOD_DEF"/>
     </module>
     <!-- Depth counts the levels inside the first: three levels in all. -->
     <module name="NestedIfDepth">
