@@ -3,7 +3,7 @@
 # they are older than their sources, and resolves Kafka.
 
 # shellcheck source=config/setup.sh
-. "$root/config/setup.sh"
+. "${root:?}/config/setup.sh"
 
 readonly peer=$root/benchmarks/kafka-peer
 readonly simple_logging=(-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider -Dorg.slf4j.simpleLogger.defaultLogLevel=error)
