@@ -16,12 +16,29 @@ import java.util.List;
 final class CommandLine {
     private static final int ANSWER_IS_NO = 2;
 
-    private final Path command = Path.of(System.getProperty("tidemark.home"), "bin", "tidemark");
+    private final Path command;
     private final Path scratch;
 
     /** @param scratch an existing directory for what commands print */
     CommandLine(Path scratch) {
+        this(Path.of(System.getProperty("tidemark.home")), scratch);
+    }
+
+    /** The command of another distribution. */
+    CommandLine(Path home, Path scratch) {
+        this.command = home.resolve("bin/tidemark");
         this.scratch = scratch;
+    }
+
+    /** A command for the caller to redirect and start. */
+    ProcessBuilder process(String... arguments) {
+        List<String> line = new ArrayList<>(List.of(command.toString()));
+        line.addAll(List.of(arguments));
+        return new ProcessBuilder(line);
+    }
+
+    Path executable() {
+        return command;
     }
 
     /** Runs a command that has to succeed; answers what it printed. */
@@ -47,12 +64,10 @@ final class CommandLine {
 
     /** Runs a command, however it ends. */
     Result execute(String... arguments) {
-        List<String> line = new ArrayList<>(List.of(command.toString()));
-        line.addAll(List.of(arguments));
         try {
             Path out = Files.createTempFile(scratch, "command", ".out");
             Path err = Files.createTempFile(scratch, "command", ".err");
-            int status = new ProcessBuilder(line)
+            int status = process(arguments)
                     .redirectOutput(out.toFile())
                     .redirectError(err.toFile())
                     .start()
@@ -62,7 +77,7 @@ final class CommandLine {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException(line + " was interrupted", e);
+            throw new IllegalStateException(List.of(arguments) + " was interrupted", e);
         }
     }
 

@@ -1,0 +1,167 @@
+package io.tidemark.systemtests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.config.Options;
+import japicmp.filter.JavadocLikePackageFilter;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiClass;
+import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What programs use of the release is still there: Java classes, gRPC services, command-line options, settings and metrics. */
+final class ReleasedApiIT {
+    private static final Path REPOSITORY = Path.of("..").toAbsolutePath();
+    private static final Path HOME = Path.of(System.getProperty("tidemark.home"));
+    private static final String PROTOS = "proto/src/main/protobuf";
+    private static final String LIBRARIES = "proto|client|broker-core|replication|coordination";
+    private static final Pattern COMMAND_OR_OPTION = Pattern.compile("function _picocli_(\\w+)\\(|'(--?\\w[\\w-]*)'");
+    private static final Pattern FIRST_CELL = Pattern.compile("^\\| (`.*?) \\|", Pattern.MULTILINE);
+    private static final Pattern NAME = Pattern.compile("`([\\w./]+)");
+
+    @TempDir
+    private Path scratch;
+
+    @Test
+    void shouldKeepThePublicJavaApi() throws IOException {
+        List<JApiClass> broken = incompatibleClasses(LIBRARIES, LIBRARIES);
+
+        assertThat(broken)
+                .withFailMessage(() -> {
+                    Options options = Options.newDefault();
+                    options.setOutputOnlyModifications(true);
+                    return new StdoutOutputGenerator(options, new ArrayList<>(broken)).generate();
+                })
+                .isEmpty();
+    }
+
+    @Test
+    void shouldNoticeARemovedClass() throws IOException {
+        assertThat(incompatibleClasses("client", "replication"))
+                .extracting(JApiClass::getFullyQualifiedName)
+                .contains("io.tidemark.client.producer.Producer");
+    }
+
+    @Test
+    void shouldKeepTheProtoFiles() throws Exception {
+        assertThat(breakingChanges(REPOSITORY.resolve(PROTOS))).isEmpty();
+    }
+
+    @Test
+    void shouldNoticeARenumberedField() throws Exception {
+        Path released = Release.sources().resolve(PROTOS);
+        try (Stream<Path> files = Files.walk(released)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = scratch.resolve(released.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.writeString(copy, Files.readString(file).replace("int32 port = 2;", "int32 port = 9;"));
+            }
+        }
+
+        assertThat(breakingChanges(scratch)).contains("\"port\"");
+    }
+
+    @Test
+    void shouldKeepEveryCommandAndOption() {
+        List<String> released = options(new CommandLine(Release.distribution(), scratch));
+
+        assertThat(released).contains("tidemark_topic_create --partitions");
+        assertThat(options(new CommandLine(scratch))).containsAll(released);
+    }
+
+    /** Other tests hold these pages to the code, in the release as here. */
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/configuration.md", "docs/metrics.md"})
+    void shouldKeepEverySettingMetricAndHttpRoute(String page) throws IOException {
+        List<String> released = namesInTables(Release.sources().resolve(page));
+
+        assertThat(released).hasSizeGreaterThan(50);
+        assertThat(namesInTables(REPOSITORY.resolve(page))).containsAll(released);
+    }
+
+    private static List<JApiClass> incompatibleClasses(String releasedModules, String currentModules)
+            throws IOException {
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+        options.setOldClassPath(
+                jars(Release.distribution(), ".*").map(Path::toString).toList());
+        options.setNewClassPath(jars(HOME, ".*").map(Path::toString).toList());
+        // Generated stubs gain abstract methods with each new field; buf judges their sources instead.
+        options.getFilters().getExcludes().add(new JavadocLikePackageFilter("io.tidemark.wire", false));
+        return new JarArchiveComparator(options)
+                .compare(archives(Release.distribution(), releasedModules), archives(HOME, currentModules)).stream()
+                        .filter(type -> !type.isBinaryCompatible() || !type.isSourceCompatible())
+                        .toList();
+    }
+
+    private static List<JApiCmpArchive> archives(Path home, String modules) throws IOException {
+        List<JApiCmpArchive> archives = jars(home, "tidemark-(" + modules + ")-\\d.*")
+                .map(jar -> new JApiCmpArchive(jar.toFile(), "0"))
+                .toList();
+        assertThat(archives).hasSameSizeAs(modules.split("\\|"));
+        return archives;
+    }
+
+    private static Stream<Path> jars(Path home, String names) throws IOException {
+        try (Stream<Path> files = Files.list(home.resolve("lib"))) {
+            return files.filter(file -> file.getFileName().toString().matches(names + "\\.jar")).toList().stream();
+        }
+    }
+
+    /** By buf's strictest category, which also protects generated code. */
+    private static String breakingChanges(Path protos) throws IOException, InterruptedException {
+        Process buf = new ProcessBuilder(
+                        Release.buf().toString(),
+                        "breaking",
+                        protos.normalize().toString(),
+                        "--against",
+                        Release.sources().resolve(PROTOS).toString(),
+                        "--config",
+                        "{\"version\":\"v1\",\"breaking\":{\"use\":[\"FILE\"]}}")
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(buf.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(buf.waitFor() == 0).as(output).isEqualTo(output.isEmpty());
+        return output;
+    }
+
+    /** The completion script lists the options of each command. */
+    private static List<String> options(CommandLine tidemark) {
+        List<String> options = new ArrayList<>();
+        String command = "";
+        Matcher found = COMMAND_OR_OPTION.matcher(tidemark.run("completion", "bash"));
+        while (found.find()) {
+            if (found.group(1) != null) {
+                command = found.group(1);
+            } else {
+                options.add(command + " " + found.group(2));
+            }
+        }
+        return options;
+    }
+
+    private static List<String> namesInTables(Path page) throws IOException {
+        return FIRST_CELL
+                .matcher(Files.readString(page))
+                .results()
+                .flatMap(cell -> NAME.matcher(cell.group(1)).results())
+                .map(name -> name.group(1))
+                .toList();
+    }
+}
