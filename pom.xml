@@ -103,6 +103,14 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <!-- ZooKeeper's Netty, newer than the one it names for the security fixes since. gRPC has its own, shaded. -->
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>4.1.142.Final</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.apache.curator</groupId>
         <artifactId>curator-client</artifactId>
         <version>5.9.0</version>
@@ -168,7 +176,7 @@
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
-        <version>1.10.1</version>
+        <version>1.16.0</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>
