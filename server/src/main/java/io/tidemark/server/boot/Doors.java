@@ -37,6 +37,7 @@ import io.tidemark.server.rpc.PlainService;
 import io.tidemark.server.rpc.ProduceService;
 import io.tidemark.server.rpc.ReplicaFetchService;
 import io.tidemark.server.rpc.RequestMeters;
+import io.tidemark.server.rpc.StoppablePublishes;
 import io.tidemark.server.rpc.StreamContext;
 import io.tidemark.server.rpc.TimeSearches;
 import java.io.IOException;
@@ -53,6 +54,7 @@ final class Doors {
     private static final long PLAIN_BUDGET_BYTES = 32L << 20;
 
     private final PlainAccess plainAccess;
+    private final StoppablePublishes publishes;
     private final PlainService plain;
     private final Health health;
     private final GrpcListeners listeners;
@@ -94,6 +96,7 @@ final class Doors {
                 plainLimits(config, foundation, inside.metadata()),
                 inside.security().credentials(),
                 foundation.registry());
+        publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
         plain = plainService(foundation, clients);
         listeners = GrpcListeners.start(
                 ListenerSettings.of(
@@ -186,7 +189,7 @@ final class Doors {
     /** With the clients' streams, and a budget of its own: see there why. */
     private PlainService plainService(Foundation foundation, StreamContext clients) {
         PlainService service = new PlainService(
-                plainAccess.publishes(),
+                publishes,
                 plainAccess.subscriptions(),
                 new StreamContext(clients.streams(), new InFlightBytes(PLAIN_BUDGET_BYTES), clients.meters()),
                 foundation.scheduler());
@@ -228,6 +231,7 @@ final class Doors {
     void closeClients() {
         health.stopping();
         plain.stopPublishing(GRACE);
+        publishes.stop();
         listeners.stopClients(GRACE);
         plainAccess.close();
     }

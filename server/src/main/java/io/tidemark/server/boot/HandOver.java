@@ -31,7 +31,9 @@ final class HandOver {
             if (ask()) {
                 return;
             }
-            pause();
+            if (attempt < config.maxRetries()) {
+                pause();
+            }
         }
         LOG.warn("stopping without a hand-over: the controller did not confirm it");
     }

@@ -60,6 +60,11 @@ public final class PlainAccess implements AutoCloseable {
         return publisher;
     }
 
+    /** Fails the records that are not acknowledged, and all later ones. Idempotent. */
+    public void stopPublishing() {
+        publisher.close();
+    }
+
     public SubscribePort subscriptions() {
         return reader;
     }

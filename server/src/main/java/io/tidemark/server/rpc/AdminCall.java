@@ -82,7 +82,11 @@ final class AdminCall<Q, A extends Message> {
 
     private void again(String reason) {
         Duration wait = pause;
-        if (timeLeft().minus(wait).compareTo(RESERVE) > 0) {
+        if (caller.isStopping()) {
+            caller.fail(
+                    mayBeDone ? Errors.stoppedInDoubt() : Errors.shuttingDown(),
+                    mayBeDone ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.BROKER_SHUTTING_DOWN);
+        } else if (timeLeft().minus(wait).compareTo(RESERVE) > 0) {
             pause = shorter(pause.multipliedBy(2), LONGEST_PAUSE);
             leftWithoutDeadline = leftWithoutDeadline.minus(wait);
             scheduler.schedule(wait, this::attempt);

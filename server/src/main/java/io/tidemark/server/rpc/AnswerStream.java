@@ -156,8 +156,10 @@ final class AnswerStream<T extends MessageLite> implements OpenStream {
     private void write() {
         while (!ended) {
             Ending now = failure.get();
+            // Read before the count, as the reader counts before it reads this: no request is handled unnoticed.
+            Ending whenIdle = finish.get();
             if (now == null && outbound.isEmpty() && open.get() == 0) {
-                now = finish.get();
+                now = whenIdle;
             }
             if (now != null) {
                 end(now);
@@ -255,6 +257,12 @@ final class AnswerStream<T extends MessageLite> implements OpenStream {
         @Override
         public void onNext(Q message) {
             open.incrementAndGet();
+            if (finish.get() != null) {
+                // Asked for before the stop, whose status promises that requests without a response had no effect.
+                open.decrementAndGet();
+                drain();
+                return;
+            }
             try {
                 OpenRequest<T> request = new OpenRequest<>(AnswerStream.this, meter.nowNs());
                 handler.handle(message, request);

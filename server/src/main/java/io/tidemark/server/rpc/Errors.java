@@ -110,6 +110,16 @@ final class Errors {
         return status(Code.UNAVAILABLE, ErrorCode.BROKER_SHUTTING_DOWN, "the broker is stopping");
     }
 
+    /** The listener stops before it has responded to a request that it took, which may or may not take effect. */
+    static StatusRuntimeException stoppedInDoubt() {
+        ErrorInfo info = ErrorInfo.newBuilder()
+                .setDomain(DOMAIN)
+                .setReason(ErrorCode.REQUEST_TIMED_OUT.name())
+                .putMetadata("outcome", "unknown")
+                .build();
+        return status(Code.UNAVAILABLE, "the broker is stopping; the outcome is unknown", info);
+    }
+
     /** A failure of the plain API, with {@code details} beside the usual ones. */
     static StatusRuntimeException plain(String rpc, Plain.Failure failure, Message... details) {
         Code code = codeOf(failure);

@@ -23,11 +23,13 @@ import org.slf4j.LoggerFactory;
 final class GrpcListener {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcListener.class);
     private static final int MAX_STREAMS_PER_CONNECTION = 10_000;
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
     private final Spec spec;
     private final NettyLoops boss;
     private final NettyLoops workers;
     private final ConnectionCount connections;
+    private final OpenCalls calls = new OpenCalls();
     private final Server server;
     private volatile int port;
 
@@ -85,23 +87,31 @@ final class GrpcListener {
     }
 
     /**
-     * Takes no new connections and calls, lets streams answer what they took, and after {@code grace} ends what is left.
-     * Waits for that.
+     * Takes no new connections and calls, ends long polls, lets other calls finish, and after {@code grace} ends what is left
+     * with a retriable status. Waits for that, at most two seconds beyond the grace.
      */
     void stop(OpenStreams streams, Duration grace) {
         server.shutdown();
+        calls.beginStop();
         streams.finishAll();
-        try {
-            if (!server.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS)) {
-                LOG.info("cutting off {} streams of {} after {}", streams.count(), spec.name(), grace);
-                server.shutdownNow();
-                server.awaitTermination(1, TimeUnit.SECONDS);
-            }
-        } catch (InterruptedException e) {
-            server.shutdownNow();
-            Thread.currentThread().interrupt();
+        if (!awaitTermination(grace)) {
+            LOG.info("ending {} calls of {} after {}", calls.count(), spec.name(), grace);
+            calls.abortAll();
+            awaitTermination(CLOSE_WAIT);
         }
+        // A caller that does not read loses its connection, which is UNAVAILABLE to it; shutdownNow() would be
+        // CANCELLED.
         closeLoops();
+        awaitTermination(CLOSE_WAIT);
+    }
+
+    private boolean awaitTermination(Duration limit) {
+        try {
+            return server.awaitTermination(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     private void closeLoops() {
@@ -125,6 +135,7 @@ final class GrpcListener {
                 .keepAliveTimeout(ListenerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .addTransportFilter(connections);
         spec.guard().ifPresentOrElse(guard -> guard.secure(builder), () -> builder.intercept(Authentication.NONE));
+        builder.intercept(calls);
         for (BindableService service : services) {
             ServerServiceDefinition bound = service.bindService();
             builder.addService(UnreadableMessages.refusedBy(

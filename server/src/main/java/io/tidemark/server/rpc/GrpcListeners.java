@@ -96,8 +96,8 @@ public final class GrpcListeners {
     }
 
     /**
-     * Stops serving clients: what was taken is answered for at most {@code grace}, then cut off. Health says NOT_SERVING from
-     * now on. Waits.
+     * Stops serving clients: what was taken has {@code grace} to finish, and then ends with a retriable status. Health says
+     * NOT_SERVING from now on. Waits.
      */
     public void stopClients(Duration grace) {
         health.stopping();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,7 @@ final class UnaryAnswer<T> {
     private final RequestMeter meter;
     private final long begunAtNs;
     private final @Nullable Deadline deadline;
+    private final BooleanSupplier stopping = OpenCalls.stoppingOfCurrent();
     private final AtomicBoolean done = new AtomicBoolean();
     private final AtomicReference<@Nullable Runnable> whenGone = new AtomicReference<>();
 
@@ -83,6 +85,11 @@ final class UnaryAnswer<T> {
     /** Whether an answer is still of use. */
     boolean isWanted() {
         return !done.get();
+    }
+
+    /** Whether the listener is stopping, so that the call should not go on waiting. */
+    boolean isStopping() {
+        return stopping.getAsBoolean();
     }
 
     /** How long the caller will still wait; {@code otherwise} if it did not say. */
