@@ -74,6 +74,8 @@ server() {
       names+=,IP:$host
     elif [[ $host =~ ^[A-Za-z0-9.-]+$ ]]; then
       names+=,DNS:$host
+    elif [[ $host = *_* ]]; then
+      fail 64 "TLS cannot verify \"$host\": use a host name without an underscore"
     else
       fail 64 "\"$host\" is neither a host name nor an IP address"
     fi

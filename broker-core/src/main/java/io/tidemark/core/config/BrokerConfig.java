@@ -6,19 +6,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The configuration of a broker, by subject. Immutable; made by {@link #parse} from what stands in its file. */
 public final class BrokerConfig {
-    private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
-
     private final Config config;
     private final SortedMap<String, String> texts;
 
@@ -59,10 +55,7 @@ public final class BrokerConfig {
         refuseShorter(errors, BrokerKeys.LOG_ROLL, BrokerKeys.LOG_ROLL_JITTER);
         refuseShorter(errors, BrokerKeys.LOG_CLEANER_MAX_COMPACTION_LAG, BrokerKeys.LOG_CLEANER_MIN_COMPACTION_LAG);
         refuseSmaller(errors, BrokerKeys.QUEUED_MAX_REQUEST_BYTES, BrokerKeys.MESSAGE_MAX_BYTES);
-        checkAdvertised(errors, BrokerKeys.LISTENERS, BrokerKeys.ADVERTISED_LISTENERS);
-        checkAdvertised(errors, BrokerKeys.PEER_LISTENERS, BrokerKeys.PEER_ADVERTISED_LISTENERS);
-        checkAdvertised(errors, BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_ADVERTISED_LISTENERS);
-        checkPorts(errors);
+        Addresses.check(config, errors);
         checkFaults(errors);
         if (errors.isEmpty()) {
             checkSecurity(errors);
@@ -101,31 +94,6 @@ public final class BrokerConfig {
         if (largerValue < smallerValue) {
             errors.add("\"" + larger + "\" (" + largerValue + ") must not be less than \"" + smaller + "\" ("
                     + smallerValue + ")");
-        }
-    }
-
-    private void checkAdvertised(
-            List<String> errors, ConfigKey<Endpoint> bind, ConfigKey<Optional<Endpoint>> advertised) {
-        boolean wildcard = WILDCARDS.contains(config.value(bind).host());
-        Optional<Endpoint> told = config.value(advertised);
-        if (wildcard && told.isEmpty()) {
-            errors.add("\"" + advertised + "\" is needed because \"" + bind + "\" listens at all addresses");
-        }
-        if (told.isPresent()
-                && (WILDCARDS.contains(told.get().host()) || told.get().port() == 0)) {
-            errors.add("\"" + advertised + "\" must name one address and a port that others can connect to");
-        }
-    }
-
-    private void checkPorts(List<String> errors) {
-        Map<Endpoint, ConfigKey<Endpoint>> taken = new HashMap<>();
-        for (ConfigKey<Endpoint> key :
-                List.of(BrokerKeys.LISTENERS, BrokerKeys.PEER_LISTENERS, BrokerKeys.HTTP_LISTENERS)) {
-            Endpoint bind = config.value(key);
-            ConfigKey<Endpoint> other = bind.port() == 0 ? null : taken.put(bind, key);
-            if (other != null) {
-                errors.add("\"" + key + "\" and \"" + other + "\" are both " + bind);
-            }
         }
     }
 

@@ -3,6 +3,8 @@ package io.tidemark.core.config;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TlsFiles;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -46,6 +48,10 @@ final class SecurityKeys {
         boolean encrypted = protocol != SecurityConfig.Protocol.PLAINTEXT;
         boolean mutual = protocol == SecurityConfig.Protocol.MTLS;
         require(!encrypted || config.value(CERT_FILE).isPresent(), PROTOCOL, "tls.cert.file");
+        if (encrypted) {
+            requireCertifiable(config, BrokerKeys.LISTENERS, BrokerKeys.ADVERTISED_LISTENERS);
+            requireCertifiable(config, BrokerKeys.PEER_LISTENERS, BrokerKeys.PEER_ADVERTISED_LISTENERS);
+        }
         if (config.value(ACL_ENABLE)) {
             require(mutual, ACL_ENABLE, "security.protocol=mtls, which tells who a client is");
             require(
@@ -62,6 +68,20 @@ final class SecurityKeys {
                 files(config, ZOOKEEPER_CERT_FILE, Optional.empty()),
                 config.value(ACL_ENABLE),
                 config.value(SUPER_USERS));
+    }
+
+    /** Java's TLS refuses a name with an underscore, and gRPC takes the name to verify from a URI. */
+    private static void requireCertifiable(
+            Config config, ConfigKey<Endpoint> bind, ConfigKey<Optional<Endpoint>> advertised) {
+        String host = config.value(advertised).orElse(config.value(bind)).host();
+        try {
+            var unused = new URI(null, host, null, null);
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(
+                    "\"" + advertised + "\" needs another host than \"" + host + "\": TLS cannot verify a name"
+                            + " with an underscore, or whose last part begins with a digit",
+                    e);
+        }
     }
 
     private static SecurityConfig.Protocol protocol(Config config) {

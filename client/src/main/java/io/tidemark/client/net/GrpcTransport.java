@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.client.tls.TlsContext;
+import io.tidemark.mapping.GrpcTarget;
 import io.tidemark.model.Endpoint;
 import java.time.Duration;
 import java.util.Optional;
@@ -57,7 +58,7 @@ public final class GrpcTransport implements ClientTransport {
 
     @Override
     public BrokerConnection connect(Endpoint broker) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(broker.host(), broker.port());
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(GrpcTarget.of(broker));
         ManagedChannel channel = (tls.isPresent() ? builder.sslContext(tls.get()) : builder.usePlaintext())
                 .eventLoopGroup(group)
                 .channelType(channelType)

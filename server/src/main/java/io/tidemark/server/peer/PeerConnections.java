@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.client.tls.TlsContext;
+import io.tidemark.mapping.GrpcTarget;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Principal;
@@ -166,7 +167,7 @@ public final class PeerConnections implements AutoCloseable {
 
     private ManagedChannel build(int brokerId, Endpoint endpoint) {
         Endpoint dialed = routeTo(endpoint);
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(dialed.host(), dialed.port())
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(GrpcTarget.of(dialed))
                 // A peer's certificate names the address that it advertises.
                 .overrideAuthority(endpoint.toString());
         if (credentials.isPresent()) {
