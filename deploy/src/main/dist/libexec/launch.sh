@@ -3,14 +3,17 @@
 #
 #   JAVA_HOME           the Java to use; else the one on PATH
 #   TIDEMARK_HEAP_OPTS  heap flags instead of the command's own, such as "-Xms4g -Xmx4g"
-#   TIDEMARK_OPTS       further JVM flags; they come last and win
+#   TIDEMARK_OPTS       further JVM flags; they come last and win, except a java.io.tmpdir that cannot be used
 #   TIDEMARK_LOG_DIR    where a server process writes its log files; else logs/ beside bin/
 #   TIDEMARK_ARCHIVE    "off": neither use nor make the class-data archive of the command line
 
 TIDEMARK_HOME=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 export TIDEMARK_HOME
 
-# Sets java to the path of a Java that is new enough, or says what is missing and ends the command with 69.
+# shellcheck source=deploy/src/main/dist/libexec/jvm-flags.sh
+. "$TIDEMARK_HOME/libexec/jvm-flags.sh"
+
+# Sets java and version to those of a Java that is new enough, or says what is missing and ends the command with 69.
 find_java() {
   if [ -n "${JAVA_HOME:-}" ]; then
     java=$JAVA_HOME/bin/java
@@ -22,15 +25,11 @@ find_java() {
     exit 69
   fi
   java=$(readlink -f "$java")
-  # The release file tells the version without the price of starting a JVM.
   release=${java%/bin/java}/release
-  if [ -r "$release" ]; then
-    local version
-    version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$release")
-    if [ "${version:-17}" -lt 17 ]; then
-      echo "${0##*/}: needs Java 17 or newer, and $java is Java $version: set JAVA_HOME" >&2
-      exit 69
-    fi
+  version=$(java_version "$java")
+  if [ "${version:=17}" -lt 17 ]; then
+    echo "${0##*/}: needs Java 17 or newer, and $java is Java $version: set JAVA_HOME" >&2
+    exit 69
   fi
 }
 
@@ -45,9 +44,11 @@ launch() {
     shift
   done
   shift
+  find_access_flags "$version"
+  find_tmpdir_flags
   # shellcheck disable=SC2086
-  exec "$java" ${TIDEMARK_HEAP_OPTS:-$heap} "${flags[@]}" -Dfile.encoding=UTF-8 "-Dtidemark.home=$TIDEMARK_HOME" \
-    ${TIDEMARK_OPTS:-} -cp "$TIDEMARK_HOME/lib/*" "$main" "$@"
+  exec "$java" ${TIDEMARK_HEAP_OPTS:-$heap} "${access_flags[@]}" "${flags[@]}" -Dfile.encoding=UTF-8 "-Dtidemark.home=$TIDEMARK_HOME" \
+    ${TIDEMARK_OPTS:-} "${tmpdir_flags[@]}" -cp "$TIDEMARK_HOME/lib/*" "$main" "$@"
 }
 
 # The optimising compiler waits twenty times as long as by default: a failover calls each of its methods once for every

@@ -44,7 +44,13 @@ public final class Tidemark implements Runnable {
     public static int execute(String... arguments) {
         String[] words = arguments.length > 0 && arguments[0].equals(HELP) ? helpOf(arguments) : arguments;
         CommandLine line = commandLine(words.length > 0 ? words[0] : "");
-        int code = line.execute(words);
+        int code;
+        try {
+            code = line.execute(words);
+        } catch (UnsatisfiedLinkError e) {
+            line.getErr().println("tidemark: " + e.getMessage());
+            return ExitCode.FAILED;
+        }
         if (code == ExitCode.OK && System.out.checkError()) {
             line.getErr().println("tidemark: standard output could not be written to its end");
             return ExitCode.FAILED;

@@ -22,6 +22,8 @@ public final class Tidemark {
 
     /** Over TLS if there are files for it; throws {@link java.io.UncheckedIOException} if they cannot be used. */
     public static Producer producer(ProducerConfig config, Optional<TlsFiles> tls) {
+        // Fails here if it cannot be loaded, not on the producer's thread, where nobody would see it.
+        config.codec().load();
         ClientThread thread = new ClientThread("tidemark-producer");
         GrpcTransport transport = new GrpcTransport(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient));
         return new Producer(config, thread.runtime(), transport, () -> release(thread, transport));

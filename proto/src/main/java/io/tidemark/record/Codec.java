@@ -29,6 +29,15 @@ public enum Codec {
         return configName;
     }
 
+    /**
+     * Loads the codec's library now instead of at its first use.
+     *
+     * @throws UnsatisfiedLinkError that says why it cannot be loaded, and what to do
+     */
+    public void load() {
+        Compression.load(this);
+    }
+
     /** Whether a codec has that id: true for 0 to 4. */
     public static boolean isKnown(int id) {
         return id >= 0 && id < BY_ID.length;

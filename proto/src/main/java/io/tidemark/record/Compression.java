@@ -11,6 +11,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4FrameInputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
+import org.xerial.snappy.Snappy;
+import org.xerial.snappy.SnappyError;
 import org.xerial.snappy.SnappyOutputStream;
 
 /**
@@ -31,8 +33,24 @@ final class Compression {
 
     private Compression() {}
 
+    static void load(Codec codec) {
+        try (OutputStream out = compressing(codec, OutputStream.nullOutputStream())) {
+            out.write(0);
+        } catch (IOException e) {
+            throw unavailable(codec, e);
+        }
+    }
+
     /** A stream that compresses into {@code target}; must be closed, which writes the end and closes the target. */
     static OutputStream compressing(Codec codec, OutputStream target) throws IOException {
+        try {
+            return compressor(codec, target);
+        } catch (LinkageError | SnappyError e) {
+            throw unavailable(codec, e);
+        }
+    }
+
+    private static OutputStream compressor(Codec codec, OutputStream target) throws IOException {
         return switch (codec) {
             case NONE -> target;
             case GZIP -> new GZIPOutputStream(target, GZIP_BUFFER_BYTES);
@@ -52,11 +70,33 @@ final class Compression {
      * library, here or on reading.
      */
     static InputStream decompressing(Codec codec, ByteBuffer source) throws IOException {
+        try {
+            return decompressor(codec, source);
+        } catch (LinkageError | SnappyError e) {
+            throw unavailable(codec, e);
+        }
+    }
+
+    /** An error, not an exception: callers take exceptions for corrupt data. */
+    private static UnsatisfiedLinkError unavailable(Codec codec, Throwable cause) {
+        String why = String.valueOf(cause).lines().findFirst().orElse("");
+        UnsatisfiedLinkError error = new UnsatisfiedLinkError("cannot load the native library of " + codec.configName()
+                + ": java.io.tmpdir (" + System.getProperty("java.io.tmpdir")
+                + ") must be a writable directory that is not mounted noexec (" + why + ")");
+        error.initCause(cause);
+        return error;
+    }
+
+    private static InputStream decompressor(Codec codec, ByteBuffer source) throws IOException {
         InputStream bytes = new ByteBufferInputStream(source);
         return switch (codec) {
             case NONE -> bytes;
             case GZIP -> new GZIPInputStream(bytes, GZIP_BUFFER_BYTES);
-            case SNAPPY -> new SnappyBlocks(source);
+            case SNAPPY -> {
+                // Loads the library here, not in the middle of a read.
+                Snappy.maxCompressedLength(0);
+                yield new SnappyBlocks(source);
+            }
             case LZ4 -> new LZ4FrameInputStream(bytes);
             case ZSTD -> new ZstdInputStream(bytes, RecyclingBufferPool.INSTANCE);
         };

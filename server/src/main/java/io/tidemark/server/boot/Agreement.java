@@ -71,7 +71,7 @@ final class Agreement {
         });
     }
 
-    private static ZkSettings sessionSettings(ZooKeeperConfig config) throws StartFailure {
+    static ZkSettings sessionSettings(ZooKeeperConfig config) throws StartFailure {
         try {
             ZkSettings settings = ZkSettings.of(config.connect(), config.sessionTimeout(), config.digestFile());
             if (config.digestFile().isPresent() && settings.chroot().isEmpty()) {
@@ -83,6 +83,8 @@ final class Agreement {
             return settings;
         } catch (IOException e) {
             throw new StartFailure(ExitStatus.CONFIGURATION, "zookeeper.digest.file: " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            throw new StartFailure(ExitStatus.CONFIGURATION, "zookeeper.connect: " + e.getMessage());
         }
     }
 

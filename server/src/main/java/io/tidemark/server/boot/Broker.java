@@ -20,6 +20,7 @@ public final class Broker {
     private final Lifecycle lifecycle;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Rooms rooms;
+    private boolean stoppedCleanly;
 
     private Broker(Lifecycle lifecycle, Rooms rooms) {
         this.lifecycle = lifecycle;
@@ -88,12 +89,18 @@ public final class Broker {
         }
         try {
             lifecycle.stop();
+            stoppedCleanly = true;
             LOG.info("the broker is stopped");
         } catch (Exception e) {
             LOG.error("the stop was not orderly", e);
         } finally {
             stopped.countDown();
         }
+    }
+
+    /** Whether every step of {@link #stop} has succeeded. */
+    synchronized boolean stoppedCleanly() {
+        return stoppedCleanly;
     }
 
     /** Waits until the broker is registered and told the cluster's state for the first time. */

@@ -5,7 +5,7 @@ final class ExitStatus {
     /** Stopped as asked. */
     static final int STOPPED = 0;
 
-    /** Could not start, or met a broken invariant. */
+    /** Could not start or stop cleanly, or met a broken invariant. */
     static final int FAILED = 1;
 
     /** A disk failed: the last line on standard error names file and cause (S15). A restart needs an operator first. */

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The broker process: {@code tidemark-server --config FILE [--check-config | --accept-empty-log-dir]}.
  *
- * <p>Ends with 0 when it was asked to stop, 1 when it could not start, 3 after a storage failure, 64 for a wrong command
- * line, 78 for a wrong configuration or log directories of another cluster or broker.
+ * <p>Ends with 0 after SIGTERM or SIGINT, 1 when it could not start or stop cleanly, 3 after a storage failure, 64 for a
+ * wrong command line, 78 for a wrong configuration, a codec that cannot load, or log directories of another cluster or broker.
  */
 public final class Main {
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
@@ -56,6 +56,7 @@ public final class Main {
             }
             if (checkOnly) {
                 Security.readFiles(config);
+                Agreement.sessionSettings(config.zooKeeper());
                 System.out.println(file + " is valid for broker " + config.brokerId());
                 return ExitStatus.STOPPED;
             }
@@ -69,6 +70,10 @@ public final class Main {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitStatus.FAILED;
+        } catch (RuntimeException | Error e) {
+            LOG.error("cannot start", e);
+            System.err.println("tidemark-server: cannot start: " + e);
+            return ExitStatus.FAILED;
         }
     }
 
@@ -79,9 +84,11 @@ public final class Main {
     /** Starts the broker; it stops when the process is asked to. Its threads are daemons, so this one stays. */
     private static void serve(BrokerConfig config, Path file, Platform platform)
             throws StartFailure, InterruptedException {
+        StopSignal signal = StopSignal.install();
         Preload.run();
+        NativeLibraries.load();
         Broker broker = Broker.start(config, Optional.of(file), platform, Runtime.getRuntime()::halt);
-        Runtime.getRuntime().addShutdownHook(new Thread(broker::stop, "tidemark-shutdown"));
+        signal.stops(broker);
         ServiceManager.registering();
         broker.awaitReady();
         ServiceManager.ready();

@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Threads that move bytes: epoll where there is one, else NIO. */
@@ -34,6 +35,11 @@ public final class NettyLoops implements AutoCloseable {
     /** What connections that go out are. */
     public static Class<? extends Channel> outgoing() {
         return EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
+
+    /** Why the native transport cannot be loaded, if so; NIO serves then. */
+    public static Optional<Throwable> whyNotNative() {
+        return Optional.ofNullable(Epoll.unavailabilityCause());
     }
 
     static Class<? extends ServerChannel> listening() {

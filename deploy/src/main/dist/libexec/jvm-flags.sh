@@ -1,0 +1,52 @@
+# shellcheck shell=bash disable=SC2034
+# The JVM flags that depend on the host: on its version of Java, and on how its temporary directory is mounted.
+
+# java_version JAVA: prints the major version, or nothing. The release file has it without the cost of starting a JVM;
+# a wrapper script, as version managers install, has no such file.
+java_version() {
+  local release=${1%/bin/java}/release
+  if [ -r "$release" ]; then
+    sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$release"
+  else
+    { "$1" -version 2>&1 || true; } | sed -n 's/^[a-z]* version "\([0-9]*\).*/\1/p'
+  fi
+}
+
+# find_access_flags VERSION: sets access_flags. The codecs and Netty load native code, and protobuf and Netty use
+# sun.misc.Unsafe; from Java 24 on each prints a warning unless it is allowed.
+find_access_flags() {
+  access_flags=()
+  if [ "${1:-17}" -ge 24 ]; then
+    access_flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+  fi
+}
+
+# can_execute_in DIRECTORY: whether a file can be written there and then executed, which noexec denies to root too.
+can_execute_in() {
+  local probe status=1
+  probe=$(mktemp "$1/.tidemark-XXXXXX" 2>/dev/null) || return 1
+  if echo >"$probe" && chmod u+x "$probe" && [ -x "$probe" ]; then status=0; fi 2>/dev/null
+  rm -f "$probe"
+  return "$status"
+}
+
+# Sets tmpdir_flags. Native libraries are unpacked into java.io.tmpdir and loaded from there. If that directory is missing,
+# read-only, full or noexec, the first usable one of the others replaces it. CACHE_DIRECTORY is systemd's.
+find_tmpdir_flags() {
+  local wanted=/tmp cache=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/tidemark word place
+  tmpdir_flags=()
+  for word in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${TIDEMARK_OPTS:-}; do
+    if [[ $word = -Djava.io.tmpdir=* ]]; then wanted=${word#*=}; fi
+  done
+  if can_execute_in "$wanted"; then return 0; fi
+  for place in "${CACHE_DIRECTORY:-}" "${TMPDIR:-}" /tmp /var/tmp "${XDG_RUNTIME_DIR:-}" "$cache" "${TIDEMARK_LOG_DIR:-}"; do
+    if [ "$place" = "$cache" ]; then
+      # Under sudo HOME may be another user's, who could replace a library before it is loaded.
+      { [ -O "${cache%/*/*}" ] && mkdir -p "$cache" && [ -O "$cache" ]; } 2>/dev/null || continue
+    fi
+    if [ -n "$place" ] && can_execute_in "$place"; then
+      tmpdir_flags=("-Djava.io.tmpdir=$place")
+      return 0
+    fi
+  done
+}
