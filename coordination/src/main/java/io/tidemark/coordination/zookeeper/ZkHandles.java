@@ -11,7 +11,6 @@ import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
  * The ZooKeeper client handles of one session port, one after the other: Curator's client makes a new one when the last
@@ -80,9 +79,7 @@ final class ZkHandles {
         // Events may come before the constructor returns; they wait until the handle was announced.
         CompletableFuture<ZooKeeper> announced = new CompletableFuture<>();
         Watcher watcher = event -> onEvent(announced.join(), event, curator::process);
-        ZKClientConfig config = new ZKClientConfig();
-        settings.clientProperties().forEach(config::setProperty);
-        ZooKeeper handle = new ZooKeeper(connect, timeoutMs, watcher, false, config);
+        ZooKeeper handle = new ZooKeeper(connect, timeoutMs, watcher, false, ZkClientConfigs.of(settings));
         if (!settings.digest().isEmpty()) {
             handle.addAuthInfo("digest", settings.digest().getBytes(StandardCharsets.UTF_8));
         }

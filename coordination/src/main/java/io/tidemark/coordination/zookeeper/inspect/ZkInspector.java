@@ -5,6 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.tidemark.coordination.zookeeper.ZkClientConfigs;
 import io.tidemark.coordination.zookeeper.ZkSettings;
 import io.tidemark.model.TlsFiles;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import org.apache.curator.CuratorZookeeperClient;
 import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.data.Stat;
 
@@ -42,11 +42,8 @@ public final class ZkInspector implements AutoCloseable {
         this.settings = settings;
         int timeoutMs = (int) settings.sessionTimeout().toMillis();
         this.client = new CuratorZookeeperClient(
-                (connect, sessionTimeoutMs, watcher, canBeReadOnly) -> {
-                    ZKClientConfig config = new ZKClientConfig();
-                    settings.clientProperties().forEach(config::setProperty);
-                    return new ZooKeeper(connect, sessionTimeoutMs, watcher, false, config);
-                },
+                (connect, sessionTimeoutMs, watcher, canBeReadOnly) ->
+                        new ZooKeeper(connect, sessionTimeoutMs, watcher, false, ZkClientConfigs.of(settings)),
                 new FixedEnsembleProvider(settings.connect(), false),
                 timeoutMs,
                 timeoutMs,
