@@ -169,6 +169,22 @@ final class SecuredClusterIT {
     }
 
     @Test
+    void shouldBackUpAZooKeeperThatHasNoPlaintextPort() throws Exception {
+        Path backups = Files.createDirectory(directory.resolve("backups"));
+        Process backup = new ProcessBuilder(
+                        System.getProperty("tidemark.home") + "/bin/tidemark-ensemble",
+                        "backup",
+                        directory.resolve("zoo.cfg").toString(),
+                        backups.toString())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(backup.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(backup.waitFor()).as(output).isZero();
+        assertThat(backups.resolve("latest.tar.gz")).isNotEmptyFile();
+    }
+
+    @Test
     void shouldGrantTestAndRevokeFromTheCommandLine() throws IOException {
         Path app = secret(authority.client("app"));
         String right = " --principal app --operation write --topic orders";
