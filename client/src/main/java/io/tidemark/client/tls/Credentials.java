@@ -62,6 +62,23 @@ public final class Credentials {
         return chain;
     }
 
+    /** @throws CertificateException if one of its own certificates has expired or is not valid yet */
+    public void checkDates() throws CertificateException {
+        checkDates(chain);
+    }
+
+    private static void checkDates(List<X509Certificate> certificates) throws CertificateException {
+        for (X509Certificate each : certificates) {
+            try {
+                each.checkValidity();
+            } catch (CertificateExpiredException e) {
+                throw refusal(each, "expired at " + each.getNotAfter().toInstant());
+            } catch (CertificateNotYetValidException e) {
+                throw refusal(each, "is not valid before " + each.getNotBefore().toInstant());
+            }
+        }
+    }
+
     @Nullable
     PrivateKey key() {
         return key;
@@ -116,15 +133,10 @@ public final class Credentials {
     }
 
     private static CertificateException explained(X509Certificate[] shown, CertificateException failure) {
-        for (X509Certificate each : shown) {
-            try {
-                each.checkValidity();
-            } catch (CertificateExpiredException e) {
-                return refusal(each, "expired at " + each.getNotAfter().toInstant());
-            } catch (CertificateNotYetValidException e) {
-                return refusal(
-                        each, "is not valid before " + each.getNotBefore().toInstant());
-            }
+        try {
+            checkDates(List.of(shown));
+        } catch (CertificateException outOfDate) {
+            return outOfDate;
         }
         // The JDK gives a cause where the path is at fault, and none where it is the purpose or the host.
         return refusal(

@@ -63,8 +63,12 @@ public final class TlsContext extends SslContext {
 
     private static Credentials reread(Credentials last) {
         try {
-            return last.reread();
-        } catch (IOException e) {
+            Credentials found = last.reread();
+            if (!found.chain().equals(last.chain())) {
+                found.checkDates();
+            }
+            return found;
+        } catch (IOException | CertificateException e) {
             LOG.warn("the certificates in use are kept: {}", e.getMessage());
             return last;
         }

@@ -5,16 +5,19 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.SecurityConfig;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
+import io.tidemark.model.Endpoint;
 import io.tidemark.server.rpc.ListenerGuard;
 import io.tidemark.server.security.BrokerCredentials;
 import io.tidemark.server.security.Refusals;
 import java.io.IOException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** This broker's credentials and the cluster's ACLs, both kept current until the foundation and the session close. */
 final class Security {
@@ -42,14 +45,20 @@ final class Security {
         SecurityConfig config = broker.security();
         try {
             if (config.zooKeeperTls().isPresent()) {
-                Credentials.read(config.zooKeeperTls().get());
+                Credentials.read(config.zooKeeperTls().get()).checkDates();
             }
             return config.tls().isPresent()
-                    ? Optional.of(new BrokerCredentials(config.tls().get(), broker.brokerId()))
+                    ? Optional.of(new BrokerCredentials(config.tls().get(), broker.brokerId(), advertised(broker)))
                     : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException | CertificateException e) {
             throw new StartFailure(ExitStatus.CONFIGURATION, "cannot use TLS: " + e.getMessage());
         }
+    }
+
+    private static List<Endpoint> advertised(BrokerConfig broker) {
+        return Stream.of(broker.clientListener(), broker.peerListener())
+                .map(listener -> listener.advertisedWith(listener.bind().port()))
+                .toList();
     }
 
     void adopt(List<Acl> acls) {

@@ -4,6 +4,8 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.client.tls.TlsContext;
+import io.tidemark.client.tls.TrialHandshake;
+import io.tidemark.model.Endpoint;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TlsFiles;
 import java.io.IOException;
@@ -18,16 +20,21 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This broker's credentials. Files that its peers would refuse never replace those in use. Thread-safe. */
+/** This broker's credentials. Files that its peers or clients would refuse never replace those in use. Thread-safe. */
 public final class BrokerCredentials implements Supplier<Credentials> {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerCredentials.class);
 
     private final Principal self;
+    private final List<Endpoint> advertised;
     private volatile Credentials current;
     private volatile String problem = "";
 
-    /** @throws IOException if the files are unusable, or not valid for this broker now */
-    public BrokerCredentials(TlsFiles files, int brokerId) throws IOException {
+    /**
+     * @param advertised the addresses that clients and peers dial; the certificate must cover their hosts
+     * @throws IOException if the files are unusable, or not valid for this broker now
+     */
+    public BrokerCredentials(TlsFiles files, int brokerId, List<Endpoint> advertised) throws IOException {
+        this.advertised = List.copyOf(advertised);
         this.self = Principal.ofBroker(brokerId);
         this.current = verified(Credentials.read(files));
     }
@@ -83,9 +90,18 @@ public final class BrokerCredentials implements Supplier<Credentials> {
     private Credentials verified(Credentials found) throws IOException {
         try {
             TlsContext.requireBroker(found.authenticate(found.chain()), Optional.of(self));
-            return found;
         } catch (CertificateException e) {
             throw new IOException("tls.cert.file: " + e.getMessage(), e);
         }
+        for (Endpoint address : advertised) {
+            try {
+                TrialHandshake.verify(found, address);
+            } catch (CertificateException e) {
+                throw new IOException(
+                        "tls.cert.file is not valid for the advertised host " + address.host() + ": " + e.getMessage(),
+                        e);
+            }
+        }
+        return found;
     }
 }
