@@ -1,5 +1,7 @@
 package io.tidemark.server.rpc;
 
+import com.google.protobuf.Message;
+import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -28,7 +30,9 @@ import io.tidemark.wire.v1.DeleteTopicRequest;
 import io.tidemark.wire.v1.FetchServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
+import io.tidemark.wire.v1.PlannedMove;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
+import io.tidemark.wire.v1.TopicPartition;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * What each rpc of one listener demands of an authenticated caller, checked for every message before the service sees it. An rpc
@@ -92,10 +97,14 @@ final class AccessRules implements ServerInterceptor {
         cluster(AdminServiceGrpc.getListReassignmentsMethod(), Operation.DESCRIBE);
         cluster(AdminServiceGrpc.getDescribeBrokersMethod(), Operation.DESCRIBE);
         cluster(AdminServiceGrpc.getCheckStopMethod(), Operation.DESCRIBE);
-        cluster(AdminServiceGrpc.getTransferLeaderMethod(), Operation.ALTER);
-        cluster(AdminServiceGrpc.getElectLeadersMethod(), Operation.ALTER);
-        cluster(AdminServiceGrpc.getStartReassignmentMethod(), Operation.ALTER);
-        cluster(AdminServiceGrpc.getAlterReassignmentMethod(), Operation.ALTER);
+        partitions(AdminServiceGrpc.getTransferLeaderMethod(), request -> Stream.of(request.getPartition()));
+        partitions(AdminServiceGrpc.getElectLeadersMethod(), request -> request.getPartitionsList().stream());
+        partitions(
+                AdminServiceGrpc.getStartReassignmentMethod(),
+                request -> request.getMovesList().stream().map(PlannedMove::getPartition));
+        partitions(
+                AdminServiceGrpc.getAlterReassignmentMethod(),
+                request -> request.hasCancelMove() ? Stream.of(request.getCancelMove()) : Stream.empty());
         cluster(AdminServiceGrpc.getAlterBrokerMethod(), Operation.ALTER);
         cluster(AdminServiceGrpc.getResignControllerMethod(), Operation.ALTER);
         cluster(AdminServiceGrpc.getAlterBrokerConfigsMethod(), Operation.ALTER);
@@ -137,6 +146,18 @@ final class AccessRules implements ServerInterceptor {
         rule(method, (caller, request) -> caller.refusal(Access.toCluster(operation)));
     }
 
+    /** A change of the cluster that names partitions: its response would show whether they exist, and where. */
+    private <Q> void partitions(MethodDescriptor<Q, ?> method, Function<Q, Stream<TopicPartition>> named) {
+        rule(
+                method,
+                (caller, request) -> caller.refusal(Access.toCluster(Operation.ALTER))
+                        .or(() -> named.apply(request)
+                                .map(TopicPartition::getTopic)
+                                .filter(topic -> !caller.sees(topic))
+                                .findFirst()
+                                .flatMap(topic -> caller.refusal(Operation.DESCRIBE, topic))));
+    }
+
     private <Q> void sender(MethodDescriptor<Q, ?> method, ToIntFunction<Q> brokerId) {
         rule(method, (caller, request) -> caller.refusalToSpeakFor(brokerId.applyAsInt(request)));
     }
@@ -149,7 +170,11 @@ final class AccessRules implements ServerInterceptor {
         @SuppressWarnings("unchecked") // each rule is filed under the method whose requests it takes
         Rule<Q> rule = (Rule<Q>) rules.getOrDefault(name, (who, request) -> who.refuse(name + " has no rule"));
         Caller caller = Caller.current();
-        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+        boolean admin =
+                AdminServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
+        ServerCall.Listener<Q> service =
+                next.startCall(admin && caller.isRestricted() ? redacted(call, caller) : call, headers);
+        return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(service) {
             @Override
             public void onMessage(Q request) {
                 Optional<String> refusal = rule.refusal(caller, request);
@@ -157,6 +182,19 @@ final class AccessRules implements ServerInterceptor {
                     throw Errors.unauthorized(refusal.get());
                 }
                 super.onMessage(request);
+            }
+        };
+    }
+
+    /** Here, because the controller that made the response knows only the broker that passed the call on. */
+    private static <Q, A> ServerCall<Q, A> redacted(ServerCall<Q, A> call, Caller caller) {
+        return new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+            @Override
+            @SuppressWarnings("unchecked") // a redacted message keeps its type
+            public void sendMessage(A response) {
+                Map<String, Boolean> visible = new HashMap<>();
+                TopicRedaction redaction = new TopicRedaction(topic -> visible.computeIfAbsent(topic, caller::sees));
+                super.sendMessage((A) redaction.apply((Message) response));
             }
         };
     }

@@ -45,6 +45,11 @@ final class Caller {
         return principal;
     }
 
+    /** Whether ACLs apply to it. */
+    boolean isRestricted() {
+        return policy != null;
+    }
+
     /** Whether a listing may show the topic; to leave it out is no refusal. */
     boolean sees(String topic) {
         return policy == null

@@ -176,6 +176,53 @@ final class SecurityIT {
     }
 
     @Test
+    void shouldNameNoTopicThatAnAclDenies() throws Exception {
+        cluster.admin
+                .createTopic(new Wire.TopicCreation("secret-alone", 2, 1, new TreeMap<>()))
+                .join();
+        alter(new AclChange(
+                List.of(
+                        new Acl(Acl.Permission.ALLOW, "operator", Access.toCluster(Operation.ALL)),
+                        new Acl(Acl.Permission.DENY, "operator", Access.toTopic(Operation.ALL, "secret*"))),
+                List.of()));
+        Map<MethodDescriptor<?, ?>, String> listings = Map.of(
+                AdminServiceGrpc.getDescribeBrokersMethod(), "",
+                AdminServiceGrpc.getAlterBrokerMethod(), "broker_id: 1 action: ACTION_DRAIN validate_only: true",
+                AdminServiceGrpc.getCheckStopMethod(), "broker_ids: [1, 2]",
+                AdminServiceGrpc.getDescribeReplicasMethod(), "");
+        String partition = "{ topic: 'secret' }";
+        Map<MethodDescriptor<?, ?>, String> changes = Map.of(
+                AdminServiceGrpc.getTransferLeaderMethod(), "partition " + partition,
+                AdminServiceGrpc.getElectLeadersMethod(), "partitions " + partition,
+                AdminServiceGrpc.getStartReassignmentMethod(), "moves { partition " + partition + " }",
+                AdminServiceGrpc.getAlterReassignmentMethod(), "cancel_move " + partition);
+        ManagedChannel channel = cluster.channel(cluster.clients(1), cluster.as("operator"));
+
+        for (Map.Entry<MethodDescriptor<?, ?>, String> each : listings.entrySet()) {
+            await().until(() ->
+                    EveryRpc.outcome(root, each.getKey(), each.getValue()).contains("secret"));
+            assertThat(EveryRpc.outcome(channel, each.getKey(), each.getValue()))
+                    .startsWith("OK")
+                    .containsAnyOf("(hidden)", "open")
+                    .doesNotContain("secret");
+        }
+        for (Map.Entry<MethodDescriptor<?, ?>, String> each : changes.entrySet()) {
+            assertThat(EveryRpc.outcome(channel, each.getKey(), each.getValue()))
+                    .startsWith("PERMISSION_DENIED: an ACL denies principal operator DESCRIBE on topic secret");
+        }
+    }
+
+    @Test
+    void shouldKeepAClientsCertificateWhenItsRenewalHasExpired() {
+        grant("careful", Operation.DESCRIBE, "open");
+        try (Admin client = SecuredBrokers.admin(cluster.clients(1), cluster.as("careful"))) {
+            cluster.authority.run(0, "client", "careful");
+
+            assertThat(client.describeCluster().join().topics()).containsKey("open");
+        }
+    }
+
+    @Test
     void shouldSendNoRecordOnAnOpenStreamAfterItsRightIsRevoked() throws Exception {
         Acl read = grant("reader", Operation.READ, "live");
         int leader = cluster.admin
