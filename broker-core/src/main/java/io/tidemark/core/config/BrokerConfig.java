@@ -211,6 +211,11 @@ public final class BrokerConfig {
                 config.value(BrokerKeys.HOLD_UNFORCED_WRITES));
     }
 
+    /** Replicas that may be assigned to this broker; 0 if that follows from the limits of its process. */
+    public int maxPartitionsPerBroker() {
+        return config.value(BrokerKeys.MAX_PARTITIONS_PER_BROKER);
+    }
+
     /** How much of each log directory's file system is kept free. */
     public DiskSpaceConfig diskSpace() {
         return new DiskSpaceConfig(

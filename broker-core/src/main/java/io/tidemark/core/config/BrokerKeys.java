@@ -219,6 +219,11 @@ final class BrokerKeys {
                     "log.flush.offset.checkpoint.interval.ms", 1)
             .withDefault("60000")
             .doc("Between two writes of the recovery points.");
+    static final ConfigKey<Integer> MAX_PARTITIONS_PER_BROKER = ConfigKey.integer(
+                    "max.partitions.per.broker", 0, 1_000_000)
+            .withDefault("0")
+            .doc(
+                    "Replicas that may be assigned to this broker; 0 derives the number from its file descriptors and heap.");
     static final ConfigKey<Integer> NUM_RECOVERY_THREADS = ConfigKey.integer("num.recovery.threads.per.data.dir", 1, 64)
             .withDefault("1")
             .doc("Logs of a directory that are checked at the same time after a crash.");
@@ -328,6 +333,7 @@ final class BrokerKeys {
             LOG_FLUSH_MODE,
             LOG_FLUSH_INTERVAL,
             LOG_FLUSH_OFFSET_CHECKPOINT_INTERVAL,
+            MAX_PARTITIONS_PER_BROKER,
             NUM_RECOVERY_THREADS,
             PRODUCER_ID_EXPIRATION,
             QUEUED_MAX_REQUEST_BYTES,

@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
@@ -25,21 +26,26 @@ public final class DiskFiles implements Files {
      */
     private static final Set<Path> LOCKED_BY_THIS_PROCESS = ConcurrentHashMap.newKeySet();
 
+    private final DescriptorWait descriptors = new DescriptorWait(pause -> LockSupport.parkNanos(pause.toNanos()));
+
     @Override
     public FileHandle openForRead(Path file) throws IOException {
-        return new DiskHandle(file, FileChannel.open(file, StandardOpenOption.READ));
+        return new DiskHandle(file, open(file, StandardOpenOption.READ));
     }
 
     @Override
     public FileHandle openForAppend(Path file) throws IOException {
         return new DiskHandle(
-                file,
-                FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE));
+                file, open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE));
+    }
+
+    private FileChannel open(Path file, StandardOpenOption... options) throws IOException {
+        return descriptors.open(file, () -> FileChannel.open(file, options));
     }
 
     @Override
     public MappedFile mapReadOnly(Path file) throws IOException {
-        return DiskMapping.of(file);
+        return descriptors.open(file, () -> DiskMapping.of(file));
     }
 
     @Override
@@ -64,8 +70,9 @@ public final class DiskFiles implements Files {
     }
 
     @Override
+    @SuppressWarnings("StreamResourceLeak") // The stream is closed by the try that receives it from the lambda.
     public List<String> list(Path directory) throws IOException {
-        try (Stream<Path> children = java.nio.file.Files.list(directory)) {
+        try (Stream<Path> children = descriptors.open(directory, () -> java.nio.file.Files.list(directory))) {
             return children.map(child -> String.valueOf(child.getFileName()))
                     .sorted()
                     .toList();
@@ -89,7 +96,7 @@ public final class DiskFiles implements Files {
 
     @Override
     public void forceDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (FileChannel channel = open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

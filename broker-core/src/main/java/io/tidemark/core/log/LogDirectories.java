@@ -3,6 +3,7 @@ package io.tidemark.core.log;
 import io.tidemark.core.checkpoint.BootId;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.Files;
+import io.tidemark.core.io.OutOfDescriptorsException;
 import io.tidemark.core.log.cleaner.CleanerTarget;
 import io.tidemark.core.log.segment.ResourceCache;
 import io.tidemark.core.log.segment.SegmentSpace;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * deletes them, and closes them.
  *
  * <p>Thread-safe; look-ups take no lock. Opening, deleting and closing exclude each other and may wait for the disk. Every failure
- * of a disk is a {@link KafkaStorageException}.
+ * of a disk is a {@link KafkaStorageException}; a log too many is a {@link TooManyLogsException}.
  */
 public final class LogDirectories implements LogRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
@@ -51,6 +52,10 @@ public final class LogDirectories implements LogRegistry {
     private final ResourceCache mappings;
     private final List<LogDirectory> directories;
     private final ConcurrentSkipListMap<TopicPartition, SegmentedLog> logs = new ConcurrentSkipListMap<>();
+
+    /** Logs in each directory, in their order; kept up to date so that creating a log does not walk over all others. */
+    private final Map<LogDirectory, Integer> logCounts = new LinkedHashMap<>();
+
     private final Cancellable recording;
     private boolean closed;
 
@@ -63,6 +68,8 @@ public final class LogDirectories implements LogRegistry {
      * @param maxIdleFiles log files that stay open beside the active segments', over all logs
      * @param maxMappings index files that stay mapped, over all logs
      * @param rules that are kept: all of them in a broker
+     * @param maxActiveFiles active segments whose file stays open; the others open theirs for each write
+     * @param maxLogs no log is created beyond so many; those that exist are all loaded
      */
     public record Settings(
             List<Path> paths,
@@ -70,7 +77,9 @@ public final class LogDirectories implements LogRegistry {
             Duration recordingPeriod,
             int maxIdleFiles,
             int maxMappings,
-            SafetyRules rules) {
+            SafetyRules rules,
+            int maxActiveFiles,
+            int maxLogs) {
         private static final Duration DEFAULT_RECORDING_PERIOD = Duration.ofSeconds(60);
         private static final int DEFAULT_MAX_IDLE_FILES = 1_000;
         private static final int DEFAULT_MAX_MAPPINGS = 4_000;
@@ -83,6 +92,25 @@ public final class LogDirectories implements LogRegistry {
             }
         }
 
+        /** With any number of logs. */
+        public Settings(
+                List<Path> paths,
+                LogConfig defaults,
+                Duration recordingPeriod,
+                int maxIdleFiles,
+                int maxMappings,
+                SafetyRules rules) {
+            this(
+                    paths,
+                    defaults,
+                    recordingPeriod,
+                    maxIdleFiles,
+                    maxMappings,
+                    rules,
+                    Integer.MAX_VALUE,
+                    Integer.MAX_VALUE);
+        }
+
         /** With every safety rule. */
         public Settings(
                 List<Path> paths, LogConfig defaults, Duration recordingPeriod, int maxIdleFiles, int maxMappings) {
@@ -91,7 +119,8 @@ public final class LogDirectories implements LogRegistry {
 
         /** The same under other rules. */
         public Settings withRules(SafetyRules kept) {
-            return new Settings(paths, defaults, recordingPeriod, maxIdleFiles, maxMappings, kept);
+            return new Settings(
+                    paths, defaults, recordingPeriod, maxIdleFiles, maxMappings, kept, maxActiveFiles, maxLogs);
         }
 
         /** Everything but the directories as operators expect it. */
@@ -152,7 +181,9 @@ public final class LogDirectories implements LogRegistry {
             registry.loadAll(loading, progress);
             return registry;
         } catch (RuntimeException e) {
-            registry.directories.forEach(LogDirectory::provesNothing);
+            if (!OutOfDescriptorsException.isCauseOf(e)) {
+                registry.directories.forEach(LogDirectory::provesNothing);
+            }
             registry.closeAtOnce();
             throw e;
         }
@@ -178,7 +209,7 @@ public final class LogDirectories implements LogRegistry {
         this.creating = world.creating();
         this.settings = settings;
         this.directories = takeAll(io, settings.paths());
-        this.descriptors = new ResourceCache(settings.maxIdleFiles());
+        this.descriptors = new ResourceCache(settings.maxIdleFiles(), settings.maxActiveFiles());
         this.mappings = new ResourceCache(settings.maxMappings());
         this.recording = scheduler.scheduleEvery(settings.recordingPeriod(), this::recordAll);
     }
@@ -223,8 +254,16 @@ public final class LogDirectories implements LogRegistry {
     @Override
     public synchronized void createAll(List<TopicPartition> partitions, TopicId topicId, LogConfig config) {
         requireOpen();
-        Map<LogDirectory, Integer> counts = new LinkedHashMap<>();
-        directories.forEach(directory -> counts.put(directory, logsIn(directory).size()));
+        int room = Math.max(
+                0,
+                settings.maxLogs()
+                        - logCounts.values().stream()
+                                .mapToInt(Integer::intValue)
+                                .sum());
+        if (partitions.size() > room) {
+            throw new TooManyLogsException(partitions.get(room), settings.maxLogs());
+        }
+        Map<LogDirectory, Integer> counts = new LinkedHashMap<>(logCounts);
         List<FoundLog> placed = new ArrayList<>();
         for (TopicPartition partition : partitions) {
             LogDirectory emptiest = Collections.min(counts.entrySet(), Map.Entry.comparingByValue())
@@ -246,6 +285,7 @@ public final class LogDirectories implements LogRegistry {
             throw e;
         }
         created.forEach(log -> logs.put(log.partition(), log));
+        logCounts.putAll(counts);
     }
 
     @Override
@@ -273,7 +313,7 @@ public final class LogDirectories implements LogRegistry {
         if (log == null || !log.topicId().equals(topicId)) {
             return false;
         }
-        logs.remove(partition);
+        drop(log);
         Duration delay = log.config().retention().deleteDelay();
         log.closeAtOnce();
         log.forgetEnd();
@@ -341,6 +381,8 @@ public final class LogDirectories implements LogRegistry {
             inside.obsolete().forEach(path -> scheduler.schedule(Duration.ZERO, () -> directory.deleteTree(path)));
         }
         new ParallelLoad(loading, progress).run(found, this::load);
+        directories.forEach(
+                directory -> logCounts.put(directory, logsIn(directory).size()));
         directories.forEach(LogDirectory::accountForMissingLogs);
         LOG.info("loaded {} logs from {}", logs.size(), settings.paths());
     }
@@ -382,13 +424,18 @@ public final class LogDirectories implements LogRegistry {
     private void setAside(SegmentedLog log) {
         log.closeDurably();
         log.forgetEnd();
-        logs.remove(log.partition());
+        drop(log);
         LogDirectory directory = directoryOf(log);
         Path stray = directory.rename(
                 log.partition().toString(),
                 PartitionDirectoryName.stray(log.partition(), log.topicId().toString()));
         directory.forget(List.of(log.partition()));
         LOG.warn("a log of another topic of the same name was set aside: {}", stray);
+    }
+
+    private void drop(SegmentedLog log) {
+        logs.remove(log.partition());
+        logCounts.merge(directoryOf(log), -1, Integer::sum);
     }
 
     private synchronized void recordAll() {

@@ -1,6 +1,8 @@
 package io.tidemark.server.boot;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,11 +27,24 @@ final class ProcessLimits {
                 .filter(limit -> limit < ADVISED_OPEN_FILES)
                 .ifPresent(limit -> warnings.add("this process may open " + limit
                         + " files: raise LimitNOFILE (ulimit -n) to at least " + ADVISED_OPEN_FILES));
-        read(proc.resolve("sys/vm/max_map_count"), MAPPINGS)
+        memoryMaps(proc)
                 .filter(limit -> limit < ADVISED_MAPPINGS)
                 .ifPresent(limit -> warnings.add("this process may have " + limit
                         + " memory mappings: raise vm.max_map_count to at least " + ADVISED_MAPPINGS));
         return warnings;
+    }
+
+    /** The descriptors that this process may have; {@link Long#MAX_VALUE} where the system does not count them. */
+    static long openFiles() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                        && system.getMaxFileDescriptorCount() > 0
+                ? system.getMaxFileDescriptorCount()
+                : Long.MAX_VALUE;
+    }
+
+    /** {@code vm.max_map_count}, if the proc file system at this path shows it. */
+    static Optional<Long> memoryMaps(Path proc) {
+        return read(proc.resolve("sys/vm/max_map_count"), MAPPINGS);
     }
 
     private static Optional<Long> read(Path file, Pattern line) {

@@ -45,12 +45,14 @@ final class Storage {
     private final List<Path> paths;
     private final BootId bootId;
     private final LogFlushers flushers;
+    private final ReplicaBudget budget;
     private final List<String> directoryIds = new ArrayList<>();
     private long continuedEpoch = BrokerRegistration.PROVES_NOTHING;
 
     Storage(BrokerConfig config, Foundation foundation) {
         this.config = config;
         this.foundation = foundation;
+        this.budget = ReplicaBudget.of(config);
         this.files = foundation.files();
         this.paths = config.storage().logDirectories();
         // Writes that die with the process do not outlive it on the same boot: then the boot proves nothing.
@@ -118,6 +120,11 @@ final class Storage {
                 clusterId, config.brokerId(), MetaProperties.newDirectoryId(foundation.randomness()));
         new MetaPropertiesFile(files, path).write(fresh);
         return fresh.directoryId();
+    }
+
+    /** How many replicas may be assigned to this broker. */
+    int maxReplicas() {
+        return budget.maxReplicas();
     }
 
     /** In the order of the directories. */
@@ -207,8 +214,8 @@ final class Storage {
             return LogDirectories.load(
                     new LogDirectories.World(
                             files, foundation.logScheduler(), foundation.randomness(), flushers, creators(), bootId),
-                    LogDirectories.Settings.of(
-                            paths, config.log(), config.storage().offsetCheckpointInterval()),
+                    budget.bound(LogDirectories.Settings.of(
+                            paths, config.log(), config.storage().offsetCheckpointInterval())),
                     loading,
                     (partition, done, total) -> {
                         if (done % PROGRESS_EVERY == 0 || done == total) {

@@ -1,6 +1,7 @@
 package io.tidemark.server.boot;
 
 import io.tidemark.core.checkpoint.BrokerEpochFile;
+import io.tidemark.core.io.OutOfDescriptorsException;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.StorageFailureHandler;
 import java.util.List;
@@ -44,6 +45,14 @@ final class StorageHalt implements StorageFailureHandler {
     @Override
     public void onStorageFailure(KafkaStorageException failure) {
         if (failed.compareAndSet(false, true)) {
+            if (OutOfDescriptorsException.isCauseOf(failure)) {
+                // As after a kill: the logs are sound, so the next process may still prove that they are.
+                LOG.error("out of file descriptors: the broker halts", failure);
+                System.err.println(
+                        "tidemark-server: out of file descriptors; halting with status " + ExitStatus.FAILED);
+                halt.accept(ExitStatus.FAILED);
+                return;
+            }
             LOG.error("storage failure: the broker halts", failure);
             epochFiles.forEach(BrokerEpochFile::removeAfterFailure);
             tell();

@@ -85,7 +85,7 @@ final class OnDemand<T extends AutoCloseable> {
     synchronized void pin(T resource) {
         letGo();
         current = Shared.owned(resource);
-        pinned = true;
+        setPinned(true);
         cache.forget(this);
     }
 
@@ -95,7 +95,7 @@ final class OnDemand<T extends AutoCloseable> {
             if (!pinned) {
                 return;
             }
-            pinned = false;
+            setPinned(false);
         }
         cache.admit(this);
     }
@@ -103,7 +103,7 @@ final class OnDemand<T extends AutoCloseable> {
     /** Closes the resource, if open, when its last user has left; nobody can acquire it any more. Idempotent. */
     synchronized void retire() {
         retired = true;
-        pinned = false;
+        setPinned(false);
         letGo();
         cache.forget(this);
     }
@@ -125,6 +125,13 @@ final class OnDemand<T extends AutoCloseable> {
     boolean wasUsed() {
         Shared<T> open = current;
         return open != null && open.wasUsed();
+    }
+
+    private void setPinned(boolean next) {
+        if (pinned != next) {
+            pinned = next;
+            cache.countPinned(next ? 1 : -1);
+        }
     }
 
     private void letGo() {

@@ -11,10 +11,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  * (DESIGN section 3). Who was not used since the last look goes first. Thread-safe.
  *
  * <p>Resources that somebody is inside of are closed when the last user leaves, so the bound may be passed by the number of
- * concurrent readers. The active segments' descriptors are pinned and do not count.
+ * concurrent readers. The active segments' descriptors are pinned, and have a bound of their own.
  */
 public final class ResourceCache {
     private final int capacity;
+    private final int maxPinned;
+    private final AtomicInteger pinned = new AtomicInteger();
     private final Set<OnDemand<?>> open = new LinkedHashSet<>();
     private final AtomicInteger lingering = new AtomicInteger();
 
@@ -22,10 +24,18 @@ public final class ResourceCache {
      * @param capacity resources that stay open, at least 1
      */
     public ResourceCache(int capacity) {
+        this(capacity, Integer.MAX_VALUE);
+    }
+
+    /**
+     * @param maxPinned resources that are pinned beside those
+     */
+    public ResourceCache(int capacity, int maxPinned) {
         if (capacity < 1) {
             throw new IllegalArgumentException("a cache needs room for one: " + capacity);
         }
         this.capacity = capacity;
+        this.maxPinned = maxPinned;
     }
 
     /** Resources that are open and not pinned. */
@@ -39,6 +49,15 @@ public final class ResourceCache {
      */
     public boolean hasLingeringUsers() {
         return lingering.get() > 0;
+    }
+
+    /** Whether another resource may be pinned. Threads that ask at the same time may pass the bound by one each. */
+    boolean hasRoomToPin() {
+        return pinned.get() < maxPinned;
+    }
+
+    void countPinned(int change) {
+        pinned.addAndGet(change);
     }
 
     /** Takes over a resource from its owner. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A run of batches in one file, with its indexes and the position where it starts in its log.
  *
- * <p>States: <em>active</em> (its descriptor is pinned, its indexes on the heap, it is appended to), <em>sealed</em> (opened and
+ * <p>States: <em>active</em> (its descriptor is pinned if there is room, its indexes on the heap, it is appended to), <em>sealed</em> (opened and
  * mapped on demand), <em>removed</em> (its files are renamed; who is inside finishes, nobody enters). A truncation makes a
  * sealed segment active again.
  *
@@ -246,6 +246,9 @@ public final class Segment {
     /** Writes whole batches and index entries for them. An error may leave some of the bytes. */
     public void append(ByteBuffer batches, LogConfig config) throws IOException {
         int position = sizeBytes;
+        if (writer instanceof ReopeningHandle unpinned && space.descriptors().hasRoomToPin()) {
+            pin(unpinned.open());
+        }
         writer().append(batches.duplicate());
         for (RecordBatch batch : RecordBatches.of(batches)) {
             if (position == 0) {
@@ -440,6 +443,15 @@ public final class Segment {
 
     private void openWriter() throws IOException {
         FileHandle handle = space.io().openForAppend(files.log());
+        if (space.descriptors().hasRoomToPin()) {
+            pin(handle);
+        } else {
+            handle.close();
+            writer = new ReopeningHandle(space.io(), files.log());
+        }
+    }
+
+    private void pin(FileHandle handle) {
         log.pin(handle);
         writer = handle;
     }
