@@ -221,6 +221,23 @@ tests:
       - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkFileDescriptors",alertstate="firing"})', exp_samples: []}
       - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkFileDescriptors",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: TidemarkCapacity
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_capacity_used{resource="topics"}', values: 80x59 81x99}
+      - {series: 'tidemark_capacity_limit{resource="topics"}', values: 100x159}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkCapacity",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkCapacity",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkReplicasUnopened
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_replica_unopened', values: 0x59 1x99}
+    promql_expr_test:
+      - {eval_time: 64m, expr: 'count(ALERTS{alertname="TidemarkReplicasUnopened",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkReplicasUnopened",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkMemoryMaps
     interval: 1m
     input_series:

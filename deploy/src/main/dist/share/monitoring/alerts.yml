@@ -217,6 +217,22 @@ groups:
           summary: "{{ $labels.instance }} uses more than 70 % of its file descriptors."
           runbook_url: docs/runbooks.md#tidemarkfiledescriptors
 
+      - alert: TidemarkCapacity
+        expr: tidemark_capacity_used / tidemark_capacity_limit > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 80 % of its limit of {{ $labels.resource }}."
+          runbook_url: docs/runbooks.md#tidemarkcapacity
+
+      - alert: TidemarkReplicasUnopened
+        expr: tidemark_replica_unopened > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no log for {{ $value }} of its replicas."
+          runbook_url: docs/runbooks.md#tidemarkreplicasunopened
+
       - alert: TidemarkMemoryMaps
         expr: tidemark_memory_maps / tidemark_memory_maps_limit > 0.7
         for: 5m

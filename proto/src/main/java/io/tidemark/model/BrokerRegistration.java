@@ -14,6 +14,7 @@ import java.util.List;
  * @param rack failure domain, or empty
  * @param directoryIds identities of its log directories, sorted
  * @param continuesEpoch the last broker epoch whose logs this registration can prove to hold, or -1 (DESIGN section 6)
+ * @param capacity what it can take; the only part that changes while the registration lasts
  */
 public record BrokerRegistration(
         int id,
@@ -24,7 +25,8 @@ public record BrokerRegistration(
         Endpoint http,
         String rack,
         List<String> directoryIds,
-        long continuesEpoch) {
+        long continuesEpoch,
+        BrokerCapacity capacity) {
     /** The value of {@link #continuesEpoch} when nothing is proven. */
     public static final long PROVES_NOTHING = -1;
 
@@ -32,13 +34,45 @@ public record BrokerRegistration(
         directoryIds = List.copyOf(directoryIds);
     }
 
+    /** One that publishes no capacity. */
+    public BrokerRegistration(
+            int id,
+            long brokerEpoch,
+            long processNonce,
+            Endpoint client,
+            Endpoint peer,
+            Endpoint http,
+            String rack,
+            List<String> directoryIds,
+            long continuesEpoch) {
+        this(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                BrokerCapacity.UNKNOWN);
+    }
+
+    /** The same registration with another capacity. */
+    public BrokerRegistration withCapacity(BrokerCapacity next) {
+        return new BrokerRegistration(
+                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, next);
+    }
+
     /** The same registration with other log directories. */
     public BrokerRegistration withDirectoryIds(List<String> ids) {
-        return new BrokerRegistration(id, brokerEpoch, processNonce, client, peer, http, rack, ids, continuesEpoch);
+        return new BrokerRegistration(
+                id, brokerEpoch, processNonce, client, peer, http, rack, ids, continuesEpoch, capacity);
     }
 
     /** The same registration as created under {@code epoch}. */
     public BrokerRegistration withBrokerEpoch(long epoch) {
-        return new BrokerRegistration(id, epoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch);
+        return new BrokerRegistration(
+                id, epoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity);
     }
 }

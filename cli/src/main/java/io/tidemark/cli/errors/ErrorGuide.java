@@ -152,8 +152,8 @@ public final class ErrorGuide {
                     "Correct the key or the value that the message names."),
             entry(
                     ErrorCode.POLICY_VIOLATION,
-                    "a rule forbids it: to trim a topic that is only compacted, to drain a broker that is not live, or to remove one that runs or holds replicas",
-                    "To trim, set cleanup.policy=compact,delete or write tombstones; for a broker see tidemark broker describe."),
+                    "a rule forbids it: to pass a limit of the cluster or of a broker, to trim a topic that is only compacted, to drain a broker that is not live, or to remove one that runs or holds replicas",
+                    "For a limit, do what the message says. To trim, set cleanup.policy=compact,delete or write tombstones; for a broker see tidemark broker describe."),
             entry(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
                     "a list of replicas is empty, names a broker twice, or names one that cannot take a copy",

@@ -1,5 +1,6 @@
 package io.tidemark.client.net;
 
+import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
@@ -36,8 +37,15 @@ public record Metadata(
      * A live broker.
      *
      * @param drained it leads only where nobody else can, and gets no new replicas
+     * @param capacity what it can take
      */
-    public record Broker(int id, Endpoint client, @Nullable Endpoint http, String rack, boolean drained) {
+    public record Broker(
+            int id, Endpoint client, @Nullable Endpoint http, String rack, boolean drained, BrokerCapacity capacity) {
+        /** One that publishes no capacity. */
+        public Broker(int id, Endpoint client, @Nullable Endpoint http, String rack, boolean drained) {
+            this(id, client, http, rack, drained, BrokerCapacity.UNKNOWN);
+        }
+
         /** One that is not drained. */
         public Broker(int id, Endpoint client, @Nullable Endpoint http, String rack) {
             this(id, client, http, rack, false);
@@ -112,6 +120,17 @@ public record Metadata(
         public boolean isNotPreferred() {
             return !isOffline() && !replicas.isEmpty() && leader != replicas.get(0);
         }
+    }
+
+    /** How many replicas of these topics are assigned to each broker that has any. */
+    public SortedMap<Integer, Integer> replicasByBroker() {
+        SortedMap<Integer, Integer> counts = new TreeMap<>();
+        for (Topic topic : topics.values()) {
+            for (Partition partition : topic.partitions().values()) {
+                partition.replicas().forEach(id -> counts.merge(id, 1, Integer::sum));
+            }
+        }
+        return counts;
     }
 
     /** The partition, if its topic is known. */

@@ -2,6 +2,7 @@ package io.tidemark.client.net;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.tidemark.mapping.CapacityMapper;
 import io.tidemark.model.Acks;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
@@ -137,7 +138,13 @@ final class WireMapper {
                 : null;
         Endpoint client =
                 new Endpoint(node.getClient().getHost(), node.getClient().getPort());
-        return new Metadata.Broker(node.getId(), client, http, node.getRack(), node.getDrained());
+        return new Metadata.Broker(
+                node.getId(),
+                client,
+                http,
+                node.getRack(),
+                node.getDrained(),
+                CapacityMapper.fromWire(node.getCapacity()));
     }
 
     private static Metadata.Topic topic(TopicMetadata topic) {

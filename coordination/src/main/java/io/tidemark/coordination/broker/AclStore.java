@@ -120,7 +120,9 @@ public final class AclStore {
             answer.accept(new Outcome.Refused(ErrorCode.INVALID_CONFIG, stored.problem()));
         } else if (after.size() > AclChange.MAX_ACLS) {
             answer.accept(new Outcome.Refused(
-                    ErrorCode.POLICY_VIOLATION, "a cluster has at most " + AclChange.MAX_ACLS + " ACLs; use prefixes"));
+                    ErrorCode.POLICY_VIOLATION,
+                    "a cluster has at most " + AclChange.MAX_ACLS + " ACLs, and this would make them " + after.size()
+                            + "; use prefixes"));
         } else if (validateOnly) {
             answer.accept(done);
         } else {

@@ -237,7 +237,8 @@ public final class BrokerRegistrar {
                 self.http(),
                 self.rack(),
                 self.directoryIds(),
-                epoch);
+                epoch,
+                self.capacity());
     }
 
     private void onCreated(ZkResult<ZkStat> answer) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Where the replicas of new partitions go. The brokers stand in a ring in which racks take turns. First replicas go round it, to
@@ -61,6 +62,26 @@ final class Assignment {
             all.forEach(assignment::level);
         }
         return all;
+    }
+
+    /**
+     * As {@link #spread}, giving no broker more than it has room for; together they have enough.
+     *
+     * @param room how many more replicas a broker takes
+     */
+    static List<List<Integer>> spreadWithin(
+            SortedMap<Integer, String> racks,
+            List<List<Integer>> existing,
+            int partitions,
+            int replicationFactor,
+            long random,
+            IntUnaryOperator room) {
+        SortedMap<Integer, String> open = new TreeMap<>(racks);
+        open.keySet().removeIf(broker -> room.applyAsInt(broker) == 0);
+        List<List<Integer>> even = spread(open, existing, partitions, replicationFactor, random);
+        return TightAssignment.fits(even, room)
+                ? even
+                : TightAssignment.spread(open, partitions, replicationFactor, room);
     }
 
     /** What is wrong with an operator's assignment, if anything. */

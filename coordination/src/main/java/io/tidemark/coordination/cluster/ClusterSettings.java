@@ -12,13 +12,25 @@ import java.time.Duration;
  * @param maxPartitionsPerTopic a topic is created in one ZooKeeper multi, whose size is bounded
  * @param topicDefaults for what a request or topic leaves open
  * @param rules that are kept: all of them in a broker
+ * @param chrootBytes what the chroot adds to each path in a request to ZooKeeper
  */
 public record ClusterSettings(
         Duration sessionTimeout,
         Duration recoveryRetry,
         int maxPartitionsPerTopic,
         TopicDefaults topicDefaults,
-        SafetyRules rules) {
+        SafetyRules rules,
+        int chrootBytes) {
+    /** Without a chroot. */
+    public ClusterSettings(
+            Duration sessionTimeout,
+            Duration recoveryRetry,
+            int maxPartitionsPerTopic,
+            TopicDefaults topicDefaults,
+            SafetyRules rules) {
+        this(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, 0);
+    }
+
     /** With every safety rule. */
     public ClusterSettings(
             Duration sessionTimeout, Duration recoveryRetry, int maxPartitionsPerTopic, TopicDefaults topicDefaults) {
@@ -27,6 +39,12 @@ public record ClusterSettings(
 
     /** The same under other rules. */
     public ClusterSettings withRules(SafetyRules kept) {
-        return new ClusterSettings(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, kept);
+        return new ClusterSettings(
+                sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, kept, chrootBytes);
+    }
+
+    /** The same below a chroot of so many bytes. */
+    public ClusterSettings withChrootBytes(int bytes) {
+        return new ClusterSettings(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, bytes);
     }
 }

@@ -12,9 +12,7 @@ import java.util.stream.Stream;
 
 /** Checks a change of the overrides of brokers' settings: only what takes effect without a restart is accepted. */
 final class ConfigOverrides {
-    /** Of all brokers together. With the next bound it keeps their one ZooKeeper node below 1 MiB. */
-    private static final int MAX_OVERRIDES = 4_000;
-
+    /** With {@link ClusterLimit#BROKER_OVERRIDES} it keeps their one ZooKeeper node below 1 MiB. */
     private static final int LONGEST_VALUE = 32;
 
     private ConfigOverrides() {}
@@ -35,18 +33,17 @@ final class ConfigOverrides {
         return Stream.concat(change.set().keySet().stream(), unset)
                 .flatMap(key -> LiveConfig.keyRefusal(brokerId, TopicRules.brief(key)).stream())
                 .findFirst()
-                .or(() -> excess(draft.policy().withConfigs(brokerId, next), next))
+                .or(() -> excess(draft.policy(), next, next.size() - before.size()))
                 .or(() -> LiveConfig.valueRefusal(next))
                 .<Answer>map(reason -> new Answer.Refused(ErrorCode.INVALID_CONFIG, reason))
                 .orElseGet(() -> new Answer.BrokerConfigs(next));
     }
 
-    private static Optional<String> excess(BrokerPolicy policy, SortedMap<String, String> changed) {
+    private static Optional<String> excess(BrokerPolicy policy, SortedMap<String, String> changed, int added) {
         if (changed.values().stream().anyMatch(value -> value.length() > LONGEST_VALUE)) {
             return Optional.of("a value has more than " + LONGEST_VALUE + " characters");
         }
-        return policy.configs().values().stream().mapToInt(Map::size).sum() > MAX_OVERRIDES
-                ? Optional.of("all brokers together have at most " + MAX_OVERRIDES + " overrides")
-                : Optional.empty();
+        return ClusterLimit.BROKER_OVERRIDES.excess(
+                policy.configs().values().stream().mapToInt(Map::size).sum(), added);
     }
 }

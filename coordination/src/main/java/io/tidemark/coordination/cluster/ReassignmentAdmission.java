@@ -18,8 +18,6 @@ final class ReassignmentAdmission {
     /** All nodes are created in one ZooKeeper request, which must stay below 1 MiB. */
     private static final int MAX_CHUNKS = 14;
 
-    private static final int MAX_UNDER_WAY = 32;
-    private static final int MAX_MOVES_UNDER_WAY = 20_000;
     private static final int LONGEST_OWNER = 255;
     private static final Pattern LEGAL_ID = Pattern.compile("[a-zA-Z0-9-]{1,64}");
 
@@ -36,7 +34,8 @@ final class ReassignmentAdmission {
                 .or(() -> crowded(underWay, spec))
                 .or(() -> spec.moves().stream()
                         .flatMap(move -> conflict(draft, taken, move).or(() -> badTarget(draft.view(), move)).stream())
-                        .findFirst());
+                        .findFirst())
+                .or(() -> noRoom(draft, spec));
     }
 
     private static Optional<String> malformed(ReassignmentSpec spec) {
@@ -63,12 +62,22 @@ final class ReassignmentAdmission {
 
     private static Optional<Answer.Refused> crowded(List<Reassignment> underWay, ReassignmentSpec spec) {
         int moves = underWay.stream().mapToInt(each -> each.marks().size()).sum();
-        return underWay.size() < MAX_UNDER_WAY && moves + spec.moves().size() <= MAX_MOVES_UNDER_WAY
-                ? Optional.empty()
-                : refused(
-                        ErrorCode.REASSIGNMENT_IN_PROGRESS,
-                        "at most " + MAX_UNDER_WAY + " reassignments with " + MAX_MOVES_UNDER_WAY
-                                + " moves in all run at once");
+        return ClusterLimit.REASSIGNMENTS
+                .excess(underWay.size(), 1)
+                .or(() -> ClusterLimit.REASSIGNMENT_MOVES.excess(
+                        moves, spec.moves().size()))
+                .flatMap(excess -> refused(ErrorCode.REASSIGNMENT_IN_PROGRESS, excess));
+    }
+
+    /** What leaves a broker is not subtracted: any move may be blocked or cancelled while the others go on. */
+    private static Optional<Answer.Refused> noRoom(ClusterDraft draft, ReassignmentSpec spec) {
+        CapacityCheck capacity = new CapacityCheck(draft);
+        long growth = spec.moves().stream()
+                .mapToLong(move -> move.to().size() - move.from().size())
+                .sum();
+        return capacity.ofBrokers(
+                        spec.moves().stream().map(PartitionMove::adding).toList())
+                .or(() -> capacity.of(ClusterLimit.REPLICAS, growth));
     }
 
     private static Optional<Answer.Refused> conflict(

@@ -57,16 +57,24 @@ final class TopicChange {
         }
 
         SortedMap<Integer, String> racks = racks(draft.view());
-        Optional<Answer.Refused> refusal =
-                nameRefusal(draft, wanted.name()).or(() -> refusal(wanted, wanted.partitions(), racks.keySet()));
+        CapacityCheck capacity = new CapacityCheck(draft);
+        Optional<Answer.Refused> refusal = nameRefusal(draft, wanted.name())
+                .or(() -> refusal(wanted, wanted.partitions(), racks.keySet()))
+                .or(() -> capacity.ofTopic(wanted))
+                .or(() -> capacity.ofPartitions(wanted, wanted.partitions(), racks.keySet()));
         if (refusal.isPresent()) {
             draft.reply(request.token(), refusal.get());
             return;
         }
         if (request.effect() == Effect.APPLIED) {
             List<List<Integer>> assignment = wanted.assignment().isEmpty()
-                    ? Assignment.spread(
-                            racks, List.of(), wanted.partitions(), wanted.replicationFactor(), request.random())
+                    ? Assignment.spreadWithin(
+                            racks,
+                            List.of(),
+                            wanted.partitions(),
+                            wanted.replicationFactor(),
+                            request.random(),
+                            capacity::room)
                     : wanted.assignment();
             Topic empty = new Topic(wanted.name(), request.topicId(), 0, 0, wanted.configs(), new TreeMap<>());
             warnOfAlike(draft, wanted.name());
@@ -104,16 +112,17 @@ final class TopicChange {
                 .state()
                 .replicationFactor();
         SortedMap<Integer, String> racks = racks(draft.view());
-        Optional<Answer.Refused> refusal = refusal(
-                new TopicSpec(topic.name(), request.total(), factor, topic.configs(), request.assignment()),
-                count,
-                racks.keySet());
+        TopicSpec wanted = new TopicSpec(topic.name(), request.total(), factor, topic.configs(), request.assignment());
+        CapacityCheck capacity = new CapacityCheck(draft);
+        Optional<Answer.Refused> refusal =
+                refusal(wanted, count, racks.keySet()).or(() -> capacity.ofPartitions(wanted, count, racks.keySet()));
         if (refusal.isPresent()) {
             draft.reply(request.token(), refusal.get());
             return;
         }
         List<List<Integer>> assignment = request.assignment().isEmpty()
-                ? Assignment.spread(racks, existing, count, factor, topic.id().low())
+                ? Assignment.spreadWithin(
+                        racks, existing, count, factor, topic.id().low(), capacity::room)
                 : request.assignment();
         if (request.effect() == Effect.APPLIED) {
             draft.addPartitions(topic, newPartitions(draft, topic, assignment));
@@ -151,10 +160,18 @@ final class TopicChange {
             draft.refuse(request.token(), ErrorCode.INVALID_CONFIG, refusal.get());
             return;
         }
+        long growth = ClusterUsage.overrideBytes(configs) - ClusterUsage.overrideBytes(topic.configs());
+        Optional<Answer.Refused> excess = new CapacityCheck(draft).of(ClusterLimit.TOPIC_OVERRIDE_BYTES, growth);
+        if (excess.isPresent()) {
+            draft.reply(request.token(), excess.get());
+            return;
+        }
         if (request.effect() == Effect.APPLIED && !configs.equals(topic.configs())) {
             draft.putConfigs(topic, configs);
-            rules.applyMinIsr(draft);
-            settlement.settle(draft, new TreeSet<>());
+            if (TopicRules.differForController(topic.configs(), configs)) {
+                rules.applyMinIsr(draft);
+                settlement.settle(draft, new TreeSet<>());
+            }
         }
         draft.reply(request.token(), new Answer.TopicConfigs(configs));
     }
@@ -214,7 +231,8 @@ final class TopicChange {
             return refused(
                     ErrorCode.INVALID_PARTITIONS,
                     "a topic with that name and replication factor can have "
-                            + MAX_CREATION_BYTES / partitionBytes(wanted) + " partitions, not " + wanted.partitions());
+                            + MAX_CREATION_BYTES / partitionBytes(wanted) + " partitions, not " + wanted.partitions()
+                            + ": its paths, with the chroot, must fit one ZooKeeper request");
         }
         if (!wanted.assignment().isEmpty() && wanted.assignment().size() != count) {
             return refused(
@@ -227,13 +245,15 @@ final class TopicChange {
                         .flatMap(reason -> refused(ErrorCode.INVALID_CONFIG, reason)));
     }
 
-    private static long creationBytes(TopicSpec wanted) {
+    private long creationBytes(TopicSpec wanted) {
         return wanted.partitions() * partitionBytes(wanted);
     }
 
-    /** At most: two paths with the name in each, and a member for each replica, as readable text. */
-    private static long partitionBytes(TopicSpec wanted) {
-        return PARTITION_BYTES + 2L * wanted.name().length() + MEMBER_BYTES * wanted.replicationFactor();
+    /** At most: two paths with the chroot and the name in each, and a member for each replica, as readable text. */
+    private long partitionBytes(TopicSpec wanted) {
+        return PARTITION_BYTES
+                + 2L * (settings.chrootBytes() + wanted.name().length())
+                + MEMBER_BYTES * wanted.replicationFactor();
     }
 
     private static Optional<Answer.Refused> refused(ErrorCode error, String message) {
@@ -270,7 +290,8 @@ final class TopicChange {
     private static void warnOfAlike(ClusterDraft draft, String name) {
         String alike = name.replace('.', '_');
         draft.topics.now().keySet().stream()
-                .filter(other -> other.replace('.', '_').equals(alike))
+                .filter(other -> other.length() == alike.length()
+                        && other.replace('.', '_').equals(alike))
                 .findFirst()
                 .ifPresent(other -> draft.notice(
                         Notice.Kind.TOPIC_NAMES_ALIKE, "topics " + name + " and " + other + " have the same metrics"));

@@ -49,6 +49,12 @@ final class TopicRules {
                 : override.trim().equals("true");
     }
 
+    /** Whether a change of overrides may change a partition's state; only then is a pass over the whole cluster needed. */
+    static boolean differForController(SortedMap<String, String> before, SortedMap<String, String> after) {
+        return !Objects.equals(before.get(MIN_ISR), after.get(MIN_ISR))
+                || !Objects.equals(before.get(UNCLEAN_ELECTION), after.get(UNCLEAN_ELECTION));
+    }
+
     /** Brings every partition's effective min ISR into line with the configuration; others are not written. */
     void applyMinIsr(ClusterDraft draft) {
         draft.forEachPartition(partition -> {

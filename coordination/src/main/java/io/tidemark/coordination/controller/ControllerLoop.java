@@ -35,6 +35,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     private static final Duration RELOAD_PAUSE = Duration.ofMillis(500);
 
     private final ControllerPorts ports;
+    private final ClusterSettings settings;
     private final ClusterMachine machine;
     private final Listener listener;
     private final ControllerElection election;
@@ -73,6 +74,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
 
     public ControllerLoop(ControllerPorts ports, ClusterSettings settings, Listener listener) {
         this.ports = ports;
+        this.settings = settings;
         this.machine = new ClusterMachine(settings);
         this.listener = listener;
         this.election = new ControllerElection(
@@ -207,7 +209,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     }
 
     private void begin(Mandate mandate, StateLoader.Loaded.State loaded) {
-        StateStore store = new StateStore(ports.session(), mandate, loaded.carried(), machine.rules());
+        StateStore store = new StateStore(ports.session(), mandate, loaded.carried(), settings);
         ClusterState state =
                 remembered == null ? loaded.state() : loaded.state().remembering(remembered);
         long mine = office;

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.controller;
 
+import io.tidemark.coordination.cluster.ClusterSettings;
 import io.tidemark.coordination.cluster.StateWrite;
 import io.tidemark.coordination.zookeeper.ZkOp;
 import io.tidemark.coordination.zookeeper.ZkSession;
@@ -30,13 +31,15 @@ final class StateStore {
     private final SortedMap<String, String> carried;
     private final WriteEncoder encoder;
     private final SafetyRules rules;
+    private final int chrootBytes;
 
     /** Holds if the latest write was carried out; null before the first, and once its node is deleted. */
     private @Nullable ZkOp predecessor;
 
     /** @param carried fields of newer versions that nodes were loaded with, by path; kept by rewrites */
-    StateStore(ZkSession session, Mandate mandate, SortedMap<String, String> carried, SafetyRules rules) {
-        this.rules = rules;
+    StateStore(ZkSession session, Mandate mandate, SortedMap<String, String> carried, ClusterSettings settings) {
+        this.rules = settings.rules();
+        this.chrootBytes = settings.chrootBytes();
         this.session = session;
         this.mandate = mandate;
         this.carried = new TreeMap<>(carried);
@@ -55,8 +58,7 @@ final class StateStore {
         List<List<ZkOp>> multis = new ArrayList<>();
         List<ZkOp> current = new ArrayList<>();
         int chars = 0;
-        for (StateWrite write : writes) {
-            List<ZkOp> operations = encoder.encode(write);
+        for (List<ZkOp> operations : atomicParts(writes)) {
             int more = chars(operations);
             boolean full = current.size() + operations.size() > MAX_OPERATIONS || chars + more > MAX_TEXT_CHARS;
             if (full && !current.isEmpty()) {
@@ -72,6 +74,18 @@ final class StateStore {
         }
         Tally tally = new Tally(multis.size(), outcome);
         multis.forEach(operations -> session.multi(guarded(operations), answer -> tally.count(answer.isOk())));
+    }
+
+    private List<List<ZkOp>> atomicParts(List<StateWrite> writes) {
+        List<List<ZkOp>> parts = new ArrayList<>();
+        for (StateWrite write : writes) {
+            if (write instanceof StateWrite.RemoveTopic remove) {
+                parts.addAll(TopicRemoval.steps(remove.topic(), encoder, chrootBytes));
+            } else {
+                parts.add(encoder.encode(write));
+            }
+        }
+        return parts;
     }
 
     private List<ZkOp> guarded(List<ZkOp> operations) {
@@ -97,10 +111,10 @@ final class StateStore {
         }
     }
 
-    private static int chars(List<ZkOp> operations) {
+    private int chars(List<ZkOp> operations) {
         int chars = 0;
         for (ZkOp operation : operations) {
-            chars += operation.path().length();
+            chars += chrootBytes + operation.path().length();
             if (operation instanceof ZkOp.Create create) {
                 chars += create.data().length();
             } else if (operation instanceof ZkOp.SetData set) {

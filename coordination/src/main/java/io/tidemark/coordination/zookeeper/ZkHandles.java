@@ -81,7 +81,7 @@ final class ZkHandles {
         CompletableFuture<ZooKeeper> announced = new CompletableFuture<>();
         Watcher watcher = event -> onEvent(announced.join(), event, curator::process);
         ZKClientConfig config = new ZKClientConfig();
-        settings.clientProperties().forEach(config::setProperty);
+        settings.effectiveClientProperties().forEach(config::setProperty);
         ZooKeeper handle = new ZooKeeper(connect, timeoutMs, watcher, false, config);
         if (!settings.digest().isEmpty()) {
             handle.addAuthInfo("digest", settings.digest().getBytes(StandardCharsets.UTF_8));

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.tidemark.coordination.zookeeper.ZkContent.ProducerIdBlock;
 import io.tidemark.coordination.zookeeper.ZkContent.Topic;
+import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.DailyWindow;
 import io.tidemark.model.Endpoint;
@@ -20,6 +21,7 @@ import io.tidemark.wire.store.v1.PartitionStateNode;
 import io.tidemark.wire.store.v1.ProducerIdBlockNode;
 import io.tidemark.wire.store.v1.ReassignmentNode;
 import io.tidemark.wire.store.v1.ReplicaList;
+import io.tidemark.wire.store.v1.StoredCapacity;
 import io.tidemark.wire.store.v1.StoredEndpoint;
 import io.tidemark.wire.store.v1.StoredMove;
 import io.tidemark.wire.store.v1.StoredMovement;
@@ -60,8 +62,12 @@ final class ZkMessages {
     }
 
     static BrokerNode broker(BrokerRegistration registration) {
-        return BrokerNode.newBuilder()
-                .setVersion(VERSION)
+        BrokerNode.Builder node = BrokerNode.newBuilder();
+        BrokerCapacity capacity = registration.capacity();
+        if (capacity.isKnown()) {
+            node.getCapacityBuilder().setMaxReplicas(capacity.maxReplicas()).setDiskLow(capacity.diskLow());
+        }
+        return node.setVersion(VERSION)
                 .setProcessNonce(registration.processNonce())
                 .setClient(endpoint(registration.client()))
                 .setPeer(endpoint(registration.peer()))
@@ -83,7 +89,14 @@ final class ZkMessages {
                 endpoint(node.getHttp()),
                 node.getRack(),
                 node.getDirectoryIdsList(),
-                node.getContinuesEpoch());
+                node.getContinuesEpoch(),
+                capacity(node.getCapacity()));
+    }
+
+    private static BrokerCapacity capacity(StoredCapacity stored) {
+        return stored.getMaxReplicas() > 0
+                ? new BrokerCapacity(stored.getMaxReplicas(), stored.getDiskLow())
+                : BrokerCapacity.UNKNOWN;
     }
 
     static TopicNode topic(Topic topic) {

@@ -26,6 +26,15 @@ public record ZkSettings(
         String connect, Duration sessionTimeout, SortedMap<String, String> clientProperties, String digest) {
     private static final int MAX_DIGEST_BYTES = 1_024;
 
+    /** The chroot is part of every path in a request; with this much, those of a fixed number of paths stay below 1 MiB. */
+    private static final int MAX_CHROOT_BYTES = 4_096;
+
+    /**
+     * The client's default is 1 MiB, like the server's limit on a request. But a list of children grows by small requests, and a
+     * client that refuses the response can never load the cluster.
+     */
+    private static final int MAX_RESPONSE_BYTES = 64 << 20;
+
     /** Throws {@link IllegalArgumentException} that quotes what is wrong. */
     public ZkSettings {
         clientProperties = Collections.unmodifiableSortedMap(new TreeMap<>(clientProperties));
@@ -34,6 +43,9 @@ public record ZkSettings(
         }
         if (connect.isBlank() || connect.startsWith("/")) {
             throw new IllegalArgumentException("expected host:port[,host:port][/chroot], not \"" + connect + "\"");
+        }
+        if (chrootOf(connect).getBytes(StandardCharsets.UTF_8).length > MAX_CHROOT_BYTES) {
+            throw new IllegalArgumentException("a chroot has at most " + MAX_CHROOT_BYTES + " bytes");
         }
         try {
             new ConnectStringParser(connect);
@@ -102,6 +114,22 @@ public record ZkSettings(
 
     /** The path that all nodes are below, or empty. */
     public String chroot() {
+        return chrootOf(connect);
+    }
+
+    /** What the chroot adds to each path in a request. */
+    public int chrootBytes() {
+        return chroot().getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** All settings of ZooKeeper's client: {@link #clientProperties} over Tidemark's defaults. */
+    public SortedMap<String, String> effectiveClientProperties() {
+        SortedMap<String, String> all = new TreeMap<>(clientProperties);
+        all.putIfAbsent("jute.maxbuffer", Integer.toString(MAX_RESPONSE_BYTES));
+        return all;
+    }
+
+    private static String chrootOf(String connect) {
         int slash = connect.indexOf('/');
         String path = slash < 0 ? "" : connect.substring(slash);
         return path.equals("/") ? "" : path;

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.BrokerRegistrar;
 import io.tidemark.coordination.broker.ClusterIdentity;
+import io.tidemark.coordination.broker.DiskLowFlag;
 import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.RegistrarPorts;
 import io.tidemark.coordination.broker.RegistrationListener;
@@ -49,6 +50,7 @@ final class Agreement {
     private final CuratorZkSession connection;
     private final ZkSession session;
     private final Foundation foundation;
+    private final int chrootBytes;
     private volatile ZkSession.State state = ZkSession.State.SUSPENDED;
 
     Agreement(BrokerConfig config, Foundation foundation) throws StartFailure {
@@ -56,6 +58,7 @@ final class Agreement {
         this.foundation = foundation;
         this.loop = foundation.loops().open("tidemark-agreement");
         ZkSettings settings = sessionSettings(config.zooKeeper());
+        this.chrootBytes = settings.chrootBytes();
         this.connection = CuratorZkSession.open(
                 config.security().zooKeeperTls().map(settings::withTls).orElse(settings), loop);
         this.session = new MeteredZkSession(connection, foundation.registry());
@@ -159,6 +162,11 @@ final class Agreement {
         return store;
     }
 
+    /** Publishes in the registration whether a disk is low. */
+    DiskLowFlag diskLowFlag() {
+        return new DiskLowFlag(session, loop, config.brokerId());
+    }
+
     /** The registration, not started yet. */
     BrokerRegistrar registrar(
             BrokerRegistration self, String clusterId, PeerIdentifier peers, RegistrationListener listener) {
@@ -181,6 +189,10 @@ final class Agreement {
 
     private ClusterSettings settings() {
         return new ClusterSettings(
-                config.zooKeeper().sessionTimeout(), RECOVERY_RETRY, MAX_PARTITIONS_PER_TOPIC, config.topicDefaults());
+                        config.zooKeeper().sessionTimeout(),
+                        RECOVERY_RETRY,
+                        MAX_PARTITIONS_PER_TOPIC,
+                        config.topicDefaults())
+                .withChrootBytes(chrootBytes);
     }
 }

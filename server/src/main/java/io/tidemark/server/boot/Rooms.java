@@ -15,6 +15,7 @@ import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogScrubber;
 import io.tidemark.core.metrics.ScrubMetrics;
 import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.replication.ReplicaManager;
@@ -24,6 +25,7 @@ import io.tidemark.server.http.PageSource;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.TopicSettings;
+import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.server.peer.GrpcBrokerCommands;
 import io.tidemark.server.peer.GrpcControllerChannel;
 import io.tidemark.server.peer.GrpcLeaderChannels;
@@ -203,6 +205,8 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                 commandService,
                 peerContext,
                 controller);
+        CapacityMeters.ofBroker(
+                foundation.registry(), config.brokerId(), opened(storage).maxReplicas(), metadata::view, opened(logs));
         replicas.replicas().startup();
     }
 
@@ -277,7 +281,13 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     }
 
     void openHousekeeping() {
-        space = new SpaceRoom(config, foundation, opened(logs), opened(wiring).replicas(), health);
+        space = new SpaceRoom(
+                config,
+                foundation,
+                opened(logs),
+                opened(wiring).replicas(),
+                health,
+                opened(agreement).diskLowFlag());
         space.open();
     }
 
@@ -337,6 +347,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         ControllerLoop controller = opened(agreement)
                 .controller(self(), clusterId, wired.commands(), wired.news().detection(), this);
         wired.controller().set(controller);
+        CapacityMeters.ofCluster(foundation.registry(), controller::state);
         controller.start();
         opened(agreement).loop().schedule(BEFORE_REHEARSAL, controller::rehearse);
         config.leaderRebalanceInterval()
@@ -386,7 +397,8 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                 config.httpListener().advertisedWith(listening.httpPort()),
                 config.rack(),
                 opened(storage).directoryIds(),
-                opened(storage).continuedEpoch());
+                opened(storage).continuedEpoch(),
+                new BrokerCapacity(opened(storage).maxReplicas(), false));
     }
 
     Standing standing() {
@@ -416,6 +428,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     public void registered(BrokerRegistration registration) {
         LOG.info("broker {} is registered with broker epoch {}", registration.id(), registration.brokerEpoch());
         standing.registered();
+        opened(space).registered();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.SecurityConfig;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
+import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.server.rpc.ListenerGuard;
 import io.tidemark.server.security.BrokerCredentials;
 import io.tidemark.server.security.Refusals;
@@ -25,12 +26,14 @@ final class Security {
     private final Optional<BrokerCredentials> credentials;
     private final CountDownLatch aclsRead = new CountDownLatch(1);
     private volatile AclPolicy policy;
+    private volatile int aclCount;
 
     Security(BrokerConfig broker, Foundation foundation) throws StartFailure {
         this.config = broker.security();
         this.foundation = foundation;
         this.policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), List.of());
         this.credentials = readFiles(broker);
+        CapacityMeters.ofAcls(foundation.registry(), () -> aclCount);
         credentials.ifPresent(own -> {
             own.meter(foundation.registry());
             foundation.loops().open("tls-reload").scheduleEvery(config.reloadInterval(), own::reload);
@@ -54,6 +57,7 @@ final class Security {
 
     void adopt(List<Acl> acls) {
         policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), acls);
+        aclCount = acls.size();
         aclsRead.countDown();
     }
 

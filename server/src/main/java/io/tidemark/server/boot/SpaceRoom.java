@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.coordination.broker.DiskLowFlag;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.LogHousekeeping;
@@ -37,6 +38,7 @@ final class SpaceRoom {
     private final List<Path> directories;
     private final DiskLevels levels;
     private final Health health;
+    private final DiskLowFlag flag;
     private final EventLoops.Loop loop;
     private final Function<Duration, LogHousekeeping> housekeepingEvery;
 
@@ -46,12 +48,18 @@ final class SpaceRoom {
     private boolean closed;
 
     SpaceRoom(
-            BrokerConfig config, Foundation foundation, LogRegistry logs, ReplicationAssembly replicas, Health health) {
+            BrokerConfig config,
+            Foundation foundation,
+            LogRegistry logs,
+            ReplicationAssembly replicas,
+            Health health,
+            DiskLowFlag flag) {
         this.config = config;
         this.foundation = foundation;
         this.directories = logs.directories();
         this.levels = replicas.disks();
         this.health = health;
+        this.flag = flag;
         this.loop = foundation.loops().open("disk-space");
         HousekeepingMetrics metrics = new HousekeepingMetrics(foundation.registry(), LogRetention.Reason.labels());
         this.housekeepingEvery = interval -> new LogHousekeeping(
@@ -75,6 +83,11 @@ final class SpaceRoom {
         measureAll();
     }
 
+    /** The broker has a new registration, which has to say whether a disk is low. */
+    void registered() {
+        flag.registered();
+    }
+
     synchronized void close() {
         closed = true;
         loop.close();
@@ -87,9 +100,11 @@ final class SpaceRoom {
         Duration usual = config.maintenance().retentionCheckInterval();
         if (wasWritable && !levels.isWritable()) {
             health.fails(Health.Condition.WRITABLE);
+            flag.set(true);
             tendEvery(Collections.min(List.of(usual, URGENT_RETENTION_INTERVAL)));
         } else if (!wasWritable && levels.isWritable()) {
             health.holds(Health.Condition.WRITABLE);
+            flag.set(false);
             tendEvery(usual);
         }
         loop.schedule(MEASURE_INTERVAL, this::measureAll);

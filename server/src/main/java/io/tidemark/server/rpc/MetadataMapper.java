@@ -1,5 +1,6 @@
 package io.tidemark.server.rpc;
 
+import io.tidemark.mapping.CapacityMapper;
 import io.tidemark.model.Access;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
@@ -13,6 +14,7 @@ import io.tidemark.wire.v1.MetadataRequest;
 import io.tidemark.wire.v1.MetadataResponse;
 import io.tidemark.wire.v1.PartitionMetadata;
 import io.tidemark.wire.v1.TopicMetadata;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /** What clients are told of the cluster. */
@@ -31,7 +33,8 @@ final class MetadataMapper {
                     .forEach(topic -> response.addTopics(toWire(topic)));
             return response;
         }
-        for (String name : request.getTopicsList()) {
+        // Each topic once, or a small request could ask for a response of any size.
+        for (String name : new LinkedHashSet<>(request.getTopicsList())) {
             TopicState topic = view.topics().get(name);
             if (caller.refusal(Access.Operation.DESCRIBE, name).isPresent()) {
                 response.addTopics(TopicMetadata.newBuilder()
@@ -87,6 +90,7 @@ final class MetadataMapper {
                 .setClient(StateMapper.toWire(broker.client()))
                 .setRack(broker.rack())
                 .setDrained(policy.drained().contains(broker.id()));
+        CapacityMapper.toWire(broker.capacity()).ifPresent(wire::setCapacity);
         if (broker.http().port() != 0) {
             wire.setHttp(StateMapper.toWire(broker.http()));
         }

@@ -1,5 +1,6 @@
 package io.tidemark.server.rpc;
 
+import io.tidemark.mapping.CapacityMapper;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
@@ -132,8 +133,9 @@ final class StateMapper {
     }
 
     private static io.tidemark.wire.internal.v1.BrokerRegistration toWire(BrokerRegistration broker) {
-        return io.tidemark.wire.internal.v1.BrokerRegistration.newBuilder()
-                .setId(broker.id())
+        var wire = io.tidemark.wire.internal.v1.BrokerRegistration.newBuilder();
+        CapacityMapper.toWire(broker.capacity()).ifPresent(wire::setCapacity);
+        return wire.setId(broker.id())
                 .setBrokerEpoch(broker.brokerEpoch())
                 .setProcessNonce(broker.processNonce())
                 .setClient(toWire(broker.client()))
@@ -155,7 +157,8 @@ final class StateMapper {
                 fromWire(wire.getHttp()),
                 wire.getRack(),
                 wire.getDirectoryIdsList(),
-                wire.getContinuesEpoch());
+                wire.getContinuesEpoch(),
+                CapacityMapper.fromWire(wire.getCapacity()));
     }
 
     private static io.tidemark.wire.internal.v1.BrokerPolicy toWire(BrokerPolicy policy) {

@@ -71,6 +71,15 @@ final class MetadataMapperTest {
     }
 
     @Test
+    void shouldDescribeATopicOnceHoweverOftenItIsNamed() {
+        MetadataRequest request = MetadataRequest.newBuilder()
+                .addAllTopics(List.of("a", "a", "a"))
+                .build();
+
+        assertThat(answer(view(), request).getTopicsCount()).isEqualTo(1);
+    }
+
+    @Test
     void shouldDescribeTopicsAndBrokers() {
         // when
         MetadataResponse response =

@@ -44,7 +44,7 @@ public final class ZkInspector implements AutoCloseable {
         this.client = new CuratorZookeeperClient(
                 (connect, sessionTimeoutMs, watcher, canBeReadOnly) -> {
                     ZKClientConfig config = new ZKClientConfig();
-                    settings.clientProperties().forEach(config::setProperty);
+                    settings.effectiveClientProperties().forEach(config::setProperty);
                     return new ZooKeeper(connect, sessionTimeoutMs, watcher, false, config);
                 },
                 new FixedEnsembleProvider(settings.connect(), false),

@@ -1,0 +1,110 @@
+package io.tidemark.coordination.cluster;
+
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.PartitionState;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** How much of each {@link ClusterLimit} and of each broker's capacity is taken; counted in one pass over the partitions. */
+public final class ClusterUsage {
+    /** ZooKeeper puts its length in front of each name. */
+    private static final int BYTES_PER_NAME = 4;
+
+    private final Map<ClusterLimit, Count> used = new EnumMap<>(ClusterLimit.class);
+    private final SortedMap<Integer, Count> replicasByBroker = new TreeMap<>();
+
+    /** Mutable, so that counting allocates nothing. */
+    private static final class Count {
+        private long value;
+    }
+
+    private ClusterUsage(ClusterDraft draft) {
+        draft.topics.now().values().forEach(this::count);
+        // The nodes of a topic stay until its deletion is done.
+        draft.deletions.now().keySet().forEach(this::countName);
+        draft.policy().configs().values().forEach(overrides -> add(ClusterLimit.BROKER_OVERRIDES, overrides.size()));
+        for (Reassignment each : draft.reassignments.now().values()) {
+            if (!each.state().hasEnded()) {
+                add(ClusterLimit.REASSIGNMENTS, 1);
+                add(ClusterLimit.REASSIGNMENT_MOVES, each.marks().size());
+                each.openMoves().forEach(move -> countPromised(move, draft.partition(move.partition())));
+            }
+        }
+    }
+
+    /** Of a controller's state. */
+    public static ClusterUsage of(ClusterState state) {
+        return of(new ClusterDraft(state));
+    }
+
+    /** Of a decision that has changed no partition yet. */
+    static ClusterUsage of(ClusterDraft draft) {
+        return new ClusterUsage(draft);
+    }
+
+    /** In the unit of the limit. */
+    public long used(ClusterLimit limit) {
+        return used.getOrDefault(limit, new Count()).value;
+    }
+
+    /** Replicas that are assigned to the broker, or that running reassignments will bring it. */
+    int replicasOn(int brokerId) {
+        return (int) replicasByBroker.getOrDefault(brokerId, new Count()).value;
+    }
+
+    /** Why so much more does not fit, if it does not. */
+    Optional<String> excess(ClusterLimit limit, long added) {
+        return limit.excess(used(limit), added);
+    }
+
+    /** What a legal name, which is ASCII, counts towards {@link ClusterLimit#TOPIC_NAME_BYTES}. */
+    static int nameBytes(String name) {
+        return BYTES_PER_NAME + name.length();
+    }
+
+    /** What overrides count towards {@link ClusterLimit#TOPIC_OVERRIDE_BYTES}. */
+    static long overrideBytes(SortedMap<String, String> configs) {
+        long bytes = 0;
+        for (Map.Entry<String, String> entry : configs.entrySet()) {
+            bytes += entry.getKey().length() + entry.getValue().getBytes(StandardCharsets.UTF_8).length;
+        }
+        return bytes;
+    }
+
+    private void count(Topic topic) {
+        countName(topic.name());
+        add(ClusterLimit.TOPIC_OVERRIDE_BYTES, overrideBytes(topic.configs()));
+        add(ClusterLimit.PARTITIONS, topic.partitions().size());
+        for (VersionedState partition : topic.partitions().values()) {
+            for (Integer brokerId : partition.state().replicas()) {
+                countReplica(brokerId);
+            }
+        }
+    }
+
+    private void countName(String name) {
+        add(ClusterLimit.TOPICS, 1);
+        add(ClusterLimit.TOPIC_NAME_BYTES, nameBytes(name));
+    }
+
+    /** A move that has begun shows in its partition's replicas; one that is queued does not. */
+    private void countPromised(PartitionMove move, @Nullable PartitionState partition) {
+        if (partition != null) {
+            move.adding().stream().filter(id -> !partition.isReplica(id)).forEach(this::countReplica);
+        }
+    }
+
+    private void countReplica(Integer brokerId) {
+        add(ClusterLimit.REPLICAS, 1);
+        replicasByBroker.computeIfAbsent(brokerId, id -> new Count()).value++;
+    }
+
+    private void add(ClusterLimit limit, long amount) {
+        used.computeIfAbsent(limit, same -> new Count()).value += amount;
+    }
+}
