@@ -50,6 +50,10 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         UNDER_MIN_ISR,
         BROKER_MISSING,
         BROKER_SILENT,
+        /** A broker refuses produces, because a log directory is below its floor of free space. */
+        DISK_LOW,
+        /** A broker is assigned more replicas than its limit. */
+        OVER_CAPACITY,
         UNDER_REPLICATED,
         /** Transient after every change; for longer it means that a broker hears nothing of the controller. */
         DISAGREEMENT
@@ -147,6 +151,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                     missing.addAll(partition.replicas());
                     judge(topic.name() + "/" + partition.partition(), partition, problems);
                 }));
+        problems.addAll(CapacityProblems.of(metadata));
         missing.removeAll(live);
         missing.forEach(id -> problems.add(new Problem(
                 Kind.BROKER_MISSING, Integer.toString(id), "broker " + id + " has replicas and is not here")));

@@ -45,9 +45,21 @@ public record ClusterLayout(
      * @param diskBytes size of the file systems of its log directories; not positive if it is not known
      * @param usedBytes how much of that is taken, by whatever, or is promised to running reassignments
      * @param diskLow whether one of its log directories is below its floor of free space
+     * @param freeReplicas how many more replicas it takes, beside those promised to running reassignments
      */
     public record Broker(
-            int id, String rack, Availability availability, long diskBytes, long usedBytes, boolean diskLow) {
+            int id,
+            String rack,
+            Availability availability,
+            long diskBytes,
+            long usedBytes,
+            boolean diskLow,
+            int freeReplicas) {
+        /** One that takes any number of replicas. */
+        public Broker(int id, String rack, Availability availability, long diskBytes, long usedBytes, boolean diskLow) {
+            this(id, rack, availability, diskBytes, usedBytes, diskLow, Integer.MAX_VALUE);
+        }
+
         /** How full the disk is with so many bytes more; 0 if its size is not known. */
         public double percentWith(long moreBytes) {
             return diskBytes <= 0 ? 0 : 100.0 * (usedBytes + moreBytes) / diskBytes;
@@ -103,10 +115,7 @@ public record ClusterLayout(
     /** Joins what the cluster, its brokers and its controller said. */
     public static ClusterLayout of(
             Metadata metadata, List<BrokerReplicas> reports, List<ReassignmentStatus> reassignments) {
-        Map<TopicPartition, Map<Integer, BrokerReplicas.Replica>> copies = new HashMap<>();
-        reports.forEach(report -> report.replicas()
-                .forEach(copy -> copies.computeIfAbsent(copy.partition(), name -> new TreeMap<>())
-                        .put(report.brokerId(), copy)));
+        Map<TopicPartition, Map<Integer, BrokerReplicas.Replica>> copies = copies(reports);
         Map<TopicPartition, String> movedBy = new HashMap<>();
         reassignments.forEach(each -> unfinished(each).forEach(move -> movedBy.put(move.partition(), each.id())));
         SortedMap<TopicPartition, Partition> partitions = new TreeMap<>();
@@ -124,10 +133,14 @@ public record ClusterLayout(
             });
         }
         Map<Integer, Long> promised = new HashMap<>();
+        Map<Integer, Integer> assigned = metadata.replicasByBroker();
         reassignments.stream().flatMap(ClusterLayout::unfinished).forEach(move -> {
             Partition partition = partitions.get(move.partition());
             if (partition != null) {
                 move.adding().forEach(id -> promised.merge(id, CopyProgress.bytesLeft(partition, id), Long::sum));
+                move.adding().stream()
+                        .filter(id -> !partition.state().replicas().contains(id))
+                        .forEach(id -> assigned.merge(id, 1, Integer::sum));
             }
         });
         SortedMap<Integer, Broker> brokers = new TreeMap<>();
@@ -137,9 +150,18 @@ public record ClusterLayout(
                         reports.stream()
                                 .filter(report -> report.brokerId() == id)
                                 .findAny()
-                                .map(report -> broker(broker, report, promised.getOrDefault(id, 0L)))
+                                .map(report -> broker(
+                                        broker, report, promised.getOrDefault(id, 0L), assigned.getOrDefault(id, 0)))
                                 .orElseGet(() -> new Broker(id, broker.rack(), Availability.SILENT, 0, 0, false))));
         return new ClusterLayout(metadata.clusterId(), brokers, partitions);
+    }
+
+    private static Map<TopicPartition, Map<Integer, BrokerReplicas.Replica>> copies(List<BrokerReplicas> reports) {
+        Map<TopicPartition, Map<Integer, BrokerReplicas.Replica>> copies = new HashMap<>();
+        reports.forEach(report -> report.replicas()
+                .forEach(copy -> copies.computeIfAbsent(copy.partition(), name -> new TreeMap<>())
+                        .put(report.brokerId(), copy)));
+        return copies;
     }
 
     /** The moves of a reassignment that are neither done nor cancelled. */
@@ -150,7 +172,7 @@ public record ClusterLayout(
                 .map(ReassignmentStatus.Move::move);
     }
 
-    private static Broker broker(Metadata.Broker broker, BrokerReplicas report, long promisedBytes) {
+    private static Broker broker(Metadata.Broker broker, BrokerReplicas report, long promisedBytes, int assigned) {
         long total = report.directories().stream()
                 .mapToLong(BrokerReplicas.Directory::totalBytes)
                 .sum();
@@ -163,7 +185,8 @@ public record ClusterLayout(
                 broker.drained() ? Availability.DRAINED : Availability.READY,
                 total,
                 total - usable + promisedBytes,
-                report.directories().stream().anyMatch(BrokerReplicas.Directory::low));
+                report.directories().stream().anyMatch(BrokerReplicas.Directory::low),
+                broker.capacity().isKnown() ? broker.capacity().room(assigned) : Integer.MAX_VALUE);
     }
 
     /** The partition of a move, unless its topic was deleted since. */

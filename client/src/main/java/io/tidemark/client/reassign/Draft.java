@@ -61,7 +61,7 @@ final class Draft {
         final NavigableSet<Entry> replicas = new TreeSet<>(SMALLEST_FIRST);
         int leaders;
         long weight;
-        private long incomingBytes;
+        private Incoming incoming = Incoming.NOTHING;
 
         private Load(int broker) {
             this.broker = broker;
@@ -127,7 +127,7 @@ final class Draft {
     }
 
     boolean hasRoom(Entry entry, int broker) {
-        return rules.refusal(layout, broker, incomingBesides(entry, broker) + entry.sizeBytes)
+        return rules.refusal(layout, broker, incomingBesides(entry, broker).with(entry.sizeBytes))
                 .isEmpty();
     }
 
@@ -188,9 +188,9 @@ final class Draft {
         return rules.objection(layout, entry.partition, target, broker -> incomingBesides(entry, broker));
     }
 
-    private long incomingBesides(Entry entry, int broker) {
+    private Incoming incomingBesides(Entry entry, int broker) {
         boolean booked = entry.target.contains(broker) && !entry.origin.contains(broker);
-        return load(broker).incomingBytes - (booked ? entry.sizeBytes : 0);
+        return booked ? load(broker).incoming.without(entry.sizeBytes) : load(broker).incoming;
     }
 
     private void book(Entry entry) {
@@ -201,8 +201,11 @@ final class Draft {
     private void count(Entry entry, int sign) {
         load(entry.target.get(0)).leaders += sign;
         for (int broker : entry.target) {
-            load(broker).weight += sign * entry.weight;
-            load(broker).incomingBytes += entry.origin.contains(broker) ? 0 : sign * entry.sizeBytes;
+            Load load = load(broker);
+            load.weight += sign * entry.weight;
+            if (!entry.origin.contains(broker)) {
+                load.incoming = sign > 0 ? load.incoming.with(entry.sizeBytes) : load.incoming.without(entry.sizeBytes);
+            }
         }
     }
 }

@@ -4,13 +4,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntToLongFunction;
+import java.util.function.IntFunction;
 
 /**
  * The hard rules that every move keeps, whether the planner chose it or a person (OPERATIONS 1.3).
  *
  * <p>A disk's peak is what it holds now and all that it receives. What leaves it is not subtracted: an old copy goes only after its move and
  * {@code file.delete.delay.ms}, and any move may be blocked or cancelled while later ones go on. So the bound holds for every batch size and throttle.
+ * A broker's replicas are counted against its limit in the same way.
  *
  * @param diskLimitPercent how full a disk that receives a copy may get
  */
@@ -30,13 +31,13 @@ public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
     /**
      * Why the partition may not go to the target, if it may not.
      *
-     * @param incomingBytes what a broker receives by the moves of other partitions
+     * @param incoming what a broker receives by the moves of other partitions
      */
     Optional<String> objection(
             ClusterLayout layout,
             ClusterLayout.Partition partition,
             List<Integer> target,
-            IntToLongFunction incomingBytes) {
+            IntFunction<Incoming> incoming) {
         List<Integer> origin = partition.state().replicas();
         if (!partition.movedBy().isEmpty()) {
             return Optional.of("reassignment " + partition.movedBy() + " is moving it");
@@ -56,7 +57,7 @@ public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
 
             Optional<String> refusal = origin.contains(id) && layout.isLive(id)
                     ? Optional.empty()
-                    : refusal(layout, id, incomingBytes.applyAsLong(id) + partition.sizeBytes());
+                    : refusal(layout, id, incoming.apply(id).with(partition.sizeBytes()));
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -68,14 +69,19 @@ public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
         return Optional.empty();
     }
 
-    /** Why the broker cannot receive so many bytes, if it cannot. */
-    Optional<String> refusal(ClusterLayout layout, int id, long bytes) {
+    /** Why the broker cannot receive so much, if it cannot. */
+    Optional<String> refusal(ClusterLayout layout, int id, Incoming incoming) {
+        long bytes = incoming.bytes();
         ClusterLayout.Broker broker = layout.brokers().get(id);
         if (broker == null) {
             return Optional.of("broker " + id + " is down or unknown");
         }
         if (broker.diskLow()) {
             return Optional.of("broker " + id + " is below its floor of free disk space");
+        }
+        if (incoming.replicas() > broker.freeReplicas()) {
+            return Optional.of("broker " + id + " would pass its limit of replicas: it has room for "
+                    + broker.freeReplicas() + " more");
         }
         return switch (broker.availability()) {
             case DRAINED -> Optional.of("broker " + id + " is drained");

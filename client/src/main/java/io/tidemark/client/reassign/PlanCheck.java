@@ -23,7 +23,7 @@ public record PlanCheck(Plan remaining, List<Plan.Problem> conflicts, int alread
     public static PlanCheck of(Plan plan, ClusterLayout layout, PlacementRules rules) {
         List<Plan.Move> remaining = new ArrayList<>();
         List<Plan.Problem> conflicts = new ArrayList<>();
-        Map<Integer, Long> incoming = new HashMap<>();
+        Map<Integer, Incoming> incoming = new HashMap<>();
         int done = 0;
         int stale = 0;
         for (Plan.Move planned : plan.moves()) {
@@ -42,11 +42,14 @@ public record PlanCheck(Plan remaining, List<Plan.Problem> conflicts, int alread
                         "its replicas are " + now.state().replicas() + ", not " + move.from() + " as planned"));
             } else {
                 Optional<String> objection =
-                        rules.objection(layout, now, move.to(), id -> incoming.getOrDefault(id, 0L));
+                        rules.objection(layout, now, move.to(), id -> incoming.getOrDefault(id, Incoming.NOTHING));
                 objection.ifPresent(why -> conflicts.add(new Plan.Problem(move.partition(), why)));
                 if (objection.isEmpty()) {
                     remaining.add(new Plan.Move(now.moveTo(move.to()), now.sizeBytes(), planned.reason()));
-                    move.adding().forEach(id -> incoming.merge(id, now.sizeBytes(), Long::sum));
+                    move.adding()
+                            .forEach(id -> incoming.put(
+                                    id,
+                                    incoming.getOrDefault(id, Incoming.NOTHING).with(now.sizeBytes())));
                     stale += now.state().partitionEpoch() == move.partitionEpoch() ? 0 : 1;
                 }
             }

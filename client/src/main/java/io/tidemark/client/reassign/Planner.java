@@ -190,7 +190,7 @@ public final class Planner {
         draft.assign(entry, target, "repair racks");
     }
 
-    /** A new rack first, then room on the disk, then the least load. The rules may still object to the best. */
+    /** A new rack first, then room for the replica, then the least load. The rules may still object to the best. */
     private Optional<Integer> bestAddition(Draft draft, Entry entry, List<Integer> staying, Set<Integer> excluded) {
         Set<String> taken = new HashSet<>(Set.of(""));
         staying.forEach(broker -> taken.add(layout.rackOf(broker)));
@@ -236,7 +236,7 @@ public final class Planner {
     }
 
     private void requireReady(int broker) {
-        Optional<String> refusal = rules.refusal(layout, broker, 0);
+        Optional<String> refusal = rules.refusal(layout, broker, Incoming.NOTHING);
         require(refusal.isEmpty(), refusal.orElse(""));
     }
 

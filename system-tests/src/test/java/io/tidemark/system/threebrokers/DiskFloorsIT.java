@@ -69,10 +69,16 @@ class DiskFloorsIT extends CommandsIT {
         assertThat(run("reassign plan move elsewhere/0=2 -f " + root.resolve("plan.json"))
                         .toString())
                 .contains("broker 2 is below its floor");
+        patiently().until(() -> run("cluster health").out().contains("broker 2 is below its floor"));
+        assertThat(run("topic create everywhere -p 1 -r 3").err()).contains("broker 2 is below its floor");
 
         ok("topic trim led --to latest --yes");
         awaitLevel("OK");
         assertThat(produceAtBroker2("led")).isEqualTo(DirectCalls.DONE);
+        ok("cluster health --wait-healthy --timeout 60");
+        assertThat(brokers.metrics(2))
+                .contains("tidemark_replica_unopened 0.0")
+                .containsPattern("tidemark_capacity_used\\{resource=\"broker_replicas\"} [1-9]");
     }
 
     @Test
@@ -96,6 +102,7 @@ class DiskFloorsIT extends CommandsIT {
         write("followed", 0, 1);
         awaitOutput("partition list --under-replicated -o name", "");
         assertThat(produceAtBroker2("small")).isEqualTo(DirectCalls.DONE);
+        ok("cluster health --wait-healthy --timeout 60");
     }
 
     @Test
