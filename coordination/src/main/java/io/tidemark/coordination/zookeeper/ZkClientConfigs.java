@@ -17,7 +17,7 @@ public final class ZkClientConfigs {
                 && System.getProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY) == null) {
             config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         }
-        settings.clientProperties().forEach(config::setProperty);
+        settings.effectiveClientProperties().forEach(config::setProperty);
         return config;
     }
 }
