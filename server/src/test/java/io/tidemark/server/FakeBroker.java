@@ -165,7 +165,7 @@ public final class FakeBroker implements AutoCloseable {
                         clients),
                 new FetchService(
                         (request, answer) -> fetch.fetch(request, answer),
-                        (partition, which, epoch) -> new OffsetLookup.Found(12, 3),
+                        (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
                         (questions, isWanted, answer) -> answer.accept(questions.stream()
                                 .<OffsetLookup>map(question -> new OffsetLookup.Found(question.timestampMs() / 10, 3))
                                 .toList()),

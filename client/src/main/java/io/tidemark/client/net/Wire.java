@@ -15,8 +15,16 @@ public final class Wire {
     /** @param timeoutMs how long the broker may wait for replicas */
     public record ProduceCall(Acks acks, int timeoutMs, List<ProducePart> parts) {}
 
-    /** @param batches read by the transport after the call returns: must not change any more */
-    public record ProducePart(TopicPartition partition, int leaderEpoch, ByteBuffer batches) {}
+    /**
+     * @param batches read by the transport after the call returns: must not change any more
+     * @param topicId empty to go by name alone
+     */
+    public record ProducePart(TopicPartition partition, int leaderEpoch, ByteBuffer batches, String topicId) {
+        /** By name alone. */
+        public ProducePart(TopicPartition partition, int leaderEpoch, ByteBuffer batches) {
+            this(partition, leaderEpoch, batches, "");
+        }
+    }
 
     /** @param leader better known leader, or -1 */
     public record ProduceResult(
@@ -25,9 +33,23 @@ public final class Wire {
     /** @param minBytes sum over all partitions */
     public record FetchCall(int maxWaitMs, int minBytes, int maxBytes, List<FetchPart> parts) {}
 
-    /** @param lastFetchedEpoch epoch of the last record that the client has, or -1 */
+    /**
+     * @param lastFetchedEpoch epoch of the last record that the client has, or -1
+     * @param topicId empty to go by name alone
+     */
     public record FetchPart(
-            TopicPartition partition, int leaderEpoch, long fetchOffset, int lastFetchedEpoch, int maxBytes) {}
+            TopicPartition partition,
+            int leaderEpoch,
+            long fetchOffset,
+            int lastFetchedEpoch,
+            int maxBytes,
+            String topicId) {
+        /** By name alone. */
+        public FetchPart(
+                TopicPartition partition, int leaderEpoch, long fetchOffset, int lastFetchedEpoch, int maxBytes) {
+            this(partition, leaderEpoch, fetchOffset, lastFetchedEpoch, maxBytes, "");
+        }
+    }
 
     /** @param divergingEnd where the log was truncated below what the client has read, if it was */
     public record FetchResult(
@@ -66,8 +88,17 @@ public final class Wire {
         }
     }
 
-    /** A question for the offset of a place in a log. */
-    public record OffsetQuery(TopicPartition partition, int leaderEpoch, LogPosition position) {}
+    /**
+     * A question for the offset of a place in a log.
+     *
+     * @param topicId empty to go by name alone
+     */
+    public record OffsetQuery(TopicPartition partition, int leaderEpoch, LogPosition position, String topicId) {
+        /** By name alone. */
+        public OffsetQuery(TopicPartition partition, int leaderEpoch, LogPosition position) {
+            this(partition, leaderEpoch, position, "");
+        }
+    }
 
     /** Its offset. */
     public record OffsetResult(TopicPartition partition, ErrorCode error, String message, long offset) {}

@@ -42,6 +42,7 @@ final class WireMapper {
         for (Wire.ProducePart part : call.parts()) {
             request.addPartitions(PartitionProduce.newBuilder()
                     .setTopic(part.partition().topic())
+                    .setTopicId(part.topicId())
                     .setPartition(part.partition().partition())
                     .setLeaderEpoch(part.leaderEpoch())
                     .setBatches(UnsafeByteOperations.unsafeWrap(part.batches())));
@@ -69,6 +70,7 @@ final class WireMapper {
         for (Wire.FetchPart part : call.parts()) {
             request.addPartitions(FetchPartition.newBuilder()
                     .setTopic(part.partition().topic())
+                    .setTopicId(part.topicId())
                     .setPartition(part.partition().partition())
                     .setCurrentLeaderEpoch(part.leaderEpoch())
                     .setFetchOffset(part.fetchOffset())
@@ -95,6 +97,7 @@ final class WireMapper {
     static ListOffsetsPartition offsets(Wire.OffsetQuery query) {
         ListOffsetsPartition.Builder part = ListOffsetsPartition.newBuilder()
                 .setTopic(query.partition().topic())
+                .setTopicId(query.topicId())
                 .setPartition(query.partition().partition())
                 .setCurrentLeaderEpoch(query.leaderEpoch());
         return switch (query.position().kind()) {

@@ -10,6 +10,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.LiveBrokers;
 import io.tidemark.replication.LocalReplicas;
+import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.RecordDeletion;
 import io.tidemark.runtime.Cancellable;
@@ -109,6 +110,10 @@ public final class DeleteRecordsHandler {
             Optional<Partition> found = replicas.partition(request.partition());
             if (found.isEmpty()) {
                 refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "this broker has no such partition");
+                return;
+            }
+            if (TopicIdCheck.fails(request.topicId(), found.get())) {
+                refuse(ErrorCode.INCONSISTENT_TOPIC_ID, TopicIdCheck.MISMATCH);
                 return;
             }
             try {

@@ -2,6 +2,7 @@ package io.tidemark.replication.fetch;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -20,9 +21,25 @@ public final class ConsumerFetch {
     /**
      * @param currentLeaderEpoch that the client knows, or -1
      * @param lastFetchedEpoch epoch of the client's last record, or -1
+     * @param topicId null to go by name alone
      */
     public record Entry(
-            TopicPartition partition, int currentLeaderEpoch, long fetchOffset, int lastFetchedEpoch, int maxBytes) {}
+            TopicPartition partition,
+            int currentLeaderEpoch,
+            long fetchOffset,
+            int lastFetchedEpoch,
+            int maxBytes,
+            @Nullable TopicId topicId) {
+        /** By name alone. */
+        public Entry(
+                TopicPartition partition,
+                int currentLeaderEpoch,
+                long fetchOffset,
+                int lastFetchedEpoch,
+                int maxBytes) {
+            this(partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, maxBytes, null);
+        }
+    }
 
     /**
      * @param batches whole batches below the high watermark

@@ -7,6 +7,7 @@ import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.LocalReplicas;
+import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.ConsumerRead;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
@@ -119,6 +120,9 @@ final class ConsumerFetches {
                 pass.mustTell = true;
                 pass.results[at] = refused(
                         entry, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "this broker has no such partition", -1, -1, -1);
+            } else if (TopicIdCheck.fails(entry.topicId(), partition.get())) {
+                pass.mustTell = true;
+                pass.results[at] = refused(entry, ErrorCode.INCONSISTENT_TOPIC_ID, TopicIdCheck.MISMATCH, -1, -1, -1);
             } else {
                 pass.results[at] = read(pass, entry, partition.get());
             }

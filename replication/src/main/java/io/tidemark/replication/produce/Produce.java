@@ -2,9 +2,11 @@ package io.tidemark.replication.produce;
 
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A produce and its result, as values. */
 public final class Produce {
@@ -19,8 +21,18 @@ public final class Produce {
     /**
      * @param leaderEpoch that the client knows, or -1
      * @param batches position to limit; writable, and the broker's from now on
+     * @param topicId null to go by name alone
      */
-    public record Part(TopicPartition partition, int leaderEpoch, ByteBuffer batches) {}
+    public record Part(
+            TopicPartition partition,
+            int leaderEpoch,
+            ByteBuffer batches,
+            @Nullable TopicId topicId) {
+        /** By name alone. */
+        public Part(TopicPartition partition, int leaderEpoch, ByteBuffer batches) {
+            this(partition, leaderEpoch, batches, null);
+        }
+    }
 
     /**
      * @param message for people; empty on success

@@ -12,6 +12,7 @@ import io.tidemark.record.BatchValidation;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.ProducedLimits;
 import io.tidemark.replication.LocalReplicas;
+import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.LeaderAppend;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
@@ -131,6 +132,9 @@ public final class ProduceHandler {
         Optional<Partition> found = replicas.partition(part.partition());
         if (found.isEmpty()) {
             return refused(part, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "this broker has no such partition");
+        }
+        if (TopicIdCheck.fails(part.topicId(), found.get())) {
+            return refused(part, ErrorCode.INCONSISTENT_TOPIC_ID, TopicIdCheck.MISMATCH);
         }
         if (leadsOnLowDisk(found.get())) {
             return refused(part, ErrorCode.DISK_LOW, "the leader's disk is below its floor of free space");

@@ -20,6 +20,9 @@ final class DeleteRecordsMapper {
                 || request.getPartition().getPartition() < 0) {
             return "a topic's name and a partition from 0 are needed";
         }
+        if (!TopicIdField.isValid(request.getTopicId())) {
+            return TopicIdField.MALFORMED;
+        }
         return request.getBeforeOffset() < RecordDeletion.TO_HIGH_WATERMARK
                 ? "before_offset is an offset, or -1 for the high watermark, not " + request.getBeforeOffset()
                 : "";
@@ -33,7 +36,8 @@ final class DeleteRecordsMapper {
     /** @param wait for replicas to follow */
     static DeleteRecords.Request fromWire(DeleteRecordsRequest request, Duration wait) {
         long waitMs = Math.max(0, Math.min(Integer.MAX_VALUE, wait.toMillis()));
-        return new DeleteRecords.Request(partition(request), request.getBeforeOffset(), (int) waitMs);
+        return new DeleteRecords.Request(
+                partition(request), request.getBeforeOffset(), (int) waitMs, TopicIdField.parse(request.getTopicId()));
     }
 
     static DeleteRecordsResponse toWire(DeleteRecords.Result result) {

@@ -50,6 +50,8 @@ final class FetchMapper {
             } else if (part.getCurrentLeaderEpoch() < ProduceMapper.ANY_EPOCH
                     || part.getLastFetchedEpoch() < ProduceMapper.ANY_EPOCH) {
                 order.refused(refusal(part, "epochs must not be below -1"));
+            } else if (!TopicIdField.isValid(part.getTopicId())) {
+                order.refused(refusal(part, TopicIdField.MALFORMED));
             } else {
                 order.accepted();
                 entries.add(entry(part));
@@ -90,7 +92,8 @@ final class FetchMapper {
                 part.getCurrentLeaderEpoch(),
                 part.getFetchOffset(),
                 part.getLastFetchedEpoch(),
-                Math.min(answerMaxBytes, part.getMaxBytes()));
+                Math.min(answerMaxBytes, part.getMaxBytes()),
+                TopicIdField.parse(part.getTopicId()));
     }
 
     private static FetchPartitionResult refusal(FetchPartition part, String message) {

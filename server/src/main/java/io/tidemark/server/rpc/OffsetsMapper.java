@@ -1,7 +1,9 @@
 package io.tidemark.server.rpc;
 
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.wire.v1.ListOffsetsPartition;
 import io.tidemark.wire.v1.ListOffsetsRequest;
@@ -63,11 +65,16 @@ final class OffsetsMapper {
         if (part.getCurrentLeaderEpoch() < ProduceMapper.ANY_EPOCH) {
             return refused(result, "current_leader_epoch must not be below -1");
         }
+        if (!TopicIdField.isValid(part.getTopicId())) {
+            return refused(result, TopicIdField.MALFORMED);
+        }
+        TopicId topicId = TopicIdField.parse(part.getTopicId());
         TopicPartition partition = new TopicPartition(part.getTopic(), part.getPartition());
         int epoch = part.getCurrentLeaderEpoch();
         return switch (part.getPosition()) {
-            case POSITION_EARLIEST -> found(result, offsets.lookup(partition, OffsetLookup.Which.EARLIEST, epoch));
-            case POSITION_LATEST -> found(result, offsets.lookup(partition, OffsetLookup.Which.LATEST, epoch));
+            case POSITION_EARLIEST ->
+                found(result, offsets.lookup(partition, topicId, OffsetLookup.Which.EARLIEST, epoch));
+            case POSITION_LATEST -> found(result, offsets.lookup(partition, topicId, OffsetLookup.Which.LATEST, epoch));
             case POSITION_TIMESTAMP -> ask(result, partition, part);
             case POSITION_UNSPECIFIED, UNRECOGNIZED ->
                 refused(result, "position must be EARLIEST, LATEST or TIMESTAMP");
@@ -80,7 +87,8 @@ final class OffsetsMapper {
             return refused(result, "timestamp_ms is milliseconds since 1970, not " + part.getTimestampMs());
         }
         questionAt.add(response.getResultsCount());
-        questions.add(new TimeOffsetsPort.Question(partition, part.getTimestampMs(), part.getCurrentLeaderEpoch()));
+        questions.add(new TimeOffsetsPort.Question(
+                partition, part.getTimestampMs(), part.getCurrentLeaderEpoch(), TopicIdField.parse(part.getTopicId())));
         return result.build();
     }
 
@@ -109,6 +117,7 @@ final class OffsetsMapper {
             case THROTTLED -> "too many searches by time are under way; try again";
             case REQUEST_TIMED_OUT -> "the search by time took too long";
             case CORRUPT_MESSAGE -> "the search by time met a damaged batch";
+            case INCONSISTENT_TOPIC_ID -> TopicIdCheck.MISMATCH;
             default -> "";
         };
     }

@@ -49,12 +49,15 @@ final class ProduceMapper {
                 order.refused(refusal(part, ErrorCode.INVALID_REQUEST, "leader_epoch must not be below -1"));
             } else if (wire.getTimeoutMs() < 0) {
                 order.refused(refusal(part, ErrorCode.INVALID_REQUEST, "timeout_ms must not be negative"));
+            } else if (!TopicIdField.isValid(part.getTopicId())) {
+                order.refused(refusal(part, ErrorCode.INVALID_REQUEST, TopicIdField.MALFORMED));
             } else {
                 order.accepted();
                 parts.add(new Produce.Part(
                         new TopicPartition(part.getTopic(), part.getPartition()),
                         part.getLeaderEpoch(),
-                        Bytes.writable(part.getBatches())));
+                        Bytes.writable(part.getBatches()),
+                        TopicIdField.parse(part.getTopicId())));
             }
         }
         int timeoutMs = Math.min(MAX_TIMEOUT_MS, wire.getTimeoutMs());

@@ -1,10 +1,12 @@
 package io.tidemark.server.rpc;
 
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.OffsetLookup;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Where partitions reach a time, as this broker knows. Thread-safe; never blocks the caller. */
 @FunctionalInterface
@@ -13,8 +15,13 @@ public interface TimeOffsetsPort {
      * A question for the first committed record at or after a time.
      *
      * @param clientLeaderEpoch that the client knows, or -1
+     * @param topicId null to go by name alone
      */
-    record Question(TopicPartition partition, long timestampMs, int clientLeaderEpoch) {}
+    record Question(
+            TopicPartition partition,
+            long timestampMs,
+            int clientLeaderEpoch,
+            @Nullable TopicId topicId) {}
 
     /**
      * @param questions at least one

@@ -4,6 +4,7 @@ import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.replication.LocalReplicas;
+import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.runtime.Clock;
 import java.time.Duration;
@@ -139,8 +140,10 @@ public final class TimeSearches implements TimeOffsetsPort, AutoCloseable {
         private OffsetLookup lookup(Question question) {
             try {
                 return replicas.partition(question.partition())
-                        .map(partition -> partition.lookupTime(
-                                question.timestampMs(), question.clientLeaderEpoch(), this::goesOn))
+                        .map(partition -> TopicIdCheck.fails(question.topicId(), partition)
+                                ? refused(ErrorCode.INCONSISTENT_TOPIC_ID)
+                                : partition.lookupTime(
+                                        question.timestampMs(), question.clientLeaderEpoch(), this::goesOn))
                         .orElseGet(() -> refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
             } catch (KafkaStorageException e) {
                 replicas.storageFailures().onStorageFailure(e);

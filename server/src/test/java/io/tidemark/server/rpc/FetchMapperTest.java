@@ -124,7 +124,7 @@ final class FetchMapperTest {
     @Test
     void shouldAnswerQuestionsForOffsets() {
         // given
-        OffsetsPort offsets = (partition, which, epoch) -> {
+        OffsetsPort offsets = (partition, topicId, which, epoch) -> {
             if (partition.partition() == 9) {
                 return new OffsetLookup.Refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, 2, 8);
             }
@@ -159,8 +159,8 @@ final class FetchMapperTest {
         assertThat(ErrorCodes.fromWire(response.getResults(4).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(mapper.questions())
                 .containsExactly(
-                        new TimeOffsetsPort.Question(new TopicPartition("a", 0), 1_234, 7),
-                        new TimeOffsetsPort.Question(new TopicPartition("a", 2), 0, 7));
+                        new TimeOffsetsPort.Question(new TopicPartition("a", 0), 1_234, 7, null),
+                        new TimeOffsetsPort.Question(new TopicPartition("a", 2), 0, 7, null));
         assertThat(response.getResults(5).getOffset()).isEqualTo(31);
         assertThat(ErrorCodes.fromWire(response.getResults(6).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCodes.fromWire(response.getResults(7).getError())).isEqualTo(ErrorCode.THROTTLED);

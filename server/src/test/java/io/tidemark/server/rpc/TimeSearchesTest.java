@@ -40,7 +40,7 @@ final class TimeSearchesTest {
     private static List<Question> questions(String topic, int count) {
         List<Question> questions = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            questions.add(new Question(new TopicPartition(topic, i), 5, -1));
+            questions.add(new Question(new TopicPartition(topic, i), 5, -1, null));
         }
         return questions;
     }

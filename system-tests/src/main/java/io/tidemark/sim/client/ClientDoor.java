@@ -11,11 +11,13 @@ import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.LocalReplicas;
+import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.replication.produce.Produce;
@@ -59,7 +61,8 @@ final class ClientDoor {
 
     void produce(Wire.ProduceCall call, Consumer<@Nullable List<Wire.ProduceResult>> answer) {
         List<Produce.Part> parts = call.parts().stream()
-                .map(part -> new Produce.Part(part.partition(), part.leaderEpoch(), copy(part.batches())))
+                .map(part -> new Produce.Part(
+                        part.partition(), part.leaderEpoch(), copy(part.batches()), topicId(part.topicId())))
                 .toList();
         var unused = host.running()
                 .replication()
@@ -115,7 +118,8 @@ final class ClientDoor {
                         part.leaderEpoch(),
                         part.fetchOffset(),
                         part.lastFetchedEpoch(),
-                        part.maxBytes()))
+                        part.maxBytes(),
+                        topicId(part.topicId())))
                 .toList();
         var unused = host.running()
                 .replication()
@@ -138,6 +142,10 @@ final class ClientDoor {
                 diverging == null ? null : diverging.endOffset(),
                 result.leader(),
                 result.leaderEpoch());
+    }
+
+    private static @Nullable TopicId topicId(String field) {
+        return field.isEmpty() ? null : TopicId.parse(field);
     }
 
     private static ByteBuffer copy(ByteBuffer batches) {
@@ -169,13 +177,15 @@ final class ClientDoor {
 
     private static OffsetLookup lookup(LocalReplicas replicas, Wire.OffsetQuery query) {
         OffsetsPort ends = OffsetsPort.of(replicas);
+        TopicId topicId = topicId(query.topicId());
         return switch (query.position().kind()) {
-            case EARLIEST -> ends.lookup(query.partition(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
-            case LATEST -> ends.lookup(query.partition(), OffsetLookup.Which.LATEST, query.leaderEpoch());
+            case EARLIEST -> ends.lookup(query.partition(), topicId, OffsetLookup.Which.EARLIEST, query.leaderEpoch());
+            case LATEST -> ends.lookup(query.partition(), topicId, OffsetLookup.Which.LATEST, query.leaderEpoch());
             case TIME ->
                 replicas.partition(query.partition())
-                        .map(partition ->
-                                partition.lookupTime(query.position().timestampMs(), query.leaderEpoch(), () -> true))
+                        .map(partition -> TopicIdCheck.fails(topicId, partition)
+                                ? new OffsetLookup.Refused(ErrorCode.INCONSISTENT_TOPIC_ID, -1, -1)
+                                : partition.lookupTime(query.position().timestampMs(), query.leaderEpoch(), () -> true))
                         .orElseGet(() -> new OffsetLookup.Refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, -1, -1));
         };
     }
