@@ -91,7 +91,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     @Option(
             names = {"-p", "--partition"},
             paramLabel = "P",
-            description = "read only this partition; default: all")
+            description = "read only this partition; default: all, also those that are added meanwhile")
     private @Nullable Integer partition;
 
     @Option(
@@ -120,11 +120,11 @@ public final class ConsumeCommand implements Callable<Integer> {
         if (limit < 0) {
             throw new CommandFailure(ExitCode.USAGE, "-n is a number of records, not " + limit);
         }
-        List<TopicPartition> partitions = partitions();
+        Metadata.Topic found = findTopic();
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls());
                 OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
             ConsumeRun.Printer line = choice == Choice.table ? printer::write : RecordJson::write;
-            ConsumeRun run = new ConsumeRun(limit, begin(consumer, start, partitions), line);
+            ConsumeRun run = new ConsumeRun(limit, begin(consumer, start, found), line);
             consume(consumer, run, out);
         } catch (IOException e) {
             if (!READER_IS_GONE.equals(e.getMessage())) {
@@ -136,10 +136,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
 
     private SortedMap<TopicPartition, ConsumeRun.Range> begin(
-            Consumer consumer, StartOffset start, List<TopicPartition> partitions) {
-        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+            Consumer consumer, StartOffset start, Metadata.Topic found) {
+        SortedMap<Integer, Long> offsets = new TreeMap<>();
         SortedMap<TopicPartition, ConsumeRun.Range> ranges = new TreeMap<>();
-        for (TopicPartition each : partitions) {
+        for (TopicPartition each : partitions(found)) {
             LogPosition asked = start.position();
             long first = asked == null ? start.offset() : consumer.endOf(each, asked, cluster.timeout());
             long last = exitAtEnd ? consumer.endOf(each, LogPosition.LATEST, cluster.timeout()) : Long.MAX_VALUE;
@@ -149,10 +149,14 @@ public final class ConsumeCommand implements Callable<Integer> {
                 throw new OffsetOutOfRangeException(
                         each, first, consumer.endOf(each, LogPosition.EARLIEST, cluster.timeout()), last);
             }
-            offsets.put(each, first);
+            offsets.put(each.partition(), first);
             ranges.put(each, range);
         }
-        consumer.assign(offsets);
+        if (partition == null && !exitAtEnd) {
+            consumer.assignAll(topic, found.topicId(), offsets);
+        } else {
+            consumer.assign(topic, found.topicId(), offsets);
+        }
         return ranges;
     }
 
@@ -192,13 +196,18 @@ public final class ConsumeCommand implements Callable<Integer> {
         return Terminals.current().output() ? Progress.Mode.NONE : mode;
     }
 
-    private List<TopicPartition> partitions() {
+    private Metadata.Topic findTopic() {
         String what = "cannot read topic " + topic;
         Metadata.Topic found = new TopicLookup(cluster, what).find(topic);
         Integer wanted = partition;
         if (wanted != null && !found.partitions().containsKey(wanted)) {
             throw TopicLookup.noPartition(what, found, wanted);
         }
+        return found;
+    }
+
+    private List<TopicPartition> partitions(Metadata.Topic found) {
+        Integer wanted = partition;
         return found.partitions().keySet().stream()
                 .filter(number -> wanted == null || wanted.equals(number))
                 .map(number -> new TopicPartition(topic, number))

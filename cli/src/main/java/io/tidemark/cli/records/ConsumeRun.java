@@ -45,6 +45,7 @@ final class ConsumeRun {
     private final Printer printer;
     private final SortedMap<TopicPartition, Range> left = new TreeMap<>();
     private final long total;
+    private final boolean endless;
     private final AtomicLong printed = new AtomicLong();
     private final AtomicLong passed = new AtomicLong();
 
@@ -57,6 +58,7 @@ final class ConsumeRun {
                 left.put(partition, range);
             }
         });
+        this.endless = !ranges.isEmpty() && ranges.values().stream().allMatch(Range::isOpen);
         boolean open = left.values().stream().anyMatch(Range::isOpen);
         this.total = open
                 ? 0
@@ -73,6 +75,10 @@ final class ConsumeRun {
     void print(List<ConsumerRecord> records, OutputStream out) throws IOException {
         for (ConsumerRecord record : records) {
             Range range = left.get(record.partition());
+            if (range == null && endless) {
+                // The partition was added to the topic after the start.
+                range = new Range(record.offset(), Long.MAX_VALUE);
+            }
             if (range == null || isDone()) {
                 continue;
             }

@@ -132,4 +132,14 @@ final class ConsumeRunTest {
         assertThat(run.sample().total()).isZero();
         assertThat(run.isDone()).isFalse();
     }
+
+    @Test
+    void shouldPrintAPartitionThatWasAddedLater() throws IOException {
+        ConsumeRun.Range endless = new ConsumeRun.Range(7, Long.MAX_VALUE);
+        ConsumeRun run = run(0, ranges(endless, endless));
+
+        run.print(records(new TopicPartition("orders", 2), 0, 1), out);
+
+        assertThat(out.toString(UTF_8)).isEqualTo("2:0 2:1 ");
+    }
 }

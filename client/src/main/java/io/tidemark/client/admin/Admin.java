@@ -48,6 +48,7 @@ public final class Admin implements AutoCloseable {
     private static final Duration METADATA_MAX_AGE = Duration.ofMinutes(5);
 
     private final ClusterClient cluster;
+    private final KnownBrokers brokers;
     private final Duration timeout;
 
     private final Runnable releaseRuntime;
@@ -67,6 +68,8 @@ public final class Admin implements AutoCloseable {
                 new ClusterClient.Settings(settings.bootstrap(), METADATA_MAX_AGE, RetryRules.DEFAULT),
                 runtime,
                 transport);
+        this.brokers = new KnownBrokers(cluster, settings.bootstrap());
+        runtime.loop().execute(brokers::start);
     }
 
     /** The cluster with all its topics. */
@@ -162,7 +165,8 @@ public final class Admin implements AutoCloseable {
         }
         var unused = cluster.at(leader.client())
                 .listOffsets(
-                        List.of(new Wire.OffsetQuery(partition, state.leaderEpoch(), position)),
+                        List.of(new Wire.OffsetQuery(
+                                partition, state.leaderEpoch(), position, metadata.topicId(partition.topic()))),
                         reply -> answer.accept(offset(reply)));
     }
 
@@ -184,6 +188,19 @@ public final class Admin implements AutoCloseable {
      */
     public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset) {
         return send(Kind.CHANGE_AT_LEADER, AdminRequests.deleteRecords(partition, beforeOffset));
+    }
+
+    /** The same, but another topic of that name is left alone: the call fails with INCONSISTENT_TOPIC_ID. */
+    public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset, String topicId) {
+        // Older brokers ignore the id in the request.
+        return describeTopic(partition.topic()).thenCompose(metadata -> {
+            String current = metadata.topicId(partition.topic());
+            return current.isEmpty() || topicId.isEmpty() || current.equals(topicId)
+                    ? send(Kind.CHANGE_AT_LEADER, AdminRequests.deleteRecords(partition, beforeOffset, topicId))
+                    : CompletableFuture.failedFuture(new TidemarkException(
+                            ErrorCode.INCONSISTENT_TOPIC_ID,
+                            "topic " + partition.topic() + " was deleted and created again"));
+        });
     }
 
     /** What the broker at one address holds: asked once, and nobody else is in its place. */
@@ -304,6 +321,7 @@ public final class Admin implements AutoCloseable {
     public void close() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         cluster.loop().execute(() -> {
+            brokers.close();
             cluster.close();
             done.complete(null);
         });
@@ -387,7 +405,7 @@ public final class Admin implements AutoCloseable {
 
     private <T> void attempt(Attempt<T> each, int number) {
         Consumer<Reply<T>> answer = reply -> cluster.loop().execute(() -> onReply(each, number, reply));
-        List<Endpoint> addresses = cluster.inTurn();
+        List<Endpoint> addresses = brokers.forAttempt(number);
         if (addresses.size() == 1) {
             each.call().accept(cluster.at(addresses.get(0)), answer);
             return;

@@ -4,6 +4,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.ClusterClient;
+import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.RetryRules;
 import io.tidemark.client.net.Wire.LogPosition;
@@ -12,6 +13,7 @@ import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads committed records of assigned partitions, in offset order per partition. One thread polls at a time; the next
  * fetch is under way while the last one is read. Memory is bounded by one answer per leader.
+ *
+ * <p>A position belongs to one topic, not to its name. If that topic is deleted, {@link #poll} throws {@link
+ * TopicDeletedException}, and nothing of a new topic of the same name is read until the application seeks.
  */
 public final class Consumer implements AutoCloseable {
     private static final Duration METADATA_MAX_AGE = Duration.ofSeconds(30);
@@ -35,6 +40,13 @@ public final class Consumer implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition arrived = lock.newCondition();
     private final FetchBuffer buffer = new FetchBuffer();
+    /** Ids of the topics of which all partitions are read, by name; empty while not known. */
+    private final SortedMap<String, String> followed = new TreeMap<>();
+    /** The last deletion that a poll has thrown, by topic. */
+    private final SortedMap<String, TopicDeletedException> reported = new TreeMap<>();
+    /** Used on the loop alone. */
+    private boolean watching;
+
     private @Nullable RuntimeException failure;
     private boolean isFailureUntold;
     private boolean closed;
@@ -53,8 +65,7 @@ public final class Consumer implements AutoCloseable {
                 runtime,
                 transport);
         this.fetcher = new Fetcher(
-                new Fetcher.Settings(
-                        config.onOutOfRange(), config.fetchMaxWait(), config.request(), Fetcher.Patience.ENDLESS),
+                new Fetcher.Settings(config.onOutOfRange(), config.fetchMaxWait(), config.request(), Fetcher.ENDLESS),
                 cluster,
                 new SharedState());
         this.offsets = new OffsetFinder(cluster);
@@ -65,8 +76,9 @@ public final class Consumer implements AutoCloseable {
     public void assign(SortedMap<TopicPartition, Long> offsets) {
         lock.lock();
         try {
-            buffer.retain(List.copyOf(offsets.keySet()));
-            offsets.forEach(buffer::seek);
+            followed.clear();
+            buffer.retain(partition -> offsets.containsKey(partition));
+            offsets.forEach(this::move);
             failure = null;
         } finally {
             lock.unlock();
@@ -74,11 +86,85 @@ public final class Consumer implements AutoCloseable {
         cluster.loop().execute(fetcher::pump);
     }
 
+    /**
+     * Reads these partitions of one topic, and no others of it, from these offsets on. Other topics stay assigned.
+     *
+     * @param topicId that the offsets belong to, as {@link #topicId} or metadata gave it; empty for the topic that has the name now
+     */
+    public void assign(String topic, String topicId, SortedMap<Integer, Long> offsets) {
+        lock.lock();
+        try {
+            replace(topic, topicId, offsets);
+            followed.remove(topic);
+        } finally {
+            lock.unlock();
+        }
+        cluster.loop().execute(fetcher::pump);
+    }
+
+    /**
+     * As {@link #assign(String, String, SortedMap)}, and reads every other partition of the topic from its beginning. That includes
+     * partitions that are added later, which are noticed within a few seconds.
+     */
+    public void assignAll(String topic, String topicId, SortedMap<Integer, Long> offsets) {
+        lock.lock();
+        try {
+            replace(topic, topicId, offsets);
+            followed.put(topic, topicId);
+        } finally {
+            lock.unlock();
+        }
+        cluster.loop().execute(() -> {
+            if (!watching) {
+                watching = true;
+                cluster.watch(this::addPartitions);
+            }
+            cluster.track(topic);
+            addPartitions();
+        });
+    }
+
+    private void replace(String topic, String topicId, SortedMap<Integer, Long> offsets) {
+        buffer.retain(partition -> !partition.topic().equals(topic));
+        offsets.forEach((number, offset) -> buffer.seek(new TopicPartition(topic, number), offset, topicId));
+        failure = null;
+    }
+
+    private void addPartitions() {
+        Metadata metadata = cluster.metadata();
+        lock.lock();
+        try {
+            followed.replaceAll((topic, topicId) -> topicId.isEmpty() ? metadata.topicId(topic) : topicId);
+            followed.forEach((topic, topicId) -> {
+                Metadata.Topic known = metadata.topics().get(topic);
+                if (known != null && known.topicId().equals(topicId)) {
+                    known.partitions()
+                            .keySet()
+                            .forEach(number -> buffer.addFromStart(new TopicPartition(topic, number), topicId));
+                }
+            });
+        } finally {
+            lock.unlock();
+        }
+        fetcher.pump();
+    }
+
+    /** An offset counts for a new topic of the same name only if the application has heard of the deletion. */
+    private void move(TopicPartition partition, long offset) {
+        TopicDeletedException deletion = reported.get(partition.topic());
+        if (deletion != null && deletion.topicId().equals(buffer.topicId(partition))) {
+            buffer.seek(partition, offset, deletion.newTopicId());
+            followed.replace(partition.topic(), deletion.topicId(), deletion.newTopicId());
+        } else {
+            buffer.seek(partition, offset);
+        }
+    }
+
     /** Reads an assigned partition from {@code offset} on; clears a failure of the last poll. */
     public void seek(TopicPartition partition, long offset) {
         lock.lock();
         try {
-            buffer.seek(partition, offset);
+            move(partition, offset);
             failure = null;
         } finally {
             lock.unlock();
@@ -91,6 +177,7 @@ public final class Consumer implements AutoCloseable {
      * A partition's failure is thrown by the next poll, and until a seek by each one that has no records of others to give.
      *
      * @throws LogTruncatedException if records that were read are gone
+     * @throws TopicDeletedException if the topic of a position was deleted
      * @throws TidemarkException if a position cannot be read and the configuration says to fail
      */
     public List<ConsumerRecord> poll(Duration timeout) {
@@ -108,6 +195,9 @@ public final class Consumer implements AutoCloseable {
             // Not only when nothing is buffered: busy partitions would hide for good that another stands still.
             if (broken != null && (isFailureUntold || buffer.isEmpty())) {
                 isFailureUntold = false;
+                if (broken instanceof TopicDeletedException deletion) {
+                    reported.put(deletion.topic(), deletion);
+                }
                 throw broken;
             }
             records = buffer.poll(MAX_POLL_RECORDS);
@@ -134,11 +224,21 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
+    /** The id of the topic that {@link #position} belongs to, to be stored with it; empty until a broker has named one. */
+    public String topicId(TopicPartition partition) {
+        lock.lock();
+        try {
+            return buffer.topicId(partition);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** The offset of a place in a partition's log: LATEST is the high watermark. */
     public long endOf(TopicPartition partition, LogPosition position, Duration timeout) {
         CompletableFuture<Long> future = new CompletableFuture<>();
         cluster.loop()
-                .execute(() -> offsets.find(partition, position, timeout, reply -> {
+                .execute(() -> offsets.find(partition, "", position, timeout, reply -> {
                     if (reply instanceof Reply.Failure<Long> told) {
                         future.completeExceptionally(told.exception());
                     } else {
@@ -187,6 +287,7 @@ public final class Consumer implements AutoCloseable {
         public SortedMap<TopicPartition, FetchBuffer.Position> wanted() {
             lock.lock();
             try {
+                buffer.bind(cluster.metadata()::topicId);
                 return buffer.wanted();
             } finally {
                 lock.unlock();

@@ -13,6 +13,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Pure; whoever shares it guards it.
  *
  * <p>A partition has two positions: where the application reads, and where the next fetch begins, which is behind what is
- * buffered. A seek sets both, and voids answers under way.
+ * buffered. A seek sets both, and voids answers under way. Both belong to one topic id, which a seek keeps unless it names another.
  */
 final class FetchBuffer {
     private static final long NO_END = Long.MAX_VALUE;
@@ -39,6 +41,8 @@ final class FetchBuffer {
         private long version;
         private long lastTurn;
         private boolean buffered;
+        private String topicId = "";
+        private boolean fromStart;
 
         /** Without an end the largest offset there is is asked for too, and refused by the leader. */
         private boolean isBeforeEnd(long offset) {
@@ -77,8 +81,10 @@ final class FetchBuffer {
      * @param version tells whether a seek came between
      * @param lastTurn when it last had records: whoever waits longest is asked for first, or one busy partition would use up
      *     every answer
+     * @param topicId that the offset belongs to; empty while it is not known
+     * @param fromStart the offset stands for the log start, wherever that is
      */
-    record Position(long fetchOffset, int lastEpoch, long version, long lastTurn) {}
+    record Position(long fetchOffset, int lastEpoch, long version, long lastTurn, String topicId, boolean fromStart) {}
 
     /** What a leader answered for one partition. */
     record Fetched(ByteBuffer batches, long highWatermark) {}
@@ -92,11 +98,45 @@ final class FetchBuffer {
 
     /** Reads from {@code offset} on; what was buffered of the partition is dropped. */
     void seek(TopicPartition partition, long offset) {
+        seek(partition, offset, topicId(partition));
+    }
+
+    /** @param topicId that the offset belongs to; empty until {@link #bind} knows one */
+    void seek(TopicPartition partition, long offset, String topicId) {
+        assigned.put(partition, at(offset, topicId));
+    }
+
+    /** Reads the partition from its log start, unless it is assigned already. */
+    void addFromStart(TopicPartition partition, String topicId) {
+        if (!assigned.containsKey(partition)) {
+            Assigned state = at(0, topicId);
+            state.fromStart = true;
+            assigned.put(partition, state);
+        }
+    }
+
+    private Assigned at(long offset, String topicId) {
         Assigned state = new Assigned();
         state.fetchOffset = offset;
         state.readOffset = offset;
+        state.topicId = topicId;
         state.version = ++lastVersion;
-        assigned.put(partition, state);
+        return state;
+    }
+
+    /** Ties positions without a topic id to the id that their topic's name has now. */
+    void bind(UnaryOperator<String> idOfName) {
+        assigned.forEach((partition, state) -> {
+            if (state.topicId.isEmpty()) {
+                state.topicId = idOfName.apply(partition.topic());
+            }
+        });
+    }
+
+    /** Empty if the partition is not assigned, or the id is not known yet. */
+    String topicId(TopicPartition partition) {
+        Assigned state = assigned.get(partition);
+        return state == null ? "" : state.topicId;
     }
 
     /** Reads an assigned partition up to that offset, which is not read any more. */
@@ -119,8 +159,8 @@ final class FetchBuffer {
     }
 
     /** Reads only these from now on. */
-    void retain(List<TopicPartition> partitions) {
-        assigned.keySet().removeIf(partition -> !partitions.contains(partition));
+    void retain(Predicate<TopicPartition> kept) {
+        assigned.keySet().removeIf(kept.negate());
     }
 
     /** Partitions to fetch: those with a position and nothing buffered, and not at their end. */
@@ -128,7 +168,15 @@ final class FetchBuffer {
         SortedMap<TopicPartition, Position> wanted = new TreeMap<>();
         assigned.forEach((partition, state) -> {
             if (!state.buffered && state.isBeforeEnd(state.fetchOffset)) {
-                wanted.put(partition, new Position(state.fetchOffset, state.lastEpoch, state.version, state.lastTurn));
+                wanted.put(
+                        partition,
+                        new Position(
+                                state.fetchOffset,
+                                state.lastEpoch,
+                                state.version,
+                                state.lastTurn,
+                                state.topicId,
+                                state.fromStart));
             }
         });
         return wanted;
@@ -166,6 +214,7 @@ final class FetchBuffer {
             state.lastEpoch = epoch;
             state.lastTurn = ++turns;
             state.buffered = true;
+            state.fromStart = false;
         }
     }
 

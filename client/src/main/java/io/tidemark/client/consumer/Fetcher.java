@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * client's loop.
  */
 final class Fetcher {
+    /** A patience that never ends. */
+    static final Duration ENDLESS = Duration.ofNanos(Long.MAX_VALUE);
+
     private static final Duration OFFSET_PATIENCE = Duration.ofSeconds(10);
 
     private final Settings settings;
@@ -56,16 +59,7 @@ final class Fetcher {
      * @param request how long an answer may take beyond that
      * @param patience how long a partition may be without a leader that answers, before reading it fails
      */
-    record Settings(ConsumerConfig.OnOutOfRange onOutOfRange, Duration maxWait, Duration request, Patience patience) {}
-
-    /**
-     * @param withoutTopic for brokers that say that there is no such topic
-     * @param withoutLeader for everything else that may get better
-     */
-    record Patience(Duration withoutTopic, Duration withoutLeader) {
-        static final Patience ENDLESS =
-                new Patience(Duration.ofNanos(Long.MAX_VALUE), Duration.ofNanos(Long.MAX_VALUE));
-    }
+    record Settings(ConsumerConfig.OnOutOfRange onOutOfRange, Duration maxWait, Duration request, Duration patience) {}
 
     /** Limits of one answer. */
     record Limits(int answerMaxBytes, int partitionMaxBytes) {}
@@ -90,13 +84,8 @@ final class Fetcher {
         void failed(TopicPartition partition, long version, RuntimeException failure);
     }
 
-    /**
-     * A partition that cannot be read, from the first to the last time that this was met.
-     *
-     * @param missingSinceNs from when on brokers have said each time that there is no such topic; null if they do not say it
-     */
-    private record Trouble(
-            long sinceNs, long lastNs, @Nullable Long missingSinceNs) {}
+    /** A partition that cannot be read, from the first to the last time that this was met. */
+    private record Trouble(long sinceNs, long lastNs) {}
 
     /** How often in a row a partition could not be read, and when it is asked for again. */
     private record Pause(int attempts, long untilNs) {}
@@ -151,9 +140,9 @@ final class Fetcher {
             TopicPartition partition = entry.getKey();
             cluster.track(partition.topic());
             Metadata.Partition target = cluster.metadata().partition(partition);
-            if (target == null || cluster.broker(target.leader()) == null) {
-                leaderMissing = true;
-                troubled(partition, entry.getValue(), ErrorCode.LEADER_NOT_AVAILABLE, "no leader is known");
+            if (target == null || cluster.broker(target.leader()) == null || isDisputed(partition, entry.getValue())) {
+                leaderMissing |=
+                        troubled(partition, entry.getValue(), ErrorCode.LEADER_NOT_AVAILABLE, "no leader is known");
             } else if (!open.containsKey(target.leader())) {
                 Turn turn = byLeader.computeIfAbsent(target.leader(), id -> new Turn(settings.maxWait()));
                 long pauseNs = pauseNs(partition, nowNs);
@@ -178,6 +167,11 @@ final class Fetcher {
         }
     }
 
+    /** Whether the position may belong to a deleted topic. Older brokers ignore the topic id of a fetch, so the client checks too. */
+    private boolean isDisputed(TopicPartition partition, FetchBuffer.Position position) {
+        return !position.topicId().isEmpty() && cluster.isDisputed(partition.topic(), position.topicId());
+    }
+
     /** How much longer the partition pauses; 0 if it does not. */
     private long pauseNs(TopicPartition partition, long nowNs) {
         Pause pause = pauses.get(partition);
@@ -200,7 +194,8 @@ final class Fetcher {
                     target == null ? -1 : target.leaderEpoch(),
                     entry.getValue().fetchOffset(),
                     entry.getValue().lastEpoch(),
-                    limits.partitionMaxBytes()));
+                    limits.partitionMaxBytes(),
+                    entry.getValue().topicId()));
         }
         int waitMs = suspects.containsKey(leader)
                 ? 0
@@ -347,6 +342,9 @@ final class Fetcher {
     /** Whether something has to be tried again, after a pause: also what the application has yet to hear of. */
     private boolean take(Wire.FetchResult result, FetchBuffer.Position asked) {
         TopicPartition partition = result.partition();
+        if (isDisputed(partition, asked)) {
+            return true;
+        }
         Long divergingEnd = result.divergingEnd();
         if (divergingEnd != null) {
             sink.failed(partition, asked.version(), new LogTruncatedException(partition, divergingEnd));
@@ -368,39 +366,39 @@ final class Fetcher {
         return true;
     }
 
-    /** Notes that the partition could not be read this time, and gives it up when that has lasted too long. */
-    private void troubled(TopicPartition partition, FetchBuffer.Position position, ErrorCode error, String why) {
-        ErrorCode topicError = cluster.topicError(partition.topic());
-        Trouble trouble = note(partition, topicError);
-        Long missingSinceNs = trouble.missingSinceNs();
-        Reply.Failure<?> denial = cluster.denial(partition.topic());
+    /**
+     * Notes that the partition could not be read this time, and gives it up when that has lasted too long.
+     *
+     * @return whether fresh metadata may still help
+     */
+    private boolean troubled(TopicPartition partition, FetchBuffer.Position position, ErrorCode error, String why) {
+        Trouble trouble = note(partition);
+        String topic = partition.topic();
+        Reply.Failure<?> denial = cluster.denial(topic);
         if (denial != null) {
             sink.failed(partition, position.version(), denial.exception());
-        } else if (topicError != null
-                && missingSinceNs != null
-                && trouble.lastNs() - missingSinceNs
-                        >= settings.patience().withoutTopic().toNanos()) {
+        } else if (!position.topicId().isEmpty() && cluster.isDeleted(topic, position.topicId(), trouble.sinceNs())) {
             sink.failed(
                     partition,
                     position.version(),
-                    new TidemarkException(topicError, "there is no topic " + partition.topic()));
-        } else if (trouble.lastNs() - trouble.sinceNs()
-                >= settings.patience().withoutLeader().toNanos()) {
+                    new TopicDeletedException(
+                            topic, position.topicId(), cluster.metadata().topicId(topic)));
+            return false;
+        } else if (trouble.lastNs() - trouble.sinceNs() >= settings.patience().toNanos()) {
             sink.failed(
                     partition,
                     position.version(),
                     new TidemarkException(error, partition + " cannot be read now: " + why));
         }
+        return true;
     }
 
     /** While nobody wants the partition nobody knows how it fares: that time is not counted. */
-    private Trouble note(TopicPartition partition, @Nullable ErrorCode topicError) {
+    private Trouble note(TopicPartition partition) {
         long nowNs = cluster.clock().monotonicNs();
         Trouble known = troubles.get(partition);
-        Trouble before = known == null || nowNs - known.lastNs() > oneTry().toNanos() ? null : known;
-        Long missingSinceNs = before == null || before.missingSinceNs() == null ? nowNs : before.missingSinceNs();
-        Trouble now = new Trouble(
-                before == null ? nowNs : before.sinceNs(), nowNs, topicError == null ? null : missingSinceNs);
+        long sinceNs = known == null || nowNs - known.lastNs() > oneTry().toNanos() ? nowNs : known.sinceNs();
+        Trouble now = new Trouble(sinceNs, nowNs);
         troubles.put(partition, now);
         return now;
     }
@@ -426,6 +424,10 @@ final class Fetcher {
     }
 
     private void outOfRange(Wire.FetchResult result, FetchBuffer.Position asked) {
+        if (asked.fromStart()) {
+            sink.reset(result.partition(), asked.version(), result.logStartOffset());
+            return;
+        }
         if (settings.onOutOfRange() == ConsumerConfig.OnOutOfRange.FAIL) {
             sink.failed(
                     result.partition(),
@@ -437,7 +439,7 @@ final class Fetcher {
         LogPosition end = settings.onOutOfRange() == ConsumerConfig.OnOutOfRange.EARLIEST
                 ? LogPosition.EARLIEST
                 : LogPosition.LATEST;
-        offsets.find(result.partition(), end, OFFSET_PATIENCE, reply -> {
+        offsets.find(result.partition(), asked.topicId(), end, OFFSET_PATIENCE, reply -> {
             Long found = reply.orNull();
             if (found != null && !closed) {
                 sink.reset(result.partition(), asked.version(), found);

@@ -40,6 +40,7 @@ final class OffsetFinder implements AutoCloseable {
 
     private static final class Question {
         private final TopicPartition partition;
+        private final String topicId;
         private final Wire.LogPosition position;
         private final long deadlineNs;
         private final Consumer<Reply<Long>> answer;
@@ -48,22 +49,37 @@ final class OffsetFinder implements AutoCloseable {
         /** Calls off what is under way for it: its call, or its pause. */
         private Cancellable underWay = () -> {};
 
-        Question(TopicPartition partition, Wire.LogPosition position, long deadlineNs, Consumer<Reply<Long>> answer) {
+        Question(
+                TopicPartition partition,
+                String topicId,
+                Wire.LogPosition position,
+                long deadlineNs,
+                Consumer<Reply<Long>> answer) {
             this.partition = partition;
+            this.topicId = topicId;
             this.position = position;
             this.deadlineNs = deadlineNs;
             this.answer = answer;
         }
     }
 
-    /** Answers exactly once, on the loop, unless this is closed before; with a failure when {@code patience} is over. */
-    void find(TopicPartition partition, Wire.LogPosition position, Duration patience, Consumer<Reply<Long>> answer) {
+    /**
+     * Answers exactly once, on the loop, unless this is closed before; with a failure when {@code patience} is over.
+     *
+     * @param topicId empty for whichever topic has the name
+     */
+    void find(
+            TopicPartition partition,
+            String topicId,
+            Wire.LogPosition position,
+            Duration patience,
+            Consumer<Reply<Long>> answer) {
         if (closed) {
             return;
         }
         cluster.track(partition.topic());
         long deadlineNs = cluster.clock().monotonicNs() + patience.toNanos();
-        Question question = new Question(partition, position, deadlineNs, answer);
+        Question question = new Question(partition, topicId, position, deadlineNs, answer);
         open.add(question);
         ask(question);
     }
@@ -98,6 +114,9 @@ final class OffsetFinder implements AutoCloseable {
             Metadata.Partition known = cluster.metadata().partition(question.partition);
             if (known == null || cluster.broker(known.leader()) == null) {
                 withoutLeader(question);
+            } else if (!question.topicId.isEmpty()
+                    && cluster.isDisputed(question.partition.topic(), question.topicId)) {
+                again(question, ErrorCode.INCONSISTENT_TOPIC_ID, "the topic was deleted and created again");
             } else if (question.alone) {
                 call(known.leader(), List.of(question));
             } else {
@@ -119,7 +138,11 @@ final class OffsetFinder implements AutoCloseable {
             return;
         }
         List<Wire.OffsetQuery> queries = questions.stream()
-                .map(question -> new Wire.OffsetQuery(question.partition, -1, question.position))
+                .map(question -> new Wire.OffsetQuery(
+                        question.partition,
+                        -1,
+                        question.position,
+                        cluster.metadata().topicId(question.partition.topic())))
                 .toList();
         Cancellable underWay =
                 connection.listOffsets(queries, reply -> cluster.loop().execute(() -> onReply(questions, reply)));

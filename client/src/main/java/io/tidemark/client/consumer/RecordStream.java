@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * fetched and not delivered, or may still be answered, is never more than the last demand, or one batch of each leader that
  * is asked where that is larger: a leader gives a whole batch at least.
  *
- * <p>A topic that is deleted ends the stream, also when another one of the same name is there: that one's records are others
- * under the same offsets.
+ * <p>A topic that is deleted ends the stream with a {@link TopicDeletedException}, also when another one of the same name is
+ * there. A stream of all partitions without an end reads added partitions from their beginning, within a few seconds.
  *
  * <p>Lives on the cluster's loop: every method is called there, and so is the listener, which may call back into the stream.
  * Several streams may share a cluster. After {@code onEnd} or {@code onFailure}, one of which comes at most once, and after
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordStream implements AutoCloseable {
     private static final Duration MAX_WAIT = Duration.ofMillis(500);
     private static final Duration REQUEST = Duration.ofSeconds(10);
-    private static final Duration WITHOUT_TOPIC = Duration.ofSeconds(1);
+
     private static final Duration RANGE_PATIENCE = Duration.ofSeconds(2);
     private static final Duration WITHOUT_LEADER = Duration.ofSeconds(30);
 
@@ -55,8 +55,10 @@ public final class RecordStream implements AutoCloseable {
 
     private Cancellable refreshes = () -> {};
     private String topicId = "";
-    private boolean toldOfAnotherTopic;
-    private long toldSinceNs;
+    private long foundNs;
+    /** Partitions of the topic that are accounted for; 0 before the beginning. */
+    private int partitionCount;
+
     private long demandBytes;
     /** Places that are not found yet; the topic itself at first. */
     private long unanswered = 1;
@@ -65,7 +67,13 @@ public final class RecordStream implements AutoCloseable {
     private boolean closed;
 
     /** What is read, and where it begins. */
-    public record Selection(String topic, SortedMap<Integer, StartAt> partitions, StartAt otherwise, Until until) {
+    public record Selection(
+            String topic,
+            SortedMap<Integer, StartAt> partitions,
+            StartAt otherwise,
+            Until until,
+            Scope scope,
+            String topicId) {
         /** When the reading ends. */
         public enum Until {
             CLOSED,
@@ -73,11 +81,29 @@ public final class RecordStream implements AutoCloseable {
             END
         }
 
+        /** Which partitions are read. */
+        public enum Scope {
+            NAMED,
+            ALL
+        }
+
         /**
-         * @param partitions and where to begin in each; none means all
-         * @param otherwise where to begin when all are read
+         * @param partitions and where to begin in each; none means all, whatever the scope
+         * @param otherwise where to begin in the partitions that are not named and exist at the beginning
+         * @param topicId that the offsets belong to; empty for the topic that has the name now
          */
-        public Selection {}
+        public Selection {
+            scope = partitions.isEmpty() ? Scope.ALL : scope;
+        }
+
+        /** The named partitions, or all if none is named, of the topic that has the name now. */
+        public Selection(String topic, SortedMap<Integer, StartAt> partitions, StartAt otherwise, Until until) {
+            this(topic, partitions, otherwise, until, Scope.NAMED, "");
+        }
+
+        private boolean takesAddedPartitions() {
+            return scope == Scope.ALL && until == Until.CLOSED;
+        }
     }
 
     /** Takes what is read. */
@@ -109,24 +135,21 @@ public final class RecordStream implements AutoCloseable {
         this.listener = listener;
         this.topics = new TopicLookup(cluster);
         this.offsets = new OffsetFinder(cluster);
-        Fetcher.Settings settings = new Fetcher.Settings(
-                ConsumerConfig.OnOutOfRange.FAIL,
-                MAX_WAIT,
-                REQUEST,
-                new Fetcher.Patience(WITHOUT_TOPIC, WITHOUT_LEADER));
+        Fetcher.Settings settings =
+                new Fetcher.Settings(ConsumerConfig.OnOutOfRange.FAIL, MAX_WAIT, REQUEST, WITHOUT_LEADER);
         this.fetcher = new Fetcher(settings, cluster, new State());
     }
 
     /** Finds the topic and the places to begin; to be called once. */
     public void start() {
         fetcher.start();
-        topics.find(selection.topic(), found -> {
+        topics.findCurrent(selection.topic(), found -> {
             if (closed) {
                 return;
             }
             topics.close();
-            if (found instanceof TopicLookup.Found.Known known) {
-                begin(known.partitions());
+            if (found instanceof TopicLookup.Found.Known) {
+                followTopic();
             } else if (found instanceof TopicLookup.Found.Missing missing) {
                 fail(null, new TidemarkException(missing.error(), missing.message()));
             }
@@ -138,6 +161,11 @@ public final class RecordStream implements AutoCloseable {
         demandBytes = bytes;
         deliver();
         fetcher.pump();
+    }
+
+    /** The id of the topic that is read; known before the first delivery. */
+    public String topicId() {
+        return topicId;
     }
 
     /** Bytes of batches that are held now. */
@@ -156,13 +184,51 @@ public final class RecordStream implements AutoCloseable {
         cluster.forgetUnlessKnown(selection.topic());
     }
 
+    private void followTopic() {
+        topicId = selection.topicId().isEmpty() ? cluster.metadata().topicId(selection.topic()) : selection.topicId();
+        foundNs = cluster.clock().monotonicNs();
+        refreshes = selection.takesAddedPartitions()
+                ? cluster.watch(this::onMetadata)
+                : cluster.onRefresh(this::onMetadata);
+        onMetadata();
+    }
+
+    private void onMetadata() {
+        if (closed) {
+            return;
+        }
+        String topic = selection.topic();
+        // Another stream over the same cluster may have dropped the name while it was missing.
+        cluster.track(topic);
+        Metadata.Topic known = cluster.metadata().topics().get(topic);
+        if (cluster.isDeleted(topic, topicId, foundNs)) {
+            fail(
+                    null,
+                    new TopicDeletedException(topic, topicId, cluster.metadata().topicId(topic)));
+        } else if (cluster.isDisputed(topic, topicId)) {
+            cluster.refresh();
+        } else if (known != null && known.topicId().equals(topicId)) {
+            onPartitions(known.partitions().size());
+        }
+    }
+
+    private void onPartitions(int partitions) {
+        if (partitionCount == 0) {
+            partitionCount = partitions;
+            begin(partitions);
+        } else if (partitions > partitionCount && selection.takesAddedPartitions()) {
+            while (partitionCount < partitions) {
+                buffer.addFromStart(new TopicPartition(selection.topic(), partitionCount++), topicId);
+            }
+            fetcher.pump();
+        }
+    }
+
     private void begin(int partitions) {
-        topicId = presentId();
-        refreshes = cluster.onRefresh(this::lookForAnotherTopic);
         SortedMap<Integer, StartAt> chosen = new TreeMap<>(selection.partitions());
-        if (chosen.isEmpty()) {
+        if (selection.scope() == Selection.Scope.ALL) {
             for (int partition = 0; partition < partitions; partition++) {
-                chosen.put(partition, selection.otherwise());
+                chosen.putIfAbsent(partition, selection.otherwise());
             }
         }
         int last = chosen.lastKey();
@@ -179,38 +245,6 @@ public final class RecordStream implements AutoCloseable {
         chosen.forEach((number, start) -> locate(new TopicPartition(selection.topic(), number), start));
     }
 
-    /** What brokers say now of the topic's name; empty if there is none. */
-    private String presentId() {
-        Metadata.Topic known = cluster.metadata().topics().get(selection.topic());
-        return known == null ? "" : known.topicId();
-    }
-
-    /** Whether the name is another topic's, as far as is known: then nothing is fetched. */
-    private boolean isAnotherTopic() {
-        String present = presentId();
-        return !present.isEmpty() && !present.equals(topicId);
-    }
-
-    /** One broker's word is not enough, for it may be late with its news. */
-    private void lookForAnotherTopic() {
-        boolean toldBefore = toldOfAnotherTopic;
-        toldOfAnotherTopic = isAnotherTopic();
-        if (closed || !toldOfAnotherTopic) {
-            return;
-        }
-        long nowNs = cluster.clock().monotonicNs();
-        toldSinceNs = toldBefore ? toldSinceNs : nowNs;
-        if (nowNs - toldSinceNs < WITHOUT_TOPIC.toNanos()) {
-            cluster.refresh();
-        } else {
-            fail(
-                    null,
-                    new TidemarkException(
-                            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                            "topic " + selection.topic() + " was deleted, and created again since"));
-        }
-    }
-
     /** An end is asked for first, so that the beginning is not behind it when both are the same. */
     private void locate(TopicPartition partition, StartAt start) {
         if (selection.until() == Selection.Until.END) {
@@ -220,12 +254,12 @@ public final class RecordStream implements AutoCloseable {
                     return;
                 }
                 find(partition, start, offset -> {
-                    buffer.seek(partition, offset);
+                    buffer.seek(partition, offset, topicId);
                     buffer.endAt(partition, end);
                 });
             });
         } else {
-            find(partition, start, offset -> buffer.seek(partition, offset));
+            find(partition, start, offset -> buffer.seek(partition, offset, topicId));
         }
     }
 
@@ -240,7 +274,7 @@ public final class RecordStream implements AutoCloseable {
     }
 
     private void find(TopicPartition partition, LogPosition position, Place place) {
-        offsets.find(partition, position, WITHOUT_LEADER, reply -> {
+        offsets.find(partition, topicId, position, WITHOUT_LEADER, reply -> {
             if (closed) {
                 return;
             }
@@ -314,7 +348,7 @@ public final class RecordStream implements AutoCloseable {
     /** Asks for the end of the log first, so that the caller learns the whole valid range. */
     private void failWithRange(OffsetOutOfRangeException outside) {
         fetcher.close();
-        offsets.find(outside.partition(), LogPosition.LATEST, RANGE_PATIENCE, reply -> {
+        offsets.find(outside.partition(), topicId, LogPosition.LATEST, RANGE_PATIENCE, reply -> {
             Long latest = reply.orNull();
             fail(
                     outside.partition(),
@@ -326,7 +360,7 @@ public final class RecordStream implements AutoCloseable {
     /** Nothing is fetched of a partition whose end is before its beginning: nobody else says that the place is wrong. */
     private void failBeyond(TopicPartition partition, long offset, long end) {
         fetcher.close();
-        offsets.find(partition, LogPosition.EARLIEST, RANGE_PATIENCE, reply -> {
+        offsets.find(partition, topicId, LogPosition.EARLIEST, RANGE_PATIENCE, reply -> {
             Long earliest = reply.orNull();
             fail(partition, new OffsetOutOfRangeException(partition, offset, earliest == null ? -1 : earliest, end));
         });
@@ -357,7 +391,7 @@ public final class RecordStream implements AutoCloseable {
     private final class State implements Fetcher.Sink {
         @Override
         public SortedMap<TopicPartition, FetchBuffer.Position> wanted() {
-            boolean nothing = demandBytes <= 0 || !buffer.isEmpty() || isAnotherTopic();
+            boolean nothing = demandBytes <= 0 || !buffer.isEmpty();
             return nothing ? new TreeMap<>() : buffer.wanted();
         }
 
@@ -376,7 +410,9 @@ public final class RecordStream implements AutoCloseable {
 
         @Override
         public void reset(TopicPartition partition, long version, long offset) {
-            throw new IllegalStateException("positions out of range are failures here");
+            if (buffer.isCurrent(partition, version)) {
+                buffer.seek(partition, offset);
+            }
         }
 
         @Override

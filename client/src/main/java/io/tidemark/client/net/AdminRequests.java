@@ -131,11 +131,17 @@ public final class AdminRequests {
 
     /** Answers the first offset that is left. */
     public static AdminRequest<?, ?, Long> deleteRecords(TopicPartition partition, long beforeOffset) {
+        return deleteRecords(partition, beforeOffset, "");
+    }
+
+    /** The same, only in the topic with that id, unless it is empty. */
+    public static AdminRequest<?, ?, Long> deleteRecords(TopicPartition partition, long beforeOffset, String topicId) {
         return new AdminRequest<>(
                 AdminServiceGrpc.getDeleteRecordsMethod(),
                 DeleteRecordsRequest.newBuilder()
                         .setPartition(AdminMapper.toWire(partition))
                         .setBeforeOffset(beforeOffset)
+                        .setTopicId(topicId)
                         .build(),
                 DeleteRecordsResponse::getLogStartOffset);
     }

@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterClient {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClient.class);
     private static final Duration BETWEEN_RECONNECTS = Duration.ofMillis(200);
+    private static final Duration WATCHED_MAX_AGE = Duration.ofSeconds(2);
+    private static final Duration FRESH = Duration.ofMillis(100);
 
     private final Settings settings;
     private final EventLoop loop;
@@ -37,12 +39,19 @@ public final class ClusterClient {
     private final Connections connections;
     private final SortedSet<String> topics = new TreeSet<>();
     private final Set<Runnable> listeners = new LinkedHashSet<>();
+    private final Set<Runnable> watchers = new LinkedHashSet<>();
+    private final TopicHistory history = new TopicHistory();
+    /** Wait for a request that is not sent yet. */
+    private final List<Runnable> afterNext = new ArrayList<>();
+    /** Wait for the response to a request that was sent after they came. */
+    private final List<Runnable> afterCurrent = new ArrayList<>();
 
     private volatile Metadata metadata = Metadata.NONE;
     private boolean refreshing;
     private boolean refreshWanted;
     private boolean asked;
     private long lastAskNs;
+    private volatile long metadataAskedNs;
     private long reconnectedAllNs;
     private int failures;
     private int turn;
@@ -100,6 +109,44 @@ public final class ClusterClient {
     public Cancellable onRefresh(Runnable listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
+    }
+
+    /** As {@link #onRefresh}; until that is cancelled, metadata is refreshed at least every two seconds. */
+    public Cancellable watch(Runnable listener) {
+        watchers.add(listener);
+        listeners.add(listener);
+        if (watchers.size() == 1 && !refreshing && !closed) {
+            armMaxAge();
+        }
+        return () -> {
+            watchers.remove(listener);
+            listeners.remove(listener);
+        };
+    }
+
+    /** Runs {@code action} once metadata has arrived that was requested after this call, or every broker has failed to give any. */
+    void afterRefresh(Runnable action) {
+        afterNext.add(action);
+        refresh();
+    }
+
+    /** Whether the metadata was requested so recently that asking again is pointless. On any thread. */
+    public boolean isFresh() {
+        return clock.monotonicNs() - metadataAskedNs < FRESH.toNanos();
+    }
+
+    /** Whether the latest response has another topic under that name, or none. Its broker may lag: refresh to find out. */
+    public boolean isDisputed(String topic, String topicId) {
+        return history.isDisputed(topic, topicId);
+    }
+
+    /**
+     * Whether all responses for a second have had another topic under that name, or none.
+     *
+     * @param sinceNs earlier responses do not count: the topic may be younger than they are
+     */
+    public boolean isDeleted(String topic, String topicId, long sinceNs) {
+        return history.isDeleted(topic, topicId, sinceNs);
     }
 
     /** Keeps the topic's metadata from now on. */
@@ -186,8 +233,26 @@ public final class ClusterClient {
         }
         asked = true;
         lastAskNs = clock.monotonicNs();
+        afterCurrent.addAll(afterNext);
+        afterNext.clear();
         Wire.MetadataCall call = new Wire.MetadataCall(List.copyOf(topics), Wire.MetadataCall.Scope.NAMED);
-        any().metadata(call, reply -> loop.execute(() -> onMetadata(reply)));
+        Endpoint broker = inTurn().get(0);
+        connections.to(broker).metadata(call, reply -> loop.execute(() -> onMetadata(ofThisCluster(broker, reply))));
+    }
+
+    /** A broker's former address may belong to another cluster by now. Only a bootstrap address can lead to another one. */
+    private Reply<Metadata> ofThisCluster(Endpoint broker, Reply<Metadata> reply) {
+        Metadata response = reply.orNull();
+        boolean foreign = response != null
+                && !response.clusterId().equals(metadata.clusterId())
+                && !settings.bootstrap().contains(broker);
+        return foreign ? Reply.failed(ErrorCode.BROKER_NOT_AVAILABLE, broker + " belongs to another cluster") : reply;
+    }
+
+    private void armMaxAge() {
+        boolean watched = !watchers.isEmpty() && WATCHED_MAX_AGE.compareTo(settings.maxAge()) < 0;
+        timer.cancel();
+        timer = loop.schedule(watched ? WATCHED_MAX_AGE : settings.maxAge(), this::refresh);
     }
 
     private void onMetadata(Reply<Metadata> reply) {
@@ -203,9 +268,11 @@ public final class ClusterClient {
             lastProblem = "";
             Metadata before = metadata;
             metadata = withoutStrangers(before.merge(told));
+            metadataAskedNs = lastAskNs;
+            history.add(told, clock.monotonicNs());
             reconnectToListed(before);
             connections.keepOnly(candidates());
-            timer = loop.schedule(settings.maxAge(), this::refresh);
+            armMaxAge();
         } else {
             failures++;
             // One broker with a bad certificate does not speak for the cluster.
@@ -221,6 +288,11 @@ public final class ClusterClient {
             refreshWanted = true;
         }
         List.copyOf(listeners).forEach(Runnable::run);
+        if (usable || failures >= candidates().size()) {
+            List<Runnable> due = List.copyOf(afterCurrent);
+            afterCurrent.clear();
+            due.forEach(Runnable::run);
+        }
         if (refreshWanted) {
             refresh();
         }

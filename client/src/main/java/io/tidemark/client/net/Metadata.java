@@ -120,6 +120,12 @@ public record Metadata(
         return topic == null ? null : topic.partitions().get(partition.partition());
     }
 
+    /** The id of the topic that has this name; empty if none is known. */
+    public String topicId(String topic) {
+        Topic known = topics.get(topic);
+        return known == null ? "" : known.topicId();
+    }
+
     /** This, with what {@code newer} says: its brokers, and its topics where their leader epochs are not older. */
     Metadata merge(Metadata newer) {
         SortedMap<String, Topic> merged = new TreeMap<>(topics);

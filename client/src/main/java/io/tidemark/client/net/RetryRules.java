@@ -30,6 +30,7 @@ public record RetryRules(Duration first, Duration longest) {
             case NOT_LEADER_OR_FOLLOWER,
                     LEADER_NOT_AVAILABLE,
                     UNKNOWN_TOPIC_OR_PARTITION,
+                    INCONSISTENT_TOPIC_ID,
                     FENCED_LEADER_EPOCH,
                     UNKNOWN_LEADER_EPOCH,
                     KAFKA_STORAGE_ERROR,

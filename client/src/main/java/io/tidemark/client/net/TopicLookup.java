@@ -27,6 +27,7 @@ public final class TopicLookup {
     private final ClusterClient cluster;
     private final Map<String, List<Waiting>> waiting = new LinkedHashMap<>();
     private final Cancellable refreshes;
+    private boolean closed;
 
     /** What became of a look-up. */
     public sealed interface Found {
@@ -66,8 +67,22 @@ public final class TopicLookup {
         cluster.refresh();
     }
 
+    /** As {@link #find}, but cached metadata is refreshed first: the topic may have grown, or been created again. */
+    public void findCurrent(String topic, Consumer<Found> answer) {
+        if (cluster.metadata().topicId(topic).isEmpty()) {
+            find(topic, answer);
+            return;
+        }
+        cluster.afterRefresh(() -> {
+            if (!closed) {
+                find(topic, answer);
+            }
+        });
+    }
+
     /** Answers nothing any more. Names that were looked for and are no topic's, as far as is known, are forgotten. */
     public void close() {
+        closed = true;
         refreshes.cancel();
         List<String> names = List.copyOf(waiting.keySet());
         waiting.clear();

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Before a new identity is taken, every batch that may have been written under the old one fails as unknown: sent again
  * under another identity it could be written twice. What is certainly not written goes again under the new one.
+ *
+ * <p>A partition whose topic was deleted and created again takes a new identity too. Starting again at sequence 0 under the old one
+ * would not do: after a lagging broker's metadata the writer may return to a topic that has seen those numbers, and would drop them.
  */
 final class PartitionWriter {
     private static final Comparator<PendingBatch> BY_PLACE = Comparator.comparingLong(PendingBatch::place);
@@ -51,6 +54,7 @@ final class PartitionWriter {
     private final List<PendingBatch> inFlight = new ArrayList<>();
     private final Deque<PendingBatch> again = new ArrayDeque<>();
 
+    private String topicId = "";
     private @Nullable ProducerIdentity identity;
     private @Nullable ProducerIdentity givenUp;
     private int nextSequence;
@@ -78,6 +82,24 @@ final class PartitionWriter {
         /** At once, in halves. */
         SPLIT,
         FAILED
+    }
+
+    /** The topic that sequences and leader epochs belong to; empty before the first batch. */
+    String topicId() {
+        return topicId;
+    }
+
+    /** Writes to that topic from now on. Returns whether it replaces another one: then the partition drains. */
+    boolean writeTo(String id) {
+        boolean replaced = !topicId.isEmpty() && !topicId.equals(id);
+        topicId = id;
+        if (replaced) {
+            draining = true;
+            renewIdentity = true;
+            backingOff = false;
+            failures = 0;
+        }
+        return replaced;
     }
 
     /** Whether a batch may be sent now. */

@@ -30,9 +30,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record that a leader refuses fails alone: the others of its batch are sent again without it, unless an earlier attempt
  * may have been written.
+ *
+ * <p>Added partitions and changed topic settings are noticed within a few seconds, and before a record is refused because of them.
+ * If a topic is deleted and created again, the producer carries on in the new one; a record that may have been written to the
+ * deleted topic fails with an unknown outcome.
  */
 public final class Producer implements AutoCloseable {
-    private static final Duration METADATA_MAX_AGE = Duration.ofSeconds(30);
+    private static final Duration METADATA_MAX_AGE = Duration.ofSeconds(5);
 
     private final ProducerConfig config;
     private final ClusterClient cluster;
@@ -101,7 +105,16 @@ public final class Producer implements AutoCloseable {
                 cluster.clock().monotonicNs() + config.times().maxBlock().toNanos();
         int partitions = partitionCount(record.topic(), deadlineNs);
         Delivery delivery = new Delivery(callback, this::answered);
-        Appended appended = append(record, partitions, delivery, deadlineNs);
+        Appended appended;
+        try {
+            appended = append(record, partitions, delivery, deadlineNs);
+        } catch (TidemarkException refusal) {
+            if (cluster.loop().inLoop() || !mayBeOutdated(refusal, record.topic())) {
+                throw refusal;
+            }
+            refreshTopic(record.topic());
+            appended = append(record, partitionCount(record.topic(), deadlineNs), delivery, deadlineNs);
+        }
         if (appended == Appended.WAKE_SENDER) {
             sender.wake();
         }
@@ -116,21 +129,21 @@ public final class Producer implements AutoCloseable {
      * @return calls the record off: its callback is not called any more. The record is dropped if it is in no batch that was
      *     sent, and everybody else's in that batch were called off too; otherwise it is written with the others
      * @throws TidemarkException if the record was not taken: THROTTLED, that is no room in the buffer now; too large; no such
-     *     partition; closed. The callback is then not called. It may be told THROTTLED too, as any refusal: if the batches of
+     *     partition; closed. The callback is then not called. It gets these refusals instead if metadata had to be fetched
+     *     first. It may be told THROTTLED too, as any refusal: if the batches of
      *     what waited for a topic need more room than there is, or a leader had none until the delivery's time was over
      */
     public Cancellable trySend(ProducerRecord record, SendCallback callback) {
         Delivery delivery = new Delivery(callback, this::answered);
         BatchAccumulator.Entry entry = entry(record, delivery);
         TopicQueue.Waiting parked = null;
-        Appended appended = Appended.WAITING;
+        Appended appended;
         boolean lookUp = false;
         lock.lock();
         try {
             requireOpen();
-            int partitions = waiting.has(record.topic()) ? 0 : knownPartitions(record.topic());
-            if (partitions > 0) {
-                appended = requireRoom(offer(record, partitions, entry));
+            appended = offerIfKnown(record, entry);
+            if (appended != null) {
                 delivery.joined(accumulator.last(new TopicPartition(record.topic(), lastChosen)));
             } else {
                 parked = park(record, entry, delivery);
@@ -144,10 +157,48 @@ public final class Producer implements AutoCloseable {
             sender.wake();
         }
         if (lookUp) {
-            cluster.loop().execute(() -> topics.find(record.topic(), found -> onFound(record.topic(), found)));
+            lookUp(record.topic());
         }
         TopicQueue.Waiting left = parked;
         return () -> abandon(delivery, left);
+    }
+
+    /** Null if the record has to wait for its topic's metadata. */
+    private @Nullable Appended offerIfKnown(ProducerRecord record, BatchAccumulator.Entry entry) {
+        int partitions = waiting.has(record.topic()) ? 0 : knownPartitions(record.topic());
+        try {
+            return partitions == 0 ? null : requireRoom(offer(record, partitions, entry));
+        } catch (TidemarkException refusal) {
+            if (mayBeOutdated(refusal, record.topic())) {
+                return null;
+            }
+            throw refusal;
+        }
+    }
+
+    /** Whether the refusal rests on a partition count or a size limit that may have been raised since it was fetched. */
+    private boolean mayBeOutdated(TidemarkException refusal, String topic) {
+        boolean byTopicLimit = refusal.error() == ErrorCode.MESSAGE_TOO_LARGE
+                && topicMaxBytes(topic) < config.limits().maxBatchBytes();
+        return (byTopicLimit || refusal.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) && !cluster.isFresh();
+    }
+
+    /** For a caller that knows that the topic has changed: its next records wait for fresh metadata. Does not block. */
+    public void refreshTopic(String topic) {
+        boolean first;
+        lock.lock();
+        try {
+            first = !closed && waiting.hold(topic);
+        } finally {
+            lock.unlock();
+        }
+        if (first) {
+            lookUp(topic);
+        }
+    }
+
+    private void lookUp(String topic) {
+        cluster.loop().execute(() -> topics.findCurrent(topic, found -> onFound(topic, found)));
     }
 
     private BatchAccumulator.Entry entry(ProducerRecord record, Delivery delivery) {
@@ -263,6 +314,7 @@ public final class Producer implements AutoCloseable {
         try {
             while (true) {
                 requireOpen();
+
                 Appended appended = offer(record, partitions, entry);
                 if (appended != Appended.NO_ROOM) {
                     delivery.countedIn(unanswered.add());
@@ -405,7 +457,23 @@ public final class Producer implements AutoCloseable {
         return known == null ? 0 : known.partitions().size();
     }
 
+    /** Records that wait for the topic's metadata go first. */
+    private void awaitLookUp(String topic, long deadlineNs) {
+        lock.lock();
+        try {
+            while (waiting.has(topic) && !cluster.loop().inLoop()) {
+                requireOpen();
+                await(deadlineNs, "topic " + topic + " is not known; " + cluster.lastProblem());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private int partitionCount(String topic, long deadlineNs) {
+        if (waiting.holdsAny()) {
+            awaitLookUp(topic, deadlineNs);
+        }
         int known = knownPartitions(topic);
         if (known > 0) {
             return known;

@@ -33,11 +33,14 @@ final class Sender {
     private static final Duration CHECK_PERIOD = Duration.ofMillis(100);
     private static final long SLOW_ANSWER_NS = Duration.ofMillis(500).toNanos();
     private static final long MAX_REQUEST_BYTES = 32 << 20;
+    private static final String GIVEN_UP =
+            "an earlier batch of the partition was given up, or the topic was deleted and created again";
 
     private final ProducerConfig config;
     private final ClusterClient cluster;
     private final Buffer buffer;
     private final PartitionWriter.Policy policy;
+    private final long startedNs;
     private final SortedMap<TopicPartition, PartitionWriter> writers = new TreeMap<>();
     private final Map<PendingBatch, Attempt> attempts = new LinkedHashMap<>();
 
@@ -69,12 +72,13 @@ final class Sender {
     }
 
     /** One try of one batch: an answer to an earlier one is void. */
-    private record Attempt(int number, int leader, int leaderEpoch, long sentNs) {}
+    private record Attempt(int number, int leader, String topicId, int leaderEpoch, long sentNs) {}
 
     Sender(ProducerConfig config, ClusterClient cluster, Buffer buffer) {
         this.config = config;
         this.cluster = cluster;
         this.buffer = buffer;
+        this.startedNs = cluster.clock().monotonicNs();
         this.policy = config.idempotence() == ProducerConfig.Idempotence.ON
                 ? PartitionWriter.Policy.IDEMPOTENT
                 : PartitionWriter.Policy.PLAIN;
@@ -163,6 +167,9 @@ final class Sender {
     private @Nullable PendingBatch next(TopicPartition partition, long nowNs) {
         PartitionWriter writer = writers.computeIfAbsent(
                 partition, key -> new PartitionWriter(config.limits().inFlight()));
+        if (writer.writeTo(cluster.metadata().topicId(partition.topic()))) {
+            settle(writer);
+        }
         if (!writer.maySend(nowNs)) {
             return null;
         }
@@ -199,10 +206,11 @@ final class Sender {
             Metadata.Partition target = cluster.metadata().partition(partition);
             int epoch = target == null ? -1 : target.leaderEpoch();
             ByteBuffer bytes = batch.attempt();
-            parts.add(new Wire.ProducePart(partition, epoch, bytes));
+            String topicId = writer(partition).topicId();
+            parts.add(new Wire.ProducePart(partition, epoch, bytes, topicId));
             byPartition.put(partition, batch);
             numbers.put(partition, batch.attempts());
-            attempts.put(batch, new Attempt(batch.attempts(), leader, epoch, nowNs));
+            attempts.put(batch, new Attempt(batch.attempts(), leader, topicId, epoch, nowNs));
             writer(partition).sent(batch);
         }
         BrokerConnection connection = cluster.broker(leader);
@@ -290,8 +298,27 @@ final class Sender {
     }
 
     private void settle(PartitionWriter writer) {
-        writer.settle()
-                .forEach(batch -> fail(batch, unresolved(batch, "an earlier batch of the partition was given up")));
+        writer.settle().forEach(batch -> fail(batch, unresolved(batch, GIVEN_UP)));
+    }
+
+    /** A topic that was created again may have fewer partitions. What waits for one of the others fails before its time is over. */
+    private void failIfRemoved(TopicPartition partition, PartitionWriter writer) {
+        String topic = partition.topic();
+        if (cluster.metadata().topicId(topic).isEmpty() || !cluster.isDeleted(topic, writer.topicId(), startedNs)) {
+            return;
+        }
+        List<PendingBatch> left = new ArrayList<>(writer.takeExpired(nowNs() + 1));
+        PendingBatch unsent;
+        while ((unsent = buffer.takeReady(partition, nowNs())) != null) {
+            left.add(unsent);
+        }
+        for (PendingBatch batch : left) {
+            batch.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            fail(
+                    batch,
+                    unresolved(
+                            batch, "topic " + topic + " was created again without partition " + partition.partition()));
+        }
     }
 
     /** What cannot even be sent for lack of a right fails now, not at the end of its delivery time. */
@@ -312,7 +339,9 @@ final class Sender {
         failDenied();
         writers.forEach((partition, writer) -> {
             Metadata.Partition now = cluster.metadata().partition(partition);
-            if (now != null && now.leader() >= 0) {
+            if (now == null) {
+                failIfRemoved(partition, writer);
+            } else if (now.leader() >= 0) {
                 writer.ledIn(now.leaderEpoch());
             }
         });
@@ -320,7 +349,9 @@ final class Sender {
             List<PendingBatch> moved = new ArrayList<>();
             attempts.forEach((batch, attempt) -> {
                 Metadata.Partition now = cluster.metadata().partition(batch.partition());
-                if (now != null && now.leader() >= 0 && now.leaderEpoch() > attempt.leaderEpoch()) {
+                boolean sameTopic = attempt.topicId()
+                        .equals(cluster.metadata().topicId(batch.partition().topic()));
+                if (sameTopic && now != null && now.leader() >= 0 && now.leaderEpoch() > attempt.leaderEpoch()) {
                     moved.add(batch);
                 }
             });

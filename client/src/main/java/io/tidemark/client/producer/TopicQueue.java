@@ -13,14 +13,26 @@ import java.util.Map;
  */
 final class TopicQueue {
     private final Map<String, Deque<Waiting>> byTopic = new LinkedHashMap<>();
+    private volatile boolean holdsAny;
 
     /**
      * @param sizeBytes that it holds of the buffer
      */
     record Waiting(ProducerRecord record, BatchAccumulator.Entry entry, Delivery delivery, long sizeBytes) {}
 
+    /** May be asked without the guard. */
+    boolean holdsAny() {
+        return holdsAny;
+    }
+
     boolean has(String topic) {
         return byTopic.containsKey(topic);
+    }
+
+    /** Makes the topic's next records queue here. Returns whether they did not before, so that the topic has to be looked for. */
+    boolean hold(String topic) {
+        holdsAny = true;
+        return byTopic.putIfAbsent(topic, new ArrayDeque<>()) == null;
     }
 
     /** Whether it is the topic's first, so that the topic has to be looked for. */
@@ -28,6 +40,7 @@ final class TopicQueue {
         boolean first = !has(waiting.record().topic());
         byTopic.computeIfAbsent(waiting.record().topic(), topic -> new ArrayDeque<>())
                 .add(waiting);
+        holdsAny = true;
         return first;
     }
 
@@ -40,6 +53,7 @@ final class TopicQueue {
     /** Everything of a topic that is not looked for any more. */
     List<Waiting> take(String topic) {
         Deque<Waiting> queue = byTopic.remove(topic);
+        holdsAny = !byTopic.isEmpty();
         return queue == null ? List.of() : new ArrayList<>(queue);
     }
 
@@ -47,6 +61,7 @@ final class TopicQueue {
         List<Waiting> all = new ArrayList<>();
         byTopic.values().forEach(all::addAll);
         byTopic.clear();
+        holdsAny = false;
         return all;
     }
 }

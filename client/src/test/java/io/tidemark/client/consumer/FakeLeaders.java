@@ -43,6 +43,9 @@ final class FakeLeaders implements ClientTransport {
     final List<Asked> asked = new ArrayList<>();
     boolean exists = true;
     String topicId = "id";
+    /** Whether fetches go by name alone, as with brokers of the first release. */
+    boolean ignoresTopicIds;
+
     int openLanes;
     /** Questions for offsets, by call. */
     final List<List<Wire.OffsetQuery>> offsetCalls = new ArrayList<>();
@@ -71,6 +74,16 @@ final class FakeLeaders implements ClientTransport {
     void lead(int partition, int leader, int epoch) {
         log(partition).leader = leader;
         log(partition).epoch = epoch;
+    }
+
+    void addPartition() {
+        logs.put(logs.size(), new Log());
+    }
+
+    /** An empty topic of the same name, with as many partitions. */
+    void createAgain(String id) {
+        topicId = id;
+        logs.replaceAll((number, log) -> new Log());
     }
 
     /** Removes everything below the end. */
@@ -134,9 +147,11 @@ final class FakeLeaders implements ClientTransport {
         return Reply.of(results);
     }
 
-    private static Wire.FetchResult result(int broker, Wire.FetchPart part, Log log, ByteBuffer data) {
+    private Wire.FetchResult result(int broker, Wire.FetchPart part, Log log, ByteBuffer data) {
         ErrorCode error = ErrorCode.NONE;
-        if (log.leader != broker) {
+        if (!ignoresTopicIds && !part.topicId().isEmpty() && !part.topicId().equals(topicId)) {
+            error = ErrorCode.INCONSISTENT_TOPIC_ID;
+        } else if (log.leader != broker) {
             error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
         } else if (part.fetchOffset() < log.start || part.fetchOffset() > log.end) {
             error = ErrorCode.OFFSET_OUT_OF_RANGE;

@@ -133,7 +133,7 @@ final class FetchBufferTest {
         buffer.fetched(FIRST, version, answer(batch(0, 1, 1)));
 
         // when
-        buffer.retain(List.of(SECOND));
+        buffer.retain(List.of(SECOND)::contains);
 
         // then
         assertThat(buffer.poll(100)).isEmpty();

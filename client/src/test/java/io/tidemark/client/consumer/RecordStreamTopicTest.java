@@ -112,4 +112,31 @@ final class RecordStreamTopicTest {
         assertThat(told.failure).isNull();
         assertThat(told.offsets(0)).containsExactly(0L, 1L, 2L, 3L);
     }
+
+    @Test
+    void shouldNotDeliverWhatAWaitingFetchFindsInTheNewTopic() {
+        stream.demand(1_000);
+        loop.run();
+        brokers.createAgain("another");
+        brokers.append(0, 5, 10);
+
+        answerAll();
+        loop.advance(Duration.ofSeconds(2));
+
+        assertThat(told.offsets(0)).containsExactly(0L, 1L, 2L);
+        assertThat(told.failure).isInstanceOf(TopicDeletedException.class);
+    }
+
+    @Test
+    void shouldReadAnAddedPartitionFromItsBeginning() {
+        brokers.addPartition();
+        brokers.append(1, 2, 10);
+
+        loop.advance(Duration.ofSeconds(3));
+        stream.demand(1_000);
+        loop.run();
+        answerAll();
+
+        assertThat(told.offsets(1)).containsExactly(0L, 1L);
+    }
 }

@@ -33,6 +33,7 @@ public final class FakeCluster implements ClientTransport {
     record Produced(
             int broker,
             TopicPartition partition,
+            String topicId,
             int leaderEpoch,
             RecordBatch batch,
             Consumer<Reply<List<Wire.ProduceResult>>> answer) {
@@ -69,11 +70,23 @@ public final class FakeCluster implements ClientTransport {
     /** Happens between a question for metadata and its answer. */
     public Runnable whileAsked = () -> {};
 
+    final SortedMap<String, String> configs = new TreeMap<>();
+
+    private String topicId = "id";
     private long lastProducerId = 100;
 
     public FakeCluster() {
         lead(0, 1, 1);
         lead(1, 1, 1);
+    }
+
+    /** Another topic of the same name, led by broker 2 in epoch 0. */
+    void createAgain(String id, int partitionCount) {
+        topicId = id;
+        partitions.clear();
+        for (int partition = 0; partition < partitionCount; partition++) {
+            lead(partition, 2, 0);
+        }
     }
 
     public void lead(int partition, int leader, int epoch) {
@@ -144,7 +157,9 @@ public final class FakeCluster implements ClientTransport {
             topics.put(
                     name, new Metadata.Topic(name, ErrorCode.NONE, name, new TreeMap<>(), new TreeMap<>(partitions)));
         }
-        topics.put(TOPIC, new Metadata.Topic(TOPIC, ErrorCode.NONE, "id", new TreeMap<>(), new TreeMap<>(partitions)));
+        topics.put(
+                TOPIC,
+                new Metadata.Topic(TOPIC, ErrorCode.NONE, topicId, new TreeMap<>(configs), new TreeMap<>(partitions)));
         return new Metadata("cluster", 1, 1, 1, brokers, topics);
     }
 
@@ -159,7 +174,7 @@ public final class FakeCluster implements ClientTransport {
         public void produce(Wire.ProduceCall call, Consumer<Reply<List<Wire.ProduceResult>>> answer) {
             for (Wire.ProducePart part : call.parts()) {
                 RecordBatch batch = RecordBatch.at(part.batches(), 0);
-                produced.add(new Produced(broker, part.partition(), part.leaderEpoch(), batch, answer));
+                produced.add(new Produced(broker, part.partition(), part.topicId(), part.leaderEpoch(), batch, answer));
             }
         }
 
