@@ -125,6 +125,7 @@ class Subscriber(threading.Thread):
         super().__init__(daemon=True)
         self._cluster, self._topic, self._run, self._deadline = cluster, topic, run, deadline
         self._next_offsets = dict.fromkeys(partitions)  # None: nothing was read yet
+        self._topic_id = ""  # The topic that those offsets belong to: a new one of the same name ends the run.
         self._lock = threading.Lock()
         self._call = None
         self._ending = False
@@ -174,6 +175,7 @@ class Subscriber(threading.Thread):
         return plain_pb2.SubscribeRequest(
             start=plain_pb2.Subscription(
                 topic=self._topic,
+                topic_id=self._topic_id,
                 partitions=[
                     plain_pb2.PartitionStart(
                         partition=partition, **{"from": earliest if offset is None else plain_pb2.StartAt(offset=offset)}
@@ -182,6 +184,9 @@ class Subscriber(threading.Thread):
                 ],
                 credit_bytes=CREDIT_BYTES,
                 stop_at_end=stop_at_end,
+                # Partitions that are added later are read too, from their beginning.
+                all_partitions=True,
+                **{"from": earliest},
             )
         )
 
@@ -191,6 +196,7 @@ class Subscriber(threading.Thread):
             if any(h.key == "run" and h.value == self._run for h in record.headers):
                 self.received.append((response.partition, record.offset, record.key, int(record.value)))
         self._next_offsets[response.partition] = response.next_offset
+        self._topic_id = response.topic_id
 
     def _after(self, broker, ending, failure):
         if self._ending and not ending and failure.code == grpc.StatusCode.CANCELLED:

@@ -57,7 +57,15 @@ public final class GrpcTransport implements ClientTransport {
 
     @Override
     public BrokerConnection connect(Endpoint broker) {
+        return connect(broker, broker);
+    }
+
+    /** A connection to {@code broker}, whose certificate is checked against the address that it advertises. */
+    public BrokerConnection connect(Endpoint broker, Endpoint advertised) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(broker.host(), broker.port());
+        if (!advertised.equals(broker)) {
+            builder.overrideAuthority(advertised.toString());
+        }
         ManagedChannel channel = (tls.isPresent() ? builder.sslContext(tls.get()) : builder.usePlaintext())
                 .eventLoopGroup(group)
                 .channelType(channelType)

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.model.Endpoint;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.http.HttpEndpoint;
@@ -92,18 +93,23 @@ final class Doors {
         health = inside.health();
         plainAccess = new PlainAccess(
                 plainLimits(config, foundation, inside.metadata()),
+                new PlainAccess.Cluster(
+                        inside.clusterId(), config.brokerId(), inside.metadata(), config.peerOverrides()),
                 inside.security().credentials(),
                 foundation.registry());
         plain = plainService(foundation, clients);
+        GrpcListeners.Services forClients = forClients(config, foundation, inside, clients);
         listeners = GrpcListeners.start(
                 ListenerSettings.of(
                         config.clientListener().bind(), config.peerListener().bind(), messageLimits(config)),
-                forClients(config, foundation, inside, clients),
-                forPeers(inside),
+                forClients,
+                forPeers(inside).withDataPathOf(forClients),
                 inside.health(),
                 foundation.registry());
         listeners.collectIn(foundation.passes());
-        plainAccess.listening(config.clientListener().advertisedWith(listeners.clientPort()));
+        plainAccess.listening(
+                new Endpoint(config.clientListener().bind().host(), listeners.clientPort()),
+                config.clientListener().advertisedWith(listeners.clientPort()));
         jvmMeters = new JvmMeters(foundation.registry());
         LoadMeters.sampleBackpressure(
                 foundation.registry(), foundation.scheduler(), "clients", clients.budget()::hasRoom);

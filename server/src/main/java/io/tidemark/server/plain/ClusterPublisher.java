@@ -41,14 +41,16 @@ final class ClusterPublisher implements PublishPort, AutoCloseable {
     private final ClientRuntime runtime;
     private final ClientTransport transport;
     private final int batchBytes;
+    private final TopicChanges topics;
     private final ToLongFunction<String> latestTimestampMs;
     private final Map<Acks, Producer> producers = new EnumMap<>(Acks.class);
     private @Nullable Endpoint bootstrap;
     private boolean closed;
 
-    ClusterPublisher(ClientRuntime runtime, ClientTransport transport, PlainAccess.Limits limits) {
+    ClusterPublisher(ClientRuntime runtime, ClientTransport transport, PlainAccess.Limits limits, TopicChanges topics) {
         this.runtime = runtime;
         this.transport = transport;
+        this.topics = topics;
         this.batchBytes = Math.min(BATCH_BYTES, limits.maxBatchBytes());
         this.latestTimestampMs = limits.latestTimestampMs();
     }
@@ -68,6 +70,9 @@ final class ClusterPublisher implements PublishPort, AutoCloseable {
                     new TidemarkException(ErrorCode.BROKER_NOT_AVAILABLE, "the broker is starting or stopping")));
             return NOTHING;
         }
+        if (topics.hasChanged(publication.topic())) {
+            refresh(publication.topic());
+        }
         try {
             requireTimestamp(publication);
             return producer.trySend(
@@ -80,6 +85,10 @@ final class ClusterPublisher implements PublishPort, AutoCloseable {
             answer.accept(failed(publication, number(publication), -1, refused));
             return NOTHING;
         }
+    }
+
+    private synchronized void refresh(String topic) {
+        producers.values().forEach(producer -> producer.refreshTopic(topic));
     }
 
     /** A leader refuses a whole batch for one record, and a batch holds records of several callers. */

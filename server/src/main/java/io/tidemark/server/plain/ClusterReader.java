@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +63,7 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
         if (view == null) {
             return new Refused(selection.topic(), listener);
         }
-        return new Stream(
-                new RecordStream(select(selection), view, weigher, new Told(selection.topic(), view, listener)));
+        return new Stream(selection, view, weigher, listener);
     }
 
     private static RecordStream.Selection select(Plain.Selection selection) {
@@ -75,7 +75,9 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
                 start(selection.otherwise()),
                 selection.until() == Plain.Selection.Until.END
                         ? RecordStream.Selection.Until.END
-                        : RecordStream.Selection.Until.CLOSED);
+                        : RecordStream.Selection.Until.CLOSED,
+                selection.allPartitions() ? RecordStream.Selection.Scope.ALL : RecordStream.Selection.Scope.NAMED,
+                selection.topicId());
     }
 
     private static StartAt start(Plain.Place place) {
@@ -101,7 +103,18 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
         });
     }
 
-    private record Stream(RecordStream stream) implements Reading {
+    private static final class Stream implements Reading {
+        private final RecordStream stream;
+
+        Stream(Plain.Selection selection, ClusterClient view, ToLongFunction<LogRecord> weigher, Listener listener) {
+            stream = new RecordStream(
+                    select(selection), view, weigher, new Told(selection.topic(), this::topicId, view, listener));
+        }
+
+        private String topicId() {
+            return stream.topicId();
+        }
+
         @Override
         public void start() {
             stream.start();
@@ -138,14 +151,16 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
     }
 
     /** Passes on what the stream says, in the port's words. */
-    private record Told(String topic, ClusterClient cluster, Listener listener) implements RecordStream.Listener {
+    private record Told(String topic, Supplier<String> topicId, ClusterClient cluster, Listener listener)
+            implements RecordStream.Listener {
         @Override
         public void onRecords(RecordSlice slice) {
             listener.onRecords(new Plain.Slice(
                     slice.partition().partition(),
                     slice.records().stream().map(ConsumerRecord::record).toList(),
                     slice.nextOffset(),
-                    slice.highWatermark()));
+                    slice.highWatermark(),
+                    topicId.get()));
         }
 
         @Override

@@ -2,15 +2,19 @@ package io.tidemark.server.plain;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.client.net.BrokerConnection;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientThread;
+import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.GrpcTransport;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.Endpoint;
+import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.rpc.PublishPort;
 import io.tidemark.server.rpc.SubscribePort;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -27,6 +31,8 @@ public final class PlainAccess implements AutoCloseable {
 
     private final ClientThread thread = new ClientThread("tidemark-plain");
     private final GrpcTransport transport;
+    private final int brokerId;
+    private final ClusterRoutes routes;
     private final ClusterPublisher publisher;
     private final ClusterReader reader;
 
@@ -37,23 +43,34 @@ public final class PlainAccess implements AutoCloseable {
      */
     public record Limits(int maxMessageBytes, int maxBatchBytes, ToLongFunction<String> latestTimestampMs) {}
 
+    /**
+     * This broker's place in its cluster.
+     *
+     * @param id of the cluster
+     * @param peerOverrides what to dial instead of a peer address
+     */
+    public record Cluster(String id, int brokerId, MetadataCache metadata, Map<Endpoint, Endpoint> peerOverrides) {}
+
     /** @param own this broker's credentials; empty for plaintext */
-    public PlainAccess(Limits limits, Optional<Supplier<Credentials>> own, MeterRegistry registry) {
+    public PlainAccess(Limits limits, Cluster cluster, Optional<Supplier<Credentials>> own, MeterRegistry registry) {
         ClientRuntime runtime = thread.runtime();
         this.transport = new GrpcTransport(
                 new GrpcTransport.Settings(CALL_TIMEOUT, limits.maxMessageBytes()),
                 own.map(credentials -> TlsContext.toBroker(credentials, Optional.empty())));
-        this.publisher = new ClusterPublisher(runtime, transport, limits);
-        this.reader = new ClusterReader(runtime, transport);
+        this.brokerId = cluster.brokerId();
+        this.routes = new ClusterRoutes(cluster);
+        this.publisher = new ClusterPublisher(runtime, new Routed(), limits, new TopicChanges(cluster.metadata()));
+        this.reader = new ClusterReader(runtime, new Routed());
         Gauge.builder("tidemark.plain.buffered", publisher, ClusterPublisher::bufferedBytes)
                 .baseUnit("bytes")
                 .register(registry);
     }
 
-    /** This broker can be reached there from now on; calls before are refused as one that must be tried again. */
-    public void listening(Endpoint self) {
-        publisher.bootstrap(self);
-        reader.bootstrap(self);
+    /** The client listener is bound from now on; calls before are refused as one that must be tried again. */
+    public void listening(Endpoint bound, Endpoint advertised) {
+        routes.listening(bound, advertised);
+        publisher.bootstrap(ClusterRoutes.alias(brokerId));
+        reader.bootstrap(ClusterRoutes.alias(brokerId));
     }
 
     public PublishPort publishes() {
@@ -71,5 +88,21 @@ public final class PlainAccess implements AutoCloseable {
         reader.close();
         thread.close();
         transport.close();
+    }
+
+    /** Connects to brokers by their aliases. */
+    private final class Routed implements ClientTransport {
+        @Override
+        public BrokerConnection connect(Endpoint alias) {
+            return new RoutedConnection(
+                    ClusterRoutes.brokerId(alias),
+                    routes,
+                    route -> transport.connect(route.dialed(), route.advertised()),
+                    thread);
+        }
+
+        /** The shared transport ends with {@link PlainAccess#close}. */
+        @Override
+        public void close() {}
     }
 }

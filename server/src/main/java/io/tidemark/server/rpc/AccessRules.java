@@ -118,6 +118,10 @@ final class AccessRules implements ServerInterceptor {
                 BrokerCommandServiceGrpc.getDescribeLogEndsMethod(),
                 LeaderServiceGrpc.getDeleteRecordsMethod()));
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
+        // For the plain API behind NAT. A broker may do all of this at the client listener too.
+        all.open(ProduceServiceGrpc.getServiceDescriptor().getMethods());
+        all.open(FetchServiceGrpc.getServiceDescriptor().getMethods());
+        all.open(MetadataServiceGrpc.getServiceDescriptor().getMethods());
         return all;
     }
 

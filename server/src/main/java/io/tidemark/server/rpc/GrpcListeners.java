@@ -35,6 +35,20 @@ public final class GrpcListeners {
         public Services {
             services = List.copyOf(services);
         }
+
+        /**
+         * These, and what the plain API of a broker that cannot reach the client listener needs. Those services keep the clients'
+         * context, so their requests count against the clients' budget and their streams end with the clients'.
+         */
+        public Services withDataPathOf(Services clients) {
+            List<BindableService> all = new ArrayList<>(services);
+            clients.services().stream()
+                    .filter(each -> each instanceof ProduceService
+                            || each instanceof FetchService
+                            || each instanceof MetadataService)
+                    .forEach(all::add);
+            return new Services(all, context, guard);
+        }
     }
 
     private GrpcListeners(Listening clients, Listening peers, Health health) {

@@ -33,7 +33,13 @@ public final class Plain {
     }
 
     /** What to read, and from where. */
-    public record Selection(String topic, SortedMap<Integer, Place> partitions, Place otherwise, Until until) {
+    public record Selection(
+            String topic,
+            SortedMap<Integer, Place> partitions,
+            Place otherwise,
+            Until until,
+            boolean allPartitions,
+            String topicId) {
         /** When the reading ends. */
         public enum Until {
             CANCELLED,
@@ -42,7 +48,9 @@ public final class Plain {
 
         /**
          * @param partitions none means all
-         * @param otherwise where to begin when all are read
+         * @param otherwise where to begin in partitions that are not named
+         * @param allPartitions whether those are read although some are named
+         * @param topicId that the offsets belong to, or empty
          */
         public Selection {}
     }
@@ -63,7 +71,7 @@ public final class Plain {
     }
 
     /** Committed records of one partition. */
-    public record Slice(int partition, List<LogRecord> records, long nextOffset, long highWatermark) {}
+    public record Slice(int partition, List<LogRecord> records, long nextOffset, long highWatermark, String topicId) {}
 
     /**
      * Why a call fails.

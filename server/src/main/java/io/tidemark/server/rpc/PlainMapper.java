@@ -19,6 +19,7 @@ import io.tidemark.wire.v1.Subscription;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ final class PlainMapper {
     static Plain.Selection selection(Subscription wire) {
         requireTopic(wire.getTopic());
         require(wire.getCreditBytes() >= 0, "credit_bytes must not be negative");
+        require(TopicIdField.isValid(wire.getTopicId()), TopicIdField.MALFORMED);
         Plain.Place otherwise = wire.hasFrom() ? place(wire.getFrom()) : Plain.Place.Edge.LATEST;
         SortedMap<Integer, Plain.Place> partitions = new TreeMap<>();
         for (PartitionStart start : wire.getPartitionsList()) {
@@ -73,7 +75,9 @@ final class PlainMapper {
                 wire.getTopic(),
                 partitions,
                 otherwise,
-                wire.getStopAtEnd() ? Plain.Selection.Until.END : Plain.Selection.Until.CANCELLED);
+                wire.getStopAtEnd() ? Plain.Selection.Until.END : Plain.Selection.Until.CANCELLED,
+                wire.getAllPartitions(),
+                wire.getTopicId().toLowerCase(Locale.ROOT));
     }
 
     private static Plain.Place place(StartAt wire) {
@@ -102,6 +106,7 @@ final class PlainMapper {
     static SubscribeResponse toWire(Plain.Slice slice) {
         SubscribeResponse.Builder response = SubscribeResponse.newBuilder()
                 .setPartition(slice.partition())
+                .setTopicId(slice.topicId())
                 .setNextOffset(slice.nextOffset())
                 .setHighWatermark(slice.highWatermark());
         for (LogRecord record : slice.records()) {

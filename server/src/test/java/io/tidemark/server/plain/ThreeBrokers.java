@@ -35,15 +35,20 @@ final class ThreeBrokers implements AutoCloseable {
     private final Thread.UncaughtExceptionHandler handlerBefore = Thread.getDefaultUncaughtExceptionHandler();
 
     ThreeBrokers(Path directory) throws Exception {
+        this(directory, Map.of());
+    }
+
+    /** @param more settings of each broker */
+    ThreeBrokers(Path directory, Map<String, String> more) throws Exception {
         this.directory = directory;
         zooKeeper = EmbeddedZooKeeper.start(EmbeddedZooKeeperConfig.onLoopback(directory.resolve("zk"), 0), () -> {});
         for (int id = 1; id <= 3; id++) {
-            start(id);
+            start(id, more);
         }
     }
 
-    private void start(int id) throws Exception {
-        Map<String, String> settings = new TreeMap<>();
+    private void start(int id, Map<String, String> more) throws Exception {
+        Map<String, String> settings = new TreeMap<>(more);
         settings.put("broker.id", Integer.toString(id));
         settings.put("log.dirs", directory.resolve("log-" + id).toString());
         settings.put("zookeeper.connect", "127.0.0.1:" + zooKeeper.port());
@@ -123,7 +128,7 @@ final class ThreeBrokers implements AutoCloseable {
                 .getError();
     }
 
-    private AdminServiceGrpc.AdminServiceBlockingStub admin() {
+    AdminServiceGrpc.AdminServiceBlockingStub admin() {
         return AdminServiceGrpc.newBlockingStub(anyChannel()).withDeadlineAfter(CALL_LIMIT_S, TimeUnit.SECONDS);
     }
 

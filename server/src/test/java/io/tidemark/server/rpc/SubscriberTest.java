@@ -134,7 +134,7 @@ final class SubscriberTest {
 
     private void push(int weightBytes) {
         port.demandBytes = 0;
-        port.listener().onRecords(new Plain.Slice(0, List.of(record(weightBytes)), 2, 2));
+        port.listener().onRecords(new Plain.Slice(0, List.of(record(weightBytes)), 2, 2, ""));
     }
 
     private Status.Code code() {

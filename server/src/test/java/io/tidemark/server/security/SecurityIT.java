@@ -282,7 +282,17 @@ final class SecurityIT {
         }
 
         assertThat(withoutSender)
-                .containsExactlyInAnyOrder("Identify", "ProbePeer", "DescribeLogEnds", "DeleteRecords");
+                .containsExactlyInAnyOrder(
+                        "Identify",
+                        "ProbePeer",
+                        "DescribeLogEnds",
+                        "DeleteRecords",
+                        "Produce",
+                        "InitProducerId",
+                        "Fetch",
+                        "ListOffsets",
+                        "Metadata",
+                        "DescribeConfigs");
     }
 
     @Test

@@ -1,0 +1,58 @@
+package io.tidemark.server.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.ManagedChannel;
+import io.tidemark.client.net.Wire;
+import io.tidemark.wire.v1.PlainServiceGrpc;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The plain API with mutual TLS and ACLs, at and through a broker whose advertised client address refuses connections. */
+final class PlainBehindNatIT {
+    @Test
+    void shouldServeThoseWhoMayAndNobodyElse(@TempDir Path directory) throws Exception {
+        try (Socket unreachable = new Socket();
+                SecuredBrokers cluster = new SecuredBrokers(directory)) {
+            unreachable.bind(new InetSocketAddress("127.0.0.1", 0));
+            String advertised = "client://127.0.0.1:" + unreachable.getLocalPort();
+            cluster.start(
+                    3, Map.of("acl.enable", "true", "acl.super.users", "admin", "advertised.listeners", advertised));
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() ->
+                            cluster.admin.describeCluster().join().brokers().size() == 3);
+            cluster.admin
+                    .createTopic(new Wire.TopicCreation(
+                            "nat", 0, 0, new TreeMap<>(), List.of(List.of(3)), Wire.Effect.APPLIED))
+                    .join();
+
+            for (int broker : List.of(1, 3)) {
+                ManagedChannel admin = cluster.channel(cluster.clients(broker), cluster.as("admin"));
+                ManagedChannel stranger = cluster.channel(cluster.clients(broker), cluster.as("stranger"));
+                assertThat(publish(admin, "via-" + broker)).startsWith("OK");
+                assertThat(subscribe(admin)).startsWith("OK").contains("via-" + broker);
+                assertThat(publish(stranger, "refused")).startsWith("PERMISSION_DENIED");
+                assertThat(subscribe(stranger)).startsWith("PERMISSION_DENIED");
+            }
+        }
+    }
+
+    private static String publish(ManagedChannel at, String value) throws Exception {
+        return EveryRpc.outcome(at, PlainServiceGrpc.getPublishMethod(), "topic: 'nat' value: '" + value + "'");
+    }
+
+    private static String subscribe(ManagedChannel at) throws Exception {
+        return EveryRpc.outcome(
+                at,
+                PlainServiceGrpc.getSubscribeMethod(),
+                "start { topic: 'nat' from { edge: EDGE_EARLIEST } stop_at_end: true }");
+    }
+}
