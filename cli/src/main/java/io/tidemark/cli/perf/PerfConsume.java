@@ -13,9 +13,12 @@ import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.client.net.Wire.LogPosition;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.SystemClock;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -74,12 +77,21 @@ final class PerfConsume implements Callable<Integer> {
         try (Progress shown = progress.start(progress.mode(out), "read", measurement::sample);
                 Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls())) {
             shown.onInterrupt(measurement::tell);
-            consumer.assignAll(topic, found.topicId(), new TreeMap<>());
+            assign(consumer, found);
             measure(() -> consumer.poll(cluster.timeout()), measurement, warmUp, records);
             shown.end();
             measurement.tell();
         }
         return measurement.failed() == 0 ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private void assign(Consumer consumer, Metadata.Topic found) {
+        SortedMap<Integer, Long> offsets = new TreeMap<>();
+        for (int number : found.partitions().keySet()) {
+            TopicPartition partition = new TopicPartition(topic, number);
+            offsets.put(number, consumer.endOf(partition, LogPosition.EARLIEST, cluster.timeout()));
+        }
+        consumer.assignAll(topic, found.topicId(), offsets);
     }
 
     /** Measures at least {@code records} after exactly {@code warmUp}. An empty poll ends it, and what is missing has failed. */

@@ -147,6 +147,8 @@ final class Sender {
         for (TopicPartition partition : candidates) {
             Metadata.Partition target = cluster.metadata().partition(partition);
             if (target == null || cluster.broker(target.leader()) == null) {
+                // A look-up that found the topic missing has dropped its name, and it may be created again.
+                cluster.track(partition.topic());
                 metadataWanted = true;
                 continue;
             }

@@ -24,6 +24,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The real producer and consumer, while their topic is deleted and created again under load. */
 final class ChangingTopicTest {
     private static final String TOPIC = "changing";
+    /** These know a partition by its name, and would take the deletion for a loss. */
+    private static final List<String> BY_NAME = List.of(
+            "CommittedOnce",
+            "InSyncHolds",
+            "LeaderHolds",
+            "AckedByEnough",
+            "StateSteps",
+            "MarksInOrder",
+            "OneLeader",
+            "CopiesKept");
 
     private final SortedSet<Long> acknowledged = new TreeSet<>();
     private final SortedMap<Long, ErrorCode.Outcome> failed = new TreeMap<>();
@@ -40,6 +50,8 @@ final class ChangingTopicTest {
     void shouldLoseAndRepeatNothingInSilence(long seed) {
         // given
         run = new ClientRun(seed).started();
+        BY_NAME.forEach(invariant ->
+                assertThat(run.cluster.checks().overlook(invariant)).isTrue());
         create(2);
         ClientLife writer = new ClientLife(run.site, 1_001, 1);
         producer =
