@@ -86,12 +86,12 @@ final class PerfConsume implements Callable<Integer> {
     }
 
     private void assign(Consumer consumer, Metadata.Topic found) {
-        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+        SortedMap<Integer, Long> offsets = new TreeMap<>();
         for (int number : found.partitions().keySet()) {
             TopicPartition partition = new TopicPartition(topic, number);
-            offsets.put(partition, consumer.endOf(partition, LogPosition.EARLIEST, cluster.timeout()));
+            offsets.put(number, consumer.endOf(partition, LogPosition.EARLIEST, cluster.timeout()));
         }
-        consumer.assign(offsets);
+        consumer.assignAll(topic, found.topicId(), offsets);
     }
 
     /** Measures at least {@code records} after exactly {@code warmUp}. An empty poll ends it, and what is missing has failed. */
