@@ -78,6 +78,8 @@ final class BrokerMaintenance {
             }
             if (request.action() == BrokerAction.UNDRAIN) {
                 PreferredLeaders.elect(draft, preferred -> preferred == brokerId);
+            } else if (request.action() == BrokerAction.REMOVE) {
+                PendingDeletions.releaseRemoved(draft);
             }
             settle(draft);
         }

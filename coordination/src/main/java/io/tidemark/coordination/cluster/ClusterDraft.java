@@ -11,6 +11,7 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ final class ClusterDraft {
     final CopyOnWrite<Integer, Departure> departures;
     final CopyOnWrite<String, Topic> topics;
     final CopyOnWrite<String, Deletion> deletions;
+    final CopyOnWrite<TopicId, PendingDeletion> pendingDeletions;
     final CopyOnWrite<String, Reassignment> reassignments;
     final CopyOnWrite<TopicPartition, RecoveryRound> recoveries;
     private final ClusterState base;
@@ -70,6 +72,7 @@ final class ClusterDraft {
         departures = new CopyOnWrite<>(base.departures());
         topics = new CopyOnWrite<>(base.topics());
         deletions = new CopyOnWrite<>(base.deletions());
+        pendingDeletions = new CopyOnWrite<>(base.pendingDeletions());
         reassignments = new CopyOnWrite<>(base.reassignments());
         recoveries = new CopyOnWrite<>(base.recoveries());
         producerIds = base.producerIds();
@@ -200,6 +203,16 @@ final class ClusterDraft {
         deletion.waiting().forEach(token -> reply(token, new Answer.Done()));
     }
 
+    void putPendingDeletion(PendingDeletion next) {
+        pendingDeletions.change().put(next.topic().id(), next);
+        writesBefore.add(new StateWrite.PutPendingDeletion(next, next.version() - 1));
+    }
+
+    void removePendingDeletion(PendingDeletion done) {
+        pendingDeletions.change().remove(done.topic().id());
+        writesBefore.add(new StateWrite.RemovePendingDeletion(done));
+    }
+
     /** Gives the topic these overrides, and tells brokers, who hear of a topic with each of its partitions. */
     void putConfigs(Topic topic, SortedMap<String, String> configs) {
         topics.change().put(topic.name(), topic.withConfigs(configs));
@@ -285,7 +298,7 @@ final class ClusterDraft {
         ClusterState next = new ClusterState(
                 base.controllerEpoch(),
                 new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now(), stored),
-                new Catalog(topics.now(), deletions.now(), reassignments.now(), producerIds),
+                new Catalog(topics.now(), deletions.now(), pendingDeletions.now(), reassignments.now(), producerIds),
                 new Progress(phase, nextRound, recoveries.now()));
         return new Decision(next, writes, all, notices);
     }

@@ -77,6 +77,13 @@ public sealed interface ClusterEvent {
      */
     record DeletionApplied(int brokerId, long brokerEpoch, TopicId topicId) implements ClusterEvent {}
 
+    /** {@link DeletionApplied} for all topics of one push, of which a broker that was down may get thousands. */
+    record DeletionsApplied(int brokerId, long brokerEpoch, List<TopicId> topicIds) implements ClusterEvent {
+        public DeletionsApplied {
+            topicIds = List.copyOf(topicIds);
+        }
+    }
+
     /**
      * The outcome of {@link Command.DescribeLogEnds}.
      *

@@ -84,6 +84,8 @@ public final class ClusterMachine {
             maintenance.settle(draft);
         } else if (event instanceof ClusterEvent.DeletionApplied applied) {
             TopicDeletion.onApplied(draft, applied);
+        } else if (event instanceof ClusterEvent.DeletionsApplied applied) {
+            TopicDeletion.onApplied(draft, applied);
         } else if (event instanceof ClusterEvent.CopiesDeleted deleted) {
             ReplicaChange.onDeleted(draft, deleted);
         } else if (event instanceof ClusterEvent.ReassignmentsDue due) {

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collection;
 import java.util.Collections;
@@ -44,11 +45,13 @@ public final class ClusterState {
     record Catalog(
             SortedMap<String, Topic> topics,
             SortedMap<String, Deletion> deletions,
+            SortedMap<TopicId, PendingDeletion> pendingDeletions,
             SortedMap<String, Reassignment> reassignments,
             NextProducerIds producerIds) {
         Catalog {
             topics = frozen(topics);
             deletions = frozen(deletions);
+            pendingDeletions = frozen(pendingDeletions);
             reassignments = frozen(reassignments);
         }
     }
@@ -98,7 +101,7 @@ public final class ClusterState {
         return new ClusterState(
                 controllerEpoch,
                 new Brokers(new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>(), VersionedPolicy.NONE),
-                new Catalog(byName, deletions, new TreeMap<>(), producerIds),
+                new Catalog(byName, deletions, new TreeMap<>(), new TreeMap<>(), producerIds),
                 new Progress(Phase.LOADED, 1, new TreeMap<>()));
     }
 
@@ -112,7 +115,10 @@ public final class ClusterState {
         SortedMap<String, Reassignment> byId = new TreeMap<>();
         read.forEach(each -> byId.put(each.id(), each));
         return new ClusterState(
-                controllerEpoch, brokers, new Catalog(topics(), deletions(), byId, producerIds()), progress);
+                controllerEpoch,
+                brokers,
+                new Catalog(topics(), deletions(), pendingDeletions(), byId, producerIds()),
+                progress);
     }
 
     /** Epoch of the controller whose state this is. */
@@ -184,6 +190,22 @@ public final class ClusterState {
     /** Topics that are being deleted, by name. */
     public SortedMap<String, Deletion> deletions() {
         return catalog.deletions();
+    }
+
+    /** Deletions that brokers which were down have yet to confirm, by topic id. */
+    public SortedMap<TopicId, PendingDeletion> pendingDeletions() {
+        return catalog.pendingDeletions();
+    }
+
+    /** A {@link #loaded} state with the pending deletions that were read. */
+    public ClusterState withPendingDeletions(Collection<PendingDeletion> read) {
+        SortedMap<TopicId, PendingDeletion> byId = new TreeMap<>();
+        read.forEach(each -> byId.put(each.topic().id(), each));
+        return new ClusterState(
+                controllerEpoch,
+                brokers,
+                new Catalog(topics(), deletions(), byId, reassignments(), producerIds()),
+                progress);
     }
 
     /** Reassignments by id: those under way, and the latest that have ended. */

@@ -7,12 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 
 /** What pushes say of a state (DESIGN section 6, push contract). */
 public final class ClusterUpdates {
     private ClusterUpdates() {}
 
-    /** Everything, with the deletions that are under way. */
+    /** Everything, with the deletions that are under way or that some broker has not confirmed. */
     public static ClusterUpdate full(ClusterState state, int controllerId) {
         List<TopicState> topics = state.topics().values().stream()
                 .map(topic -> topic.model(topic.partitions().keySet()))
@@ -22,7 +23,11 @@ public final class ClusterUpdates {
                 state.reachable(),
                 controllerId,
                 topics,
-                state.deletions().values().stream().map(Deletion::command).toList(),
+                Stream.concat(
+                                state.deletions().values().stream().map(Deletion::command),
+                                state.pendingDeletions().values().stream().map(PendingDeletion::topic))
+                        .distinct()
+                        .toList(),
                 state.policy());
     }
 

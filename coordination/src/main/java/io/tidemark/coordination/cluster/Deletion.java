@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /**
  * A topic that is marked for deletion: brokers are told, and its nodes go when no reachable broker has a replica left.
- * A replica on a broker that is away becomes a stray one.
+ * Holders that are down are left to a {@link PendingDeletion}.
  *
  * @param topic as it was, with the versions its nodes have now
  * @param pending reachable brokers that have not yet said that they carried the deletion out

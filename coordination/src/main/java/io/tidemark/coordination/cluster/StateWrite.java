@@ -38,6 +38,12 @@ public sealed interface StateWrite {
     /** Removes the nodes of a topic, its configuration and all its partitions, each at the version that it has here. */
     record RemoveTopic(Topic topic) implements StateWrite {}
 
+    /** Records who has yet to confirm a deletion; {@code deletion.version()} is what the write leaves. */
+    record PutPendingDeletion(PendingDeletion deletion, int expectedVersion) implements StateWrite {}
+
+    /** Removes the record of a deletion that waits for nobody any more. */
+    record RemovePendingDeletion(PendingDeletion deletion) implements StateWrite {}
+
     /** Replaces a topic's overrides. */
     record PutTopicConfigs(String topic, SortedMap<String, String> configs, int expectedVersion) implements StateWrite {
         public PutTopicConfigs {

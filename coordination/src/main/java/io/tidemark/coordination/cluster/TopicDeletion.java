@@ -1,9 +1,11 @@
 package io.tidemark.coordination.cluster;
 
 import io.tidemark.coordination.cluster.ClusterEvent.DeletionApplied;
+import io.tidemark.coordination.cluster.ClusterEvent.DeletionsApplied;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicDeletionRequested;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -12,8 +14,8 @@ import java.util.TreeSet;
 
 /**
  * Topics that go. The topic node is marked, brokers are told by topic id, and when every reachable broker that had a
- * replica has carried it out the nodes are removed and the request is answered: then the name is free. A replica on a
- * broker that is away becomes a stray one, for absence never deletes data (DESIGN section 6).
+ * replica has carried it out the nodes are removed and the request is answered: then the name is free. Holders that are out
+ * of reach are recorded in {@link PendingDeletions} before the nodes go, and get the deletion when they return.
  */
 final class TopicDeletion {
     private TopicDeletion() {}
@@ -32,22 +34,34 @@ final class TopicDeletion {
             waiting.add(request.token());
             draft.deletions.change().put(request.topic(), new Deletion(underWay.topic(), underWay.pending(), waiting));
         } else if (topic != null) {
-            Topic marked = topic.withTopicVersion(topic.topicVersion() + 1);
-            draft.beginDeletion(
-                    new Deletion(marked, holders(draft, marked), List.of(request.token())), topic.topicVersion());
-            finishWherePossible(draft);
+            PendingDeletions.refusal(draft)
+                    .ifPresentOrElse(
+                            refused -> draft.reply(request.token(), refused),
+                            () -> begin(draft, topic, request.token()));
         } else {
             draft.refuse(request.token(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no topic " + request.topic());
         }
     }
 
+    private static void begin(ClusterDraft draft, Topic topic, long token) {
+        Topic marked = topic.withTopicVersion(topic.topicVersion() + 1);
+        draft.beginDeletion(new Deletion(marked, holders(marked), List.of(token)), topic.topicVersion());
+        finishWherePossible(draft);
+    }
+
     static void onApplied(ClusterDraft draft, DeletionApplied applied) {
+        onApplied(draft, new DeletionsApplied(applied.brokerId(), applied.brokerEpoch(), List.of(applied.topicId())));
+    }
+
+    static void onApplied(ClusterDraft draft, DeletionsApplied applied) {
         BrokerRegistration told = draft.reachable().get(applied.brokerId());
         if (told == null || told.brokerEpoch() != applied.brokerEpoch()) {
             return;
         }
+        SortedSet<TopicId> ids = new TreeSet<>(applied.topicIds());
+        ids.forEach(id -> PendingDeletions.confirm(draft, id, applied.brokerId()));
         for (Deletion deletion : List.copyOf(draft.deletions.now().values())) {
-            if (deletion.topic().id().equals(applied.topicId())) {
+            if (ids.contains(deletion.topic().id())) {
                 SortedSet<Integer> pending = new TreeSet<>(deletion.pending());
                 pending.remove(applied.brokerId());
                 replace(draft, deletion, pending);
@@ -59,8 +73,9 @@ final class TopicDeletion {
     /** After the start of a term: who has yet to carry out the deletions that an earlier controller began. */
     static void resume(ClusterDraft draft) {
         for (Deletion deletion : List.copyOf(draft.deletions.now().values())) {
-            replace(draft, deletion, holders(draft, deletion.topic()));
+            replace(draft, deletion, holders(deletion.topic()));
         }
+        PendingDeletions.releaseRemoved(draft);
     }
 
     /** Removes the nodes of each topic that no reachable broker has yet to delete. */
@@ -72,6 +87,12 @@ final class TopicDeletion {
         for (Deletion deletion : List.copyOf(draft.deletions.now().values())) {
             SortedSet<Integer> pending = new TreeSet<>(deletion.pending());
             pending.retainAll(reachable.keySet());
+            PendingDeletions.add(
+                    draft,
+                    deletion.command(),
+                    deletion.pending().stream()
+                            .filter(id -> !pending.contains(id))
+                            .toList());
             if (pending.isEmpty()) {
                 draft.finishDeletion(deletion);
             } else if (!pending.equals(deletion.pending())) {
@@ -86,10 +107,13 @@ final class TopicDeletion {
                 .put(deletion.topic().name(), new Deletion(deletion.topic(), pending, deletion.waiting()));
     }
 
-    private static SortedSet<Integer> holders(ClusterDraft draft, Topic topic) {
+    /** The replicas, and former replicas that a reassignment has not yet seen delete their copies. */
+    private static SortedSet<Integer> holders(Topic topic) {
         SortedSet<Integer> holders = new TreeSet<>();
-        topic.partitions().values().forEach(each -> holders.addAll(each.state().replicas()));
-        holders.retainAll(draft.reachable().keySet());
+        for (VersionedState each : topic.partitions().values()) {
+            holders.addAll(each.state().replicas());
+            holders.addAll(each.state().movement().deleting());
+        }
         return holders;
     }
 }

@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,12 +156,9 @@ final class PushSession {
     }
 
     private ClusterUpdate withDeletions(ClusterUpdate full) {
-        List<DeletedTopic> all = new ArrayList<>(full.deletedTopics());
-        for (DeletedTopic topic : deletions) {
-            if (!all.contains(topic)) {
-                all.add(topic);
-            }
-        }
+        List<DeletedTopic> all = Stream.concat(full.deletedTopics().stream(), deletions.stream())
+                .distinct()
+                .toList();
         return new ClusterUpdate(true, full.brokers(), full.controllerId(), full.topics(), all, full.policy());
     }
 }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class Pushes {
     /** What pushes lead to. */
     interface Outcome {
-        /** The broker carried out a deletion. */
-        void deletionApplied(BrokerRegistration broker, DeletedTopic topic);
+        /** The broker carried out these deletions. */
+        void deletionsApplied(BrokerRegistration broker, List<DeletedTopic> topics);
 
         /** The broker deleted its copies of these partitions, as their states told it to. */
         void copiesDeleted(int brokerId, List<PartitionState> told);
@@ -96,7 +96,9 @@ final class Pushes {
         switch (session.onAnswer(push.sequence(), answer)) {
             case SEND -> {
                 if (answer != null && answer.result() == Push.Result.APPLIED) {
-                    push.update().deletedTopics().forEach(topic -> outcome.deletionApplied(session.broker(), topic));
+                    if (!push.update().deletedTopics().isEmpty()) {
+                        outcome.deletionsApplied(session.broker(), push.update().deletedTopics());
+                    }
                     confirmDeletedCopies(session.broker().id(), push.update());
                 }
                 send(session);

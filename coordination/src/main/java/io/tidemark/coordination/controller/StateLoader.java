@@ -3,6 +3,7 @@ package io.tidemark.coordination.controller;
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Incarnation;
 import io.tidemark.coordination.cluster.NextProducerIds;
+import io.tidemark.coordination.cluster.PendingDeletion;
 import io.tidemark.coordination.cluster.Reassignment;
 import io.tidemark.coordination.cluster.Topic;
 import io.tidemark.coordination.cluster.VersionedPolicy;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ final class StateLoader {
 
     private final List<Incarnation> incarnations = new ArrayList<>();
     private final SortedMap<String, TopicNodes> topics = new TreeMap<>();
+    private final List<PendingDeletion> pendingDeletions = new ArrayList<>();
     private final List<Reassignment> reassignments = new ArrayList<>();
     private final SortedMap<String, String> carried = new TreeMap<>();
     private NextProducerIds producerIds = NextProducerIds.NONE;
@@ -83,6 +86,7 @@ final class StateLoader {
         });
         list(ZkPaths.BROKER_INCARNATIONS, names -> names.forEach(this::incarnation));
         list(ZkPaths.TOPICS, names -> names.forEach(this::topic));
+        list(ZkPaths.DELETIONS, names -> names.forEach(this::pendingDeletion));
         list(ZkPaths.REASSIGNMENTS, names -> names.forEach(this::reassignment));
         read(ZkPaths.PRODUCER_ID_BLOCK, ZkCodec::decodeProducerIdBlock, Missing.ALLOWED, (block, version) -> {
             producerIds = new NextProducerIds(block.nextId(), version);
@@ -155,6 +159,15 @@ final class StateLoader {
         session.getAll(
                 List.copyOf(readers.keySet()),
                 (path, answer) -> Objects.requireNonNull(readers.get(path)).accept(answer));
+    }
+
+    private void pendingDeletion(String topicId) {
+        read(
+                ZkPaths.deletion(topicId),
+                text -> ZkCodec.decodeDeletion(topicId, text),
+                Missing.IS_A_PROBLEM,
+                (node, version) -> pendingDeletions.add(
+                        new PendingDeletion(node.topic(), new TreeSet<>(node.brokers()), version)));
     }
 
     private void reassignment(String id) {
@@ -271,6 +284,7 @@ final class StateLoader {
         return new Loaded.State(
                 ClusterState.loaded(mandate.controllerEpoch(), incarnations, live, deleting, producerIds)
                         .withPolicy(policy)
+                        .withPendingDeletions(pendingDeletions)
                         .withReassignments(reassignments),
                 carried);
     }

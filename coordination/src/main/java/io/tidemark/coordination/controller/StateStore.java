@@ -88,6 +88,10 @@ final class StateStore {
     }
 
     private void remember(ZkOp operation) {
+        if (operation instanceof ZkOp.Delete) {
+            // A later topic of the same name must not inherit the unknown fields of this one.
+            carried.remove(operation.path());
+        }
         if (operation instanceof ZkOp.Create) {
             predecessor = new ZkOp.Check(operation.path(), 0);
         } else if (operation instanceof ZkOp.SetData set && set.version() != ZkSession.ANY_VERSION) {

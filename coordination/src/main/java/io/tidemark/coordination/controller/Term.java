@@ -198,8 +198,11 @@ final class Term implements UpdateSource, Pushes.Outcome {
     }
 
     @Override
-    public void deletionApplied(BrokerRegistration broker, DeletedTopic topic) {
-        handle(new ClusterEvent.DeletionApplied(broker.id(), broker.brokerEpoch(), topic.id()));
+    public void deletionsApplied(BrokerRegistration broker, List<DeletedTopic> topics) {
+        handle(new ClusterEvent.DeletionsApplied(
+                broker.id(),
+                broker.brokerEpoch(),
+                topics.stream().map(DeletedTopic::id).toList()));
     }
 
     @Override

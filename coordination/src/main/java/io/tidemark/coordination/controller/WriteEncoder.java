@@ -71,6 +71,20 @@ final class WriteEncoder {
                     new ZkContent.ProducerIdBlock(put.brokerId(), put.firstId(), put.nextId());
             return List.of(put(path, ZkCodec.encodeProducerIdBlock(block, carry.apply(path)), put.expectedVersion()));
         }
+        return encodePendingDeletion(write);
+    }
+
+    private List<ZkOp> encodePendingDeletion(StateWrite write) {
+        if (write instanceof StateWrite.PutPendingDeletion put) {
+            String path = ZkPaths.deletion(put.deletion().topic().id().toString());
+            ZkContent.Deletion content = new ZkContent.Deletion(
+                    put.deletion().topic(), List.copyOf(put.deletion().brokers()));
+            return List.of(put(path, ZkCodec.encodeDeletion(content, carry.apply(path)), put.expectedVersion()));
+        }
+        if (write instanceof StateWrite.RemovePendingDeletion remove) {
+            String path = ZkPaths.deletion(remove.deletion().topic().id().toString());
+            return List.of(new ZkOp.Delete(path, remove.deletion().version()));
+        }
         return encodeReassignment(write);
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ClusterUpdate.DeletedTopic;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
@@ -20,6 +21,7 @@ import io.tidemark.wire.store.v1.BrokerPolicyNode;
 import io.tidemark.wire.store.v1.ClusterIdNode;
 import io.tidemark.wire.store.v1.ControllerEpochNode;
 import io.tidemark.wire.store.v1.ControllerNode;
+import io.tidemark.wire.store.v1.DeletionNode;
 import io.tidemark.wire.store.v1.IncarnationNode;
 import io.tidemark.wire.store.v1.PartitionStateNode;
 import io.tidemark.wire.store.v1.ProducerIdBlockNode;
@@ -148,6 +150,27 @@ public final class ZkCodec {
 
     public static Decoded<Topic> decodeTopic(String topic, String text) {
         return decode(ZkPaths.topic(topic), text, TopicNode.newBuilder(), read -> ZkMessages.topic(read.build()));
+    }
+
+    /** Text of {@link ZkPaths#deletion}. */
+    public static String encodeDeletion(ZkContent.Deletion deletion, String carry) {
+        return ZkJson.print(
+                DeletionNode.newBuilder()
+                        .setVersion(ZkMessages.VERSION)
+                        .setTopic(deletion.topic().name())
+                        .addAllBrokers(deletion.brokers())
+                        .build(),
+                carry);
+    }
+
+    /** Content of {@link ZkPaths#deletion}. */
+    public static Decoded<ZkContent.Deletion> decodeDeletion(String topicId, String text) {
+        return decode(
+                ZkPaths.deletion(topicId),
+                text,
+                DeletionNode.newBuilder(),
+                read -> new ZkContent.Deletion(
+                        new DeletedTopic(read.getTopic(), TopicId.parse(topicId)), List.copyOf(read.getBrokersList())));
     }
 
     /** Everything but the topic id, which is the topic node's. */

@@ -1,6 +1,7 @@
 package io.tidemark.coordination.zookeeper;
 
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ClusterUpdate.DeletedTopic;
 import io.tidemark.model.DailyWindow;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ReassignmentStatus;
@@ -16,6 +17,9 @@ public final class ZkContent {
 
     /** {@code /controller}: the broker that controls, under which epoch. */
     public record Controller(int brokerId, Endpoint peer, int controllerEpoch) {}
+
+    /** {@code /admin/deletions/<topic id>}: a deleted topic, and the brokers that have not confirmed the deletion. */
+    public record Deletion(DeletedTopic topic, List<Integer> brokers) {}
 
     /**
      * {@code /brokers/incarnations/<id>}: what makes an ISR entry valid (I11).

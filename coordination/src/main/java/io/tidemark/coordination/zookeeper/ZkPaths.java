@@ -18,6 +18,7 @@ import java.util.OptionalInt;
  * /topics/&lt;topic&gt;/partitions/&lt;n&gt;/state   replicas, leader, ISR, epochs      controller
  * /config/brokers                        drained, removed, overrides        controller
  * /config/topics/&lt;topic&gt;                 overrides of the broker's defaults controller
+ * /admin/deletions/&lt;topic id&gt;            who has yet to delete a topic      controller
  * /admin/reassignments/&lt;id&gt;              owner, state, throttle, progress   controller
  * /admin/reassignments/&lt;id&gt;/&lt;n&gt;          a chunk of its moves               controller
  * /producer_id_block                     last block handed out              controller
@@ -37,13 +38,23 @@ public final class ZkPaths {
     public static final String BROKER_POLICY = "/config/brokers";
     public static final String CONFIG_TOPICS = "/config/topics";
     public static final String ADMIN = "/admin";
+    public static final String DELETIONS = "/admin/deletions";
     public static final String REASSIGNMENTS = "/admin/reassignments";
     public static final String PRODUCER_ID_BLOCK = "/producer_id_block";
     public static final String ACLS = "/acls";
 
     /** Empty persistent nodes that must exist before anything else, parents first. */
     public static final List<String> SKELETON = List.of(
-            CLUSTER, BROKERS, BROKER_IDS, BROKER_INCARNATIONS, TOPICS, CONFIG, CONFIG_TOPICS, ADMIN, REASSIGNMENTS);
+            CLUSTER,
+            BROKERS,
+            BROKER_IDS,
+            BROKER_INCARNATIONS,
+            TOPICS,
+            CONFIG,
+            CONFIG_TOPICS,
+            ADMIN,
+            DELETIONS,
+            REASSIGNMENTS);
 
     private ZkPaths() {}
 
@@ -80,6 +91,11 @@ public final class ZkPaths {
     /** A topic's configuration. */
     public static String topicConfig(String topic) {
         return CONFIG_TOPICS + "/" + segment(topic);
+    }
+
+    /** The record of a deletion that some broker has not confirmed. */
+    public static String deletion(String topicId) {
+        return DELETIONS + "/" + segment(topicId);
     }
 
     /** A reassignment's header. */

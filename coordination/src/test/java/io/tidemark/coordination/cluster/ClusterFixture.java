@@ -167,7 +167,13 @@ final class ClusterFixture {
                         state.deletions().values().stream().map(Deletion::topic).toList(),
                         state.producerIds())
                 .withPolicy(state.storedPolicy())
+                .withPendingDeletions(state.pendingDeletions().values())
                 .withReassignments(state.reassignments().values());
+    }
+
+    /** As if ZooKeeper had held these. */
+    void load(List<PendingDeletion> pending) {
+        state = state.withPendingDeletions(pending);
     }
 
     /** How many writes all decisions so far have made. */

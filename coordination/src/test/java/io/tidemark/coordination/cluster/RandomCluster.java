@@ -96,6 +96,7 @@ final class RandomCluster {
         assertThat(state.isStarting()).isFalse();
         assertThat(state.questions()).isEmpty();
         assertThat(state.deletions()).isEmpty();
+        assertThat(state.pendingDeletions()).isEmpty();
         partitions().forEach(each -> assertThat(each.isrIds()).hasSameSizeAs(each.replicas()));
     }
 
@@ -367,6 +368,7 @@ final class RandomCluster {
         assertThat(loaded.topics()).isEqualTo(state.topics());
         assertThat(loaded.incarnations()).isEqualTo(state.incarnations());
         assertThat(loaded.deletions().keySet()).isEqualTo(state.deletions().keySet());
+        assertThat(loaded.pendingDeletions()).isEqualTo(state.pendingDeletions());
         assertThat(loaded.producerIds()).isEqualTo(state.producerIds());
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicId;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,11 +14,13 @@ final class StoreModel {
     private final SortedMap<String, Topic> topics = new TreeMap<>();
     private final SortedMap<String, Topic> deleting = new TreeMap<>();
     private final SortedMap<String, Reassignment> reassignments = new TreeMap<>();
+    private final SortedMap<TopicId, PendingDeletion> pendingDeletions = new TreeMap<>();
     private NextProducerIds producerIds = NextProducerIds.NONE;
 
     ClusterState load(int controllerEpoch) {
         return ClusterState.loaded(
                         controllerEpoch, incarnations.values(), topics.values(), deleting.values(), producerIds)
+                .withPendingDeletions(pendingDeletions.values())
                 .withReassignments(reassignments.values());
     }
 
@@ -52,6 +55,13 @@ final class StoreModel {
             deleting.put(old.name(), mark.topic());
         } else if (write instanceof StateWrite.RemoveTopic remove) {
             assertThat(deleting.remove(remove.topic().name())).isEqualTo(remove.topic());
+        } else if (write instanceof StateWrite.PutPendingDeletion put) {
+            PendingDeletion old = pendingDeletions.put(put.deletion().topic().id(), put.deletion());
+            assertThat(put.expectedVersion()).isEqualTo(old == null ? StateWrite.NO_NODE : old.version());
+            assertThat(topics.values())
+                    .noneMatch(live -> live.id().equals(put.deletion().topic().id()));
+        } else if (write instanceof StateWrite.RemovePendingDeletion remove) {
+            assertThat(pendingDeletions.remove(remove.deletion().topic().id())).isEqualTo(remove.deletion());
         } else if (write instanceof StateWrite.PutTopicConfigs put) {
             Topic old = Objects.requireNonNull(topics.get(put.topic()));
             assertThat(put.expectedVersion()).isEqualTo(old.configVersion());

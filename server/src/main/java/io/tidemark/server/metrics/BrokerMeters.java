@@ -112,6 +112,12 @@ public final class BrokerMeters {
                 "partitions that another than their first replica leads",
                 c -> c.notPreferred);
         Gauge.builder(
+                        "tidemark.controller.pending.deletions",
+                        () -> office.map(state -> state.pendingDeletions().size())
+                                .orElse(0))
+                .description("deleted topics that a broker has yet to confirm; 0 except on the controller")
+                .register(registry);
+        Gauge.builder(
                         "tidemark.controller.brokers.alive",
                         () -> office.map(state -> state.registrations().size()).orElse(0))
                 .description("registered brokers; 0 except on the controller")
