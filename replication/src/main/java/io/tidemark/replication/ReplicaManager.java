@@ -1,5 +1,6 @@
 package io.tidemark.replication;
 
+import io.tidemark.core.config.KeepEverything;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogEnd;
@@ -7,10 +8,12 @@ import io.tidemark.core.log.LogRegistry;
 import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.StorageFailureHandler;
+import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -18,19 +21,23 @@ import io.tidemark.replication.partition.Advance;
 import io.tidemark.replication.partition.Became;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.replication.throttle.PushedThrottle;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Scheduler;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -41,12 +48,13 @@ import org.slf4j.LoggerFactory;
  * Gives this broker's replicas the roles that the controller decides (DESIGN section 6, the push contract), and runs what is
  * periodic about them.
  *
- * <p>Nothing here removes data but a topic's deletion, or a state that tells this broker to delete its copy, both by topic id:
- * a replica that a full update does not name stops, and its log
+ * <p>Nothing here removes data but a topic's deletion, a state that tells this broker to delete its copy, or an operator's
+ * {@link #removeStrays}, all by topic id: a replica that a full update does not name stops, and its log
  * is reported as stray. A storage failure in one partition goes to the {@link StorageFailureHandler}; the update goes on
  * with the others (S14).
  *
- * <p>{@link #startup}, {@link #apply} and {@link #shutdown} are called one at a time; everything else is thread-safe. No lock
+ * <p>{@link #startup}, {@link #apply}, {@link #describeStrays}, {@link #removeStrays} and {@link #shutdown} are called one at a
+ * time; everything else is thread-safe. No lock
  * is held around calls to others.
  */
 public final class ReplicaManager {
@@ -59,11 +67,11 @@ public final class ReplicaManager {
     private final Scheduler scheduler;
     private final Clock clock;
     private final Following following;
+    private final StrayLogs strays;
     private final List<Cancellable> timers = new ArrayList<>();
     private final AtomicLong retiredCuts = new AtomicLong();
     private int controllerId = -1;
     private List<Follower> registered = List.of();
-    private volatile List<TopicPartition> strays = List.of();
 
     /** This broker; {@code epoch} is that of its present registration, a plain read. */
     public record LocalBroker(int id, LongSupplier epoch) {}
@@ -118,6 +126,7 @@ public final class ReplicaManager {
         this.scheduler = scheduler;
         this.clock = clock;
         this.following = new Following(others.assignments());
+        this.strays = new StrayLogs(storage.logs(), others.partitions());
     }
 
     /** Reads the checkpoints, then starts what is periodic. To be called once, before the first update. */
@@ -152,9 +161,34 @@ public final class ReplicaManager {
         return others.partitions().all();
     }
 
-    /** Logs that the last full update did not place here; their data is kept. Ordered. */
+    /** Loaded logs that the cluster does not place here; their data is kept. Ordered. */
     public List<TopicPartition> strays() {
-        return strays;
+        return strays.unassigned();
+    }
+
+    /** How many {@link #strays} and directories that were set aside there are. */
+    public int strayCount() {
+        return strays.count();
+    }
+
+    /** Those logs and directories; empty until a full update has said what is assigned here. May read the disk. */
+    public Optional<BrokerStrays> describeStrays() {
+        return strays.areKnown()
+                ? Optional.of(new BrokerStrays(local.id(), local.epoch().getAsLong(), strays.describe()))
+                : Optional.empty();
+    }
+
+    /** Deletes those of the replicas that are still stray. */
+    public void removeStrays(List<StrayReplica> chosen) {
+        SortedMap<String, Optional<TopicId>> byPath = new TreeMap<>();
+        chosen.forEach(stray -> byPath.put(stray.path(), stray.topicId()));
+        BiPredicate<TopicId, Path> isChosen = (id, path) -> Optional.of(id).equals(byPath.get(path.toString()));
+        LOG.info("an operator removes the stray replicas {}", byPath.keySet());
+        deleteLogs(log -> strays.find(log.partition()).isPresent()
+                && isChosen.test(
+                        log.topicId(),
+                        log.logDirectory().resolve(log.partition().toString())));
+        deleteSetAside(isChosen);
     }
 
     /** Truncations below a high watermark so far: none unless elections were unclean or recoveries (DESIGN section 5). */
@@ -168,10 +202,13 @@ public final class ReplicaManager {
     /** Takes over what the controller pushed. The push's order and epochs were checked by the caller. */
     public void apply(ClusterUpdate update) {
         others.throttle().apply(update, clock.monotonicNs());
-        update.deletedTopics().forEach(this::delete);
+        delete(update.deletedTopics());
         SortedSet<TopicPartition> named = new TreeSet<>();
         for (TopicState topic : update.topics()) {
             LogConfig config = storage.configs().apply(topic.configs());
+            topic.partitions().values().stream()
+                    .filter(state -> state.isReplica(local.id()))
+                    .forEach(state -> guarded(state.partition(), () -> claim(state, config)));
             createLogs(topic, config);
             for (PartitionState state : topic.partitions().values()) {
                 if (state.isReplica(local.id())) {
@@ -180,6 +217,8 @@ public final class ReplicaManager {
                 guarded(state.partition(), () -> take(state, config));
                 if (state.movement().deleting().contains(local.id())) {
                     deleteCopy(state);
+                } else if (!state.isReplica(local.id()) && !hasRole(state.partition())) {
+                    storage.logs().find(state.partition()).ifPresent(this::keepAsStray);
                 }
             }
         }
@@ -250,6 +289,46 @@ public final class ReplicaManager {
                 .map(Log::end);
         return end.map(at -> new LogEndAnswer(query.partition(), true, at.lastEpoch(), at.offset()))
                 .orElseGet(() -> new LogEndAnswer(query.partition(), false, -1, 0));
+    }
+
+    /**
+     * Decides what becomes of a stray copy of a partition that is assigned here. An adopted partition continues it. A partition that
+     * is new, or a replica that is being added, may have another history under the same leader epochs, which a fetch would not detect
+     * or would truncate: the copy is set aside, and the replica starts empty.
+     */
+    private void claim(PartitionState state, LogConfig config) {
+        TopicPartition name = state.partition();
+        Optional<Log> stray = strays.find(name).filter(log -> log.topicId().equals(state.topicId()));
+        strays.remove(name);
+        boolean startsEmpty = state.partitionEpoch() == 0 || state.isCatchingUp(local.id());
+        if (stray.isPresent()) {
+            boolean isResumed = find(name).flatMap(Partition::state).equals(Optional.of(state));
+            boolean isAhead =
+                    state.hasLeader() && state.leaderEpoch() < stray.get().end().lastEpoch();
+            if (!isResumed && (startsEmpty || isAhead)) {
+                vacate(name);
+                storage.logs().supersede(name);
+            }
+        } else if (!startsEmpty && storage.logs().canRestore(name, state.topicId())) {
+            vacate(name);
+            storage.logs().restore(name, state.topicId(), config);
+        }
+    }
+
+    /** Drops what is known under the partition's name, before another log takes it. */
+    private void vacate(TopicPartition name) {
+        find(name).ifPresent(partition -> retire(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+        storage.checkpoints().forget(List.of(name));
+    }
+
+    private boolean hasRole(TopicPartition name) {
+        return find(name)
+                .filter(partition -> partition.view().role() != PartitionView.Role.NONE)
+                .isPresent();
+    }
+
+    private void keepAsStray(Log log) {
+        strays.add(log, storage.configs().apply(KeepEverything.overrides()));
     }
 
     /** Several new logs are cheaper together than each by {@link #open}. */
@@ -327,17 +406,30 @@ public final class ReplicaManager {
                 guarded(partition.partition(), () -> stop(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER));
             }
         }
-        strays = storage.logs().logs().stream()
-                .map(Log::partition)
-                .filter(name -> !named.contains(name))
-                .toList();
-        if (!strays.isEmpty()) {
-            LOG.warn("logs that the cluster does not place on this broker, kept and not served: {}", strays);
+        storage.logs().logs().stream()
+                .filter(log -> !named.contains(log.partition()))
+                .forEach(this::keepAsStray);
+        strays.onFullUpdate();
+        if (!strays().isEmpty()) {
+            LOG.warn("logs that the cluster does not place on this broker, kept and not served: {}", strays());
         }
     }
 
-    private void delete(ClusterUpdate.DeletedTopic topic) {
-        deleteLogs(log -> log.topicId().equals(topic.id()));
+    private void delete(List<ClusterUpdate.DeletedTopic> topics) {
+        if (!topics.isEmpty()) {
+            SortedSet<TopicId> ids = new TreeSet<>();
+            topics.forEach(topic -> ids.add(topic.id()));
+            deleteLogs(log -> ids.contains(log.topicId()));
+            deleteSetAside((id, path) -> ids.contains(id));
+        }
+    }
+
+    private void deleteSetAside(BiPredicate<TopicId, Path> doomed) {
+        try {
+            storage.logs().deleteSetAside(doomed);
+        } catch (KafkaStorageException e) {
+            storage.failures().onStorageFailure(e);
+        }
     }
 
     private void deleteLogs(Predicate<Log> doomed) {
@@ -345,6 +437,7 @@ public final class ReplicaManager {
                 .filter(partition -> doomed.test(partition.log()))
                 .forEach(partition -> retire(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
         List<Log> logs = storage.logs().logs().stream().filter(doomed).toList();
+        logs.forEach(log -> strays.remove(log.partition()));
         try {
             storage.logs().deleteAll(logs);
             storage.checkpoints().forget(logs.stream().map(Log::partition).toList());
@@ -367,6 +460,7 @@ public final class ReplicaManager {
     private void deleteLog(TopicPartition name, TopicId topicId) {
         guarded(name, () -> {
             if (storage.logs().delete(name, topicId)) {
+                strays.remove(name);
                 storage.checkpoints().forget(List.of(name));
             }
         });

@@ -1,6 +1,8 @@
 package io.tidemark.replication;
 
+import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.config.TopicConfig;
 import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.Files;
@@ -16,6 +18,7 @@ import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -35,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +86,9 @@ final class ReplicaBroker {
                 ReplicaSettings.DEFAULTS,
                 new ReplicaManager.Storage(
                         new BreakingLogs(),
-                        overrides -> config,
+                        overrides -> ((ConfigOutcome.Valid<TopicConfig>) TopicConfig.parse(overrides))
+                                .config()
+                                .log(config),
                         new HighWatermarkCheckpointer(SweptRun.files(io), directories),
                         CHECKPOINT_INTERVAL,
                         this::onStorageFailure),
@@ -132,6 +138,31 @@ final class ReplicaBroker {
         @Override
         public boolean delete(TopicPartition partition, TopicId topicId) {
             return logs.delete(partition, topicId);
+        }
+
+        @Override
+        public List<StrayReplica> setAsideLogs() {
+            return logs.setAsideLogs();
+        }
+
+        @Override
+        public void deleteSetAside(BiPredicate<TopicId, Path> doomed) {
+            logs.deleteSetAside(doomed);
+        }
+
+        @Override
+        public boolean canRestore(TopicPartition partition, TopicId topicId) {
+            return logs.canRestore(partition, topicId);
+        }
+
+        @Override
+        public Log restore(TopicPartition partition, TopicId topicId, LogConfig settings) {
+            return logs.restore(partition, topicId, settings);
+        }
+
+        @Override
+        public void supersede(TopicPartition partition) {
+            logs.supersede(partition);
         }
 
         @Override

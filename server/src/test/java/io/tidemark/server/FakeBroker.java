@@ -45,12 +45,14 @@ import io.tidemark.server.rpc.PushTarget;
 import io.tidemark.server.rpc.ReplicaFetchPort;
 import io.tidemark.server.rpc.ReplicaFetchService;
 import io.tidemark.server.rpc.RequestMeters;
+import io.tidemark.server.rpc.StrayCalls;
 import io.tidemark.server.rpc.StreamContext;
 import io.tidemark.server.rpc.Suspicions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -186,6 +188,7 @@ public final class FakeBroker implements AutoCloseable {
                         },
                         () -> new BrokerReplicas(id, List.of(), List.of()),
                         loop,
+                        new StrayCalls(Optional::empty, chosen -> {}, loop),
                         loop,
                         clients));
     }

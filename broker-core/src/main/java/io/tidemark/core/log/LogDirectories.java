@@ -8,6 +8,7 @@ import io.tidemark.core.log.segment.ResourceCache;
 import io.tidemark.core.log.segment.SegmentSpace;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,7 @@ public final class LogDirectories implements LogRegistry {
     private final ResourceCache mappings;
     private final List<LogDirectory> directories;
     private final ConcurrentSkipListMap<TopicPartition, SegmentedLog> logs = new ConcurrentSkipListMap<>();
+    private final SetAsideLogs setAside;
     private final Cancellable recording;
     private boolean closed;
 
@@ -177,6 +180,8 @@ public final class LogDirectories implements LogRegistry {
         this.flushers = world.flushers();
         this.creating = world.creating();
         this.settings = settings;
+        this.setAside =
+                new SetAsideLogs(io, scheduler, settings.defaults().retention().deleteDelay());
         this.directories = takeAll(io, settings.paths());
         this.descriptors = new ResourceCache(settings.maxIdleFiles());
         this.mappings = new ResourceCache(settings.maxMappings());
@@ -214,7 +219,9 @@ public final class LogDirectories implements LogRegistry {
             return existing;
         }
         if (existing != null) {
-            setAside(existing);
+            setAside(
+                    existing,
+                    PartitionDirectoryName.stray(partition, existing.topicId().toString()));
         }
         createAll(List.of(partition), topicId, config);
         return find(partition).orElseThrow();
@@ -284,6 +291,60 @@ public final class LogDirectories implements LogRegistry {
     }
 
     @Override
+    public List<StrayReplica> setAsideLogs() {
+        return setAside.describe();
+    }
+
+    @Override
+    public int setAsideCount() {
+        return setAside.count();
+    }
+
+    @Override
+    public synchronized void deleteSetAside(BiPredicate<TopicId, Path> doomed) {
+        requireOpen();
+        setAside.delete(doomed);
+    }
+
+    @Override
+    public boolean canRestore(TopicPartition partition, TopicId topicId) {
+        return find(partition).filter(log -> log.topicId().equals(topicId)).isEmpty()
+                && setAside.restorable(partition, topicId).isPresent();
+    }
+
+    @Override
+    public synchronized Log restore(TopicPartition partition, TopicId topicId, LogConfig config) {
+        requireOpen();
+        if (canRestore(partition, topicId)) {
+            SetAsideLog longest = setAside.restorable(partition, topicId).orElseThrow();
+            SegmentedLog namesake = logs.get(partition);
+            if (namesake != null) {
+                setAside(
+                        namesake,
+                        PartitionDirectoryName.stray(
+                                partition, namesake.topicId().toString()));
+            }
+            FoundLog found = setAside.restore(longest, partition, topicId);
+            // It was closed durably, so only its last segment is checked.
+            LogLoader.Start start = new LogLoader.Start(
+                    LogLoader.Stop.CLEAN, 0, longest.content().startOffset());
+            LogContext context = context(found.directory(), partition, topicId, found.path(), config);
+            logs.put(partition, new LogLoader(context, start, found.denseFrom()).load());
+            LOG.info("{} is in use again as {}", longest.path(), found.path());
+        }
+        return open(partition, topicId, config);
+    }
+
+    @Override
+    public synchronized void supersede(TopicPartition partition) {
+        requireOpen();
+        SegmentedLog log = logs.get(partition);
+        if (log != null) {
+            setAside(log, PartitionDirectoryName.superseded(partition, log.topicId()));
+        }
+    }
+
+    @Override
     public synchronized void closeCleanly() {
         if (closed) {
             return;
@@ -338,6 +399,7 @@ public final class LogDirectories implements LogRegistry {
         for (LogDirectory directory : directories) {
             PartitionDirectories inside = new PartitionDirectories(io, directory);
             found.addAll(inside.logs());
+            inside.setAside().forEach(path -> setAside.add(directory, path));
             inside.obsolete().forEach(path -> scheduler.schedule(Duration.ZERO, () -> directory.deleteTree(path)));
         }
         new ParallelLoad(loading, progress).run(found, this::load);
@@ -379,16 +441,15 @@ public final class LogDirectories implements LogRegistry {
                 settings.rules());
     }
 
-    private void setAside(SegmentedLog log) {
+    private void setAside(SegmentedLog log, String name) {
         log.closeDurably();
         log.forgetEnd();
         logs.remove(log.partition());
         LogDirectory directory = directoryOf(log);
-        Path stray = directory.rename(
-                log.partition().toString(),
-                PartitionDirectoryName.stray(log.partition(), log.topicId().toString()));
+        Path stray = directory.rename(log.partition().toString(), name);
+        setAside.add(directory, stray);
         directory.forget(List.of(log.partition()));
-        LOG.warn("a log of another topic of the same name was set aside: {}", stray);
+        LOG.warn("a stray log was set aside, because a new replica needs its name: {}", stray);
     }
 
     private synchronized void recordAll() {

@@ -1,11 +1,13 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** The logs of one broker, over all its log directories. Thread-safe. */
 public interface LogRegistry {
@@ -39,6 +41,34 @@ public interface LogRegistry {
     /** As {@link #delete} for each of these logs. Checkpoints list all logs of a directory, so they are best written once for all. */
     default void deleteAll(List<Log> doomed) {
         doomed.forEach(log -> delete(log.partition(), log.topicId()));
+    }
+
+    /** The directories that were set aside; reads a few files of each the first time. */
+    default List<StrayReplica> setAsideLogs() {
+        return List.of();
+    }
+
+    /** How many {@link #setAsideLogs} there are, without reading the disk. */
+    default int setAsideCount() {
+        return setAsideLogs().size();
+    }
+
+    /** As {@link #delete} for the directories that were set aside and whose topic id and path match. */
+    default void deleteSetAside(BiPredicate<TopicId, Path> doomed) {}
+
+    /** Whether the partition has no loaded log of that id, but one that was set aside for a topic of the same name. */
+    default boolean canRestore(TopicPartition partition, TopicId topicId) {
+        return false;
+    }
+
+    /** As {@link #open}, but with the longest log that {@link #canRestore} speaks of, if there is one. */
+    default Log restore(TopicPartition partition, TopicId topicId, LogConfig config) {
+        return open(partition, topicId, config);
+    }
+
+    /** Sets the partition's log aside for good, so that an empty one of the same topic can take its place. */
+    default void supersede(TopicPartition partition) {
+        throw new UnsupportedOperationException("this registry cannot set logs aside");
     }
 
     /** Forces every log and writes recovery points; the clean-shutdown marker is written last. Idempotent. */

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sorts what a log directory holds: logs, what is obsolete and may be deleted, and the rest, which is left alone.
+ * Sorts what a log directory holds: logs, those that were set aside, what is obsolete and may be deleted, and the rest,
+ * which is left alone.
  *
  * <p>A partition directory without its metadata was being created when the power went; it holds nothing and is obsolete. If it
  * does hold something it is somebody else's, or damaged: it is set aside, and as the broker may have lost a replica with it, the
@@ -28,6 +29,7 @@ final class PartitionDirectories {
     private final LogDirectory directory;
     private final List<FoundLog> logs = new ArrayList<>();
     private final List<Path> obsolete = new ArrayList<>();
+    private final List<Path> setAside = new ArrayList<>();
 
     PartitionDirectories(Files io, LogDirectory directory) {
         this.io = io;
@@ -47,6 +49,10 @@ final class PartitionDirectories {
         return obsolete;
     }
 
+    List<Path> setAside() {
+        return setAside;
+    }
+
     private void sort(String name) {
         Path path = directory.path().resolve(name);
         Optional<TopicPartition> partition = PartitionDirectoryName.parse(name);
@@ -54,6 +60,8 @@ final class PartitionDirectories {
             sortPartition(partition.get(), path);
         } else if (PartitionDirectoryName.isBeingDeleted(name)) {
             obsolete.add(path);
+        } else if (PartitionDirectoryName.parseStray(name).isPresent()) {
+            setAside.add(path);
         } else {
             LOG.warn("{} is not a partition's directory and is left alone", path);
         }
@@ -73,8 +81,8 @@ final class PartitionDirectories {
             LOG.warn("{} does not say that it is a partition's directory and is left alone", path);
         } else if (holdsAnything(path)) {
             new BrokerEpochFile(io, directory.path()).remove();
-            Path stray =
-                    directory.rename(partition.toString(), PartitionDirectoryName.stray(partition, "unknown-topic"));
+            Path stray = directory.rename(partition.toString(), PartitionDirectoryName.unidentified(partition));
+            setAside.add(stray);
             LOG.error("{} does not say to which topic it belongs and was set aside as {}", path, stray);
         } else {
             obsolete.add(directory.rename(partition.toString(), PartitionDirectoryName.unfinished(partition)));

@@ -7,6 +7,7 @@ import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.OutputOption;
 import io.tidemark.cli.Seconds;
 import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.topic.StrayChecks;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.ClusterHealth;
 import io.tidemark.client.net.Metadata;
@@ -14,6 +15,7 @@ import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -84,12 +86,21 @@ public final class HealthCommand implements Callable<Integer> {
             return cluster.talk(this::watch);
         }
         long deadlineNs = CLOCK.monotonicNs() + cluster.timeout().toNanos();
-        ClusterHealth health = cluster.talk(admin -> wait ? untilHealthy(admin, deadlineNs) : now(admin));
-        new HealthReport(health).print(output.output());
+        ClusterHealth health = cluster.talk(admin -> print(admin, wait ? untilHealthy(admin, deadlineNs) : now(admin)));
         if (health.isHealthy()) {
             return ExitCode.OK;
         }
         return wait ? ExitCode.TIMED_OUT : ExitCode.ANSWER_IS_NO;
+    }
+
+    private ClusterHealth print(Admin admin, ClusterHealth health) {
+        new HealthReport(health).print(output.output());
+        List<Metadata.Broker> answering = health.members().values().stream()
+                .filter(member -> member.statement() instanceof ClusterHealth.Statement.Said)
+                .map(ClusterHealth.Member::broker)
+                .toList();
+        StrayChecks.remark(admin, answering, output.output());
+        return health;
     }
 
     /** Outlasts a cluster that does not answer; ends by an interrupt, or when nobody reads any more. */

@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             BrokerCommand.ListAll.class,
             BrokerLogDirs.class,
+            BrokerStraysCommand.class,
             DecommissionCommand.Start.class,
             DecommissionCommand.Status.class,
             DecommissionCommand.Undo.class,

@@ -4,12 +4,14 @@ import io.tidemark.cli.Output;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.BrokerReplicas;
+import io.tidemark.model.Endpoint;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /** Asks brokers what they hold. */
 final class Holdings {
@@ -18,16 +20,25 @@ final class Holdings {
     /** Asks all at once; one that is not live or gives no answer is left out, with a warning. */
     static SortedMap<Integer, BrokerReplicas> of(
             Admin admin, Metadata metadata, Collection<Integer> brokers, Output out) {
-        SortedMap<Integer, CompletableFuture<BrokerReplicas>> asked = new TreeMap<>();
+        return ask(admin::describeReplicas, metadata, brokers, out);
+    }
+
+    /** The same for any question that goes to each broker's own address. */
+    static <T> SortedMap<Integer, T> ask(
+            Function<Endpoint, CompletableFuture<T>> question,
+            Metadata metadata,
+            Collection<Integer> brokers,
+            Output out) {
+        SortedMap<Integer, CompletableFuture<T>> asked = new TreeMap<>();
         for (int id : brokers) {
             Metadata.Broker broker = metadata.brokers().get(id);
             if (broker == null) {
                 out.note("broker " + id + " is not live");
             } else {
-                asked.put(id, admin.describeReplicas(broker.client()));
+                asked.put(id, question.apply(broker.client()));
             }
         }
-        SortedMap<Integer, BrokerReplicas> held = new TreeMap<>();
+        SortedMap<Integer, T> held = new TreeMap<>();
         asked.forEach((id, answer) -> {
             try {
                 held.put(id, answer.join());

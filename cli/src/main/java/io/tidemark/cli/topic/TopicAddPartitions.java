@@ -55,9 +55,11 @@ final class TopicAddPartitions implements Callable<Integer> {
     @Override
     public Integer call() {
         List<List<Integer>> given = assignment.parse();
-        List<List<Integer>> added = cluster.ask(
-                "cannot add partitions to topic " + name,
-                admin -> admin.addPartitions(name, total, given, dryRun.effect()));
+        String what = "cannot add partitions to topic " + name;
+        List<List<Integer>> added = cluster.talk(admin -> {
+            StrayChecks.requireNoRecords(admin, cluster.answer(what, admin.describeTopic(name)), name, total);
+            return cluster.answer(what, admin.addPartitions(name, total, given, dryRun.effect()));
+        });
         List<Row> rows = IntStream.range(0, added.size())
                 .mapToObj(index -> new Row(total - added.size() + index, added.get(index)))
                 .toList();

@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
             TopicDescribe.class,
             TopicAlter.class,
             TopicAddPartitions.class,
+            TopicAdopt.class,
             TopicCommand.Delete.class,
             TopicTrim.class
         })

@@ -125,7 +125,7 @@ final class TopicTrim implements Callable<Integer> {
     private long carryOut(Admin admin, Metadata.Topic topic, Start wanted) {
         String what = "cannot delete records of " + PartitionName.of(wanted.partition());
         if (!dryRun.isAsked()) {
-            return cluster.answer(what, admin.deleteRecords(wanted.partition(), wanted.offset()));
+            return cluster.answer(what, admin.deleteRecords(wanted.partition(), topic.topicId(), wanted.offset()));
         }
         if ("compact".equals(topic.configs().get("cleanup.policy"))) {
             throw new CommandFailure(ExitCode.FAILED, what + ": the topic is only compacted");

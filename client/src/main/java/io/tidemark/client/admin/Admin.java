@@ -13,9 +13,11 @@ import io.tidemark.client.net.RetryRules;
 import io.tidemark.client.net.Wire;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
+import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ElectionResult;
@@ -27,6 +29,9 @@ import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StopObstacle;
+import io.tidemark.model.StrayRemoval;
+import io.tidemark.model.StrayReplica;
+import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
@@ -184,6 +189,35 @@ public final class Admin implements AutoCloseable {
      */
     public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset) {
         return send(Kind.CHANGE_AT_LEADER, AdminRequests.deleteRecords(partition, beforeOffset));
+    }
+
+    /** The same, and safe to repeat: a topic of that name with another id keeps its records, and counts as unknown. */
+    public CompletableFuture<Long> deleteRecords(TopicPartition partition, String topicId, long beforeOffset) {
+        return send(Kind.CHANGE_AT_LEADER, AdminRequests.deleteRecords(partition, topicId, beforeOffset));
+    }
+
+    /** The logs that the broker at one address has and the cluster does not assign to it; asked once. */
+    public CompletableFuture<BrokerStrays> listStrays(Endpoint broker) {
+        return askAt(broker, AdminRequests.listStrays());
+    }
+
+    /** Deletes stray replicas of the broker at one address, all or none, and answers them; asked once. Needs a controller. */
+    public CompletableFuture<List<StrayReplica>> removeStrays(
+            Endpoint broker, StrayRemoval removal, Wire.Effect effect) {
+        return askAt(broker, AdminRequests.removeStrays(removal, effect));
+    }
+
+    /**
+     * Creates a topic that the cluster does not know, or the partitions that it lacks, from the stray replicas of all live brokers;
+     * answers when that is durable. A broker that cannot be asked counts as down.
+     */
+    public CompletableFuture<AdoptedTopic> adoptTopic(TopicAdoption adoption, Wire.Effect effect) {
+        return describeTopic(adoption.name())
+                .thenCompose(metadata -> StraySurvey.of(this, metadata.brokers().values()))
+                .thenApply(lists -> lists.stream()
+                        .map(list -> list.only(stray -> stray.isOf(adoption.name())))
+                        .toList())
+                .thenCompose(lists -> ask(AdminRequests.adoptTopic(adoption, lists, effect)));
     }
 
     /** What the broker at one address holds: asked once, and nobody else is in its place. */

@@ -6,11 +6,14 @@ import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.mapping.ElectionMapper;
 import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.mapping.ReplicasMapper;
+import io.tidemark.mapping.StraysMapper;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
+import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerReplicas;
 import io.tidemark.model.BrokerStatus;
+import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ConfigEntry;
 import io.tidemark.model.ElectionResult;
@@ -20,6 +23,9 @@ import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StopObstacle;
+import io.tidemark.model.StrayRemoval;
+import io.tidemark.model.StrayReplica;
+import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AddPartitionsRequest;
@@ -37,6 +43,7 @@ import io.tidemark.wire.v1.DescribeBrokersRequest;
 import io.tidemark.wire.v1.DescribeConfigsRequest;
 import io.tidemark.wire.v1.DescribeReplicasRequest;
 import io.tidemark.wire.v1.ListReassignmentsRequest;
+import io.tidemark.wire.v1.ListStraysRequest;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.ResignControllerRequest;
@@ -131,11 +138,17 @@ public final class AdminRequests {
 
     /** Answers the first offset that is left. */
     public static AdminRequest<?, ?, Long> deleteRecords(TopicPartition partition, long beforeOffset) {
+        return deleteRecords(partition, "", beforeOffset);
+    }
+
+    /** The same; {@code topicId} is empty for whichever topic has the name. */
+    public static AdminRequest<?, ?, Long> deleteRecords(TopicPartition partition, String topicId, long beforeOffset) {
         return new AdminRequest<>(
                 AdminServiceGrpc.getDeleteRecordsMethod(),
                 DeleteRecordsRequest.newBuilder()
                         .setPartition(AdminMapper.toWire(partition))
                         .setBeforeOffset(beforeOffset)
+                        .setTopicId(topicId)
                         .build(),
                 DeleteRecordsResponse::getLogStartOffset);
     }
@@ -146,6 +159,37 @@ public final class AdminRequests {
                 AdminServiceGrpc.getDescribeReplicasMethod(),
                 DescribeReplicasRequest.getDefaultInstance(),
                 ReplicasMapper::fromWire);
+    }
+
+    /** Answers the stray replicas of the broker that is asked. */
+    public static AdminRequest<?, ?, BrokerStrays> listStrays() {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getListStraysMethod(),
+                ListStraysRequest.getDefaultInstance(),
+                response -> StraysMapper.fromWire(response.getList()));
+    }
+
+    /** Answers the replicas that were removed. */
+    public static AdminRequest<?, ?, List<StrayReplica>> removeStrays(StrayRemoval removal, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getRemoveStraysMethod(),
+                StraysMapper.toWire(removal)
+                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .build(),
+                response -> response.getRemovedList().stream()
+                        .map(StraysMapper::fromWire)
+                        .toList());
+    }
+
+    /** Answers what was adopted. */
+    public static AdminRequest<?, ?, AdoptedTopic> adoptTopic(
+            TopicAdoption adoption, List<BrokerStrays> lists, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getAdoptTopicMethod(),
+                StraysMapper.toWire(adoption, lists)
+                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .build(),
+                StraysMapper::fromWire);
     }
 
     /** Answers the reassignment as accepted. */

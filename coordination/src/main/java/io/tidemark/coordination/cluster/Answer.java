@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.BrokerStatus;
 import io.tidemark.model.ElectionResult;
 import io.tidemark.model.ErrorCode;
@@ -61,6 +62,16 @@ public sealed interface Answer {
 
     /** The topic exists. */
     record TopicCreated(TopicId topicId) implements Answer {}
+
+    /** The topic has all partitions of which brokers hold copies. */
+    record TopicAdopted(AdoptedTopic topic) implements Answer {}
+
+    /** @param partitions their numbers; none if the cluster does not know the topic */
+    record AssignedPartitions(List<Integer> partitions) implements Answer {
+        public AssignedPartitions {
+            partitions = List.copyOf(partitions);
+        }
+    }
 
     /** @param assignment of the new partitions, which are the topic's last; empty if it had them all */
     record PartitionsAdded(List<List<Integer>> assignment) implements Answer {

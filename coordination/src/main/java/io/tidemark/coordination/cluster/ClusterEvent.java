@@ -2,11 +2,13 @@ package io.tidemark.coordination.cluster;
 
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
@@ -199,6 +201,21 @@ public sealed interface ClusterEvent {
             this(token, topic, Optional.empty());
         }
     }
+
+    /**
+     * Answered by {@link Answer.TopicAdopted}.
+     *
+     * @param lists the stray replicas of each broker that could be asked
+     */
+    record AdoptionRequested(long token, TopicAdoption adoption, List<BrokerStrays> lists, Effect effect)
+            implements Request {
+        public AdoptionRequested {
+            lists = List.copyOf(lists);
+        }
+    }
+
+    /** Which partitions of a topic are assigned to a broker. Answered by {@link Answer.AssignedPartitions}. */
+    record AssignmentAsked(long token, int brokerId, TopicId topicId) implements Request {}
 
     /**
      * Changes a topic's overrides. Answered by {@link Answer.TopicConfigs}.

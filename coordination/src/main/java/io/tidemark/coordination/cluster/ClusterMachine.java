@@ -20,6 +20,7 @@ public final class ClusterMachine {
     private final BrokerMaintenance maintenance;
     private final RecoveryElection recovery;
     private final TopicChange topics;
+    private final Adoption adoption;
     private final ReassignmentProgress reassignments;
 
     public ClusterMachine(ClusterSettings settings) {
@@ -30,6 +31,7 @@ public final class ClusterMachine {
         brokers = new BrokerChange(settings, rules, settlement);
         maintenance = new BrokerMaintenance(rules, settlement);
         topics = new TopicChange(settings, rules, settlement);
+        adoption = new Adoption(rules, topics);
         reassignments = new ReassignmentProgress(rules);
     }
 
@@ -116,6 +118,10 @@ public final class ClusterMachine {
             RequestedElections.onRequest(draft, election);
         } else if (request instanceof ClusterEvent.TopicDeletionRequested deletion) {
             TopicDeletion.onRequest(draft, deletion);
+        } else if (request instanceof ClusterEvent.AdoptionRequested adopted) {
+            adoption.onRequest(draft, adopted);
+        } else if (request instanceof ClusterEvent.AssignmentAsked asked) {
+            Adoption.onAssignmentAsked(draft, asked);
         } else if (request instanceof ClusterEvent.TopicConfigsRequested configs) {
             topics.onConfigs(draft, configs);
         } else if (request instanceof ClusterEvent.LeaderTransferRequested transfer) {

@@ -121,6 +121,13 @@ final class TopicChange {
         draft.reply(request.token(), new Answer.PartitionsAdded(assignment));
     }
 
+    /** Whether a topic of that size and with those settings may exist, if its replicas are on these brokers already. */
+    Optional<Answer.Refused> refusalToAdopt(ClusterDraft draft, TopicSpec wanted, Set<Integer> brokers) {
+        return nameRefusal(draft, wanted.name())
+                .filter(refused -> !draft.topics.now().containsKey(wanted.name()))
+                .or(() -> refusal(wanted, wanted.partitions(), brokers));
+    }
+
     private static boolean endsWith(List<List<Integer>> all, List<List<Integer>> last) {
         return all.subList(Math.max(0, all.size() - last.size()), all.size()).equals(last);
     }

@@ -125,6 +125,12 @@ public final class DeleteRecordsHandler {
         }
 
         private void start(Partition partition) {
+            if (!request.topicId().map(partition.topicId()::equals).orElse(true)) {
+                refuse(
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                        "topic " + request.partition().topic() + " has another id now: " + partition.topicId());
+                return;
+            }
             CleanupPolicy policy =
                     topics.apply(request.partition()).compaction().policy();
             if (!policy.deletes()) {

@@ -7,6 +7,7 @@ import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchEntry;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,20 @@ final class DeleteRecordsHandlerTest {
 
         // then
         assertThat(only()).isEqualTo(new DeleteRecords.Result(ErrorCode.NONE, "", 4, 10, -1, -1));
+    }
+
+    @Test
+    void shouldDeleteNothingOfAnotherTopicOfTheSameName() {
+        lead(1, 2);
+        write(10);
+        fetch(2, 10, 0);
+
+        var unused = broker.deleteHandler()
+                .delete(new DeleteRecords.Request(P0, 4, 1_000, Optional.of(new TopicId(404, 404))), results::add);
+        loops.runAll();
+
+        assertThat(only().error()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(broker.partition(P0).log().startOffset()).isZero();
     }
 
     /** A live replica is waited for, in sync or not; one that goes is not waited for any more. */

@@ -37,6 +37,7 @@ import io.tidemark.server.rpc.PlainService;
 import io.tidemark.server.rpc.ProduceService;
 import io.tidemark.server.rpc.ReplicaFetchService;
 import io.tidemark.server.rpc.RequestMeters;
+import io.tidemark.server.rpc.StrayCalls;
 import io.tidemark.server.rpc.StreamContext;
 import io.tidemark.server.rpc.TimeSearches;
 import java.io.IOException;
@@ -75,6 +76,7 @@ final class Doors {
             LocalLeader leader,
             LocalController controller,
             BrokerCommandService commands,
+            StrayCalls strays,
             StreamContext peers,
             Health health,
             TopicMeters topics,
@@ -151,6 +153,7 @@ final class Doors {
                                 inside.leaders(),
                                 () -> replicas.inventory().take(foundation.files()),
                                 describer,
+                                inside.strays(),
                                 foundation.scheduler(),
                                 clients),
                         new AclService(inside.acls(), inside.security()::policy, clients),

@@ -1,6 +1,7 @@
 package io.tidemark.server.boot;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.ReassignmentReport;
@@ -73,6 +74,7 @@ final class Observation {
     void applied(ClusterView before, ClusterUpdate update) {
         elections.observe(before, update);
         isr.observe(before, update);
+        topics.observe(before, update);
     }
 
     void noticed(Notice notice) {
@@ -106,6 +108,9 @@ final class Observation {
     SortedMap<String, PageSource> pages(Seen seen) {
         StatusSource status = status(seen);
         BrokerMeters meters = meters(seen);
+        Gauge.builder("tidemark.replica.strays", seen.replicas()::strayCount)
+                .description("logs on this broker's disks that the cluster does not assign to it")
+                .register(foundation.registry());
         ReassignmentMeters.register(
                 foundation.registry(),
                 () -> seen.controller().get().map(ReassignmentReport::underWay).orElse(List.of()));

@@ -35,6 +35,7 @@ import io.tidemark.server.rpc.BrokerCommandService;
 import io.tidemark.server.rpc.Health;
 import io.tidemark.server.rpc.LocalController;
 import io.tidemark.server.rpc.LocalLeader;
+import io.tidemark.server.rpc.StrayCalls;
 import io.tidemark.server.rpc.StreamContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -309,6 +310,10 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                             leader,
                             wired.localController(),
                             wired.commandService(),
+                            new StrayCalls(
+                                    wired.replicas().replicas()::describeStrays,
+                                    wired.replicas().replicas()::removeStrays,
+                                    wired.commandLoop()),
                             wired.peerContext(),
                             health,
                             observation.topics(),

@@ -4,6 +4,7 @@ import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import java.util.Collections;
@@ -48,6 +49,11 @@ public record ClusterView(
         // The same instance while nothing changes: each append compares it with the one that its settings came from.
         BrokerPolicy told = update.policy().equals(policy) ? policy : update.policy();
         return new ClusterView(update.controllerId(), fromControllerEpoch, update.brokers(), next, told);
+    }
+
+    /** The id of the topic that has the name. */
+    public Optional<TopicId> idOf(String topic) {
+        return Optional.ofNullable(topics.get(topic)).map(TopicState::id);
     }
 
     public Optional<PartitionState> partition(TopicPartition partition) {

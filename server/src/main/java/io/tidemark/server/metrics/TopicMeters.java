@@ -3,6 +3,7 @@ package io.tidemark.server.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.core.metrics.InvalidBatches;
+import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
@@ -12,6 +13,7 @@ import io.tidemark.replication.LeaderChannels;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.produce.Produce;
+import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.rpc.FetchPort;
 import io.tidemark.server.rpc.ProducePort;
 import io.tidemark.server.rpc.ReplicaFetchPort;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -136,14 +139,28 @@ public final class TopicMeters {
         return (leaderId, peer) -> new MeteredChannel(channels.open(leaderId, peer));
     }
 
+    /** Drops the series of topics that an update deletes or replaces, so that a new topic of the same name starts at zero. */
+    public void observe(ClusterView before, ClusterUpdate update) {
+        update.deletedTopics().stream()
+                .filter(topic -> before.idOf(topic.name()).equals(Optional.of(topic.id())))
+                .forEach(topic -> drop(topic.name()));
+        update.topics().stream()
+                .filter(topic -> !before.idOf(topic.name()).orElse(topic.id()).equals(topic.id()))
+                .forEach(topic -> drop(topic.name()));
+    }
+
+    private void drop(String topic) {
+        Meters gone = byTopic.remove(topic);
+        if (gone != null) {
+            gone.all().forEach(registry::remove);
+        }
+    }
+
     /** Drops the series of topics that are no more. */
     public void retain(Set<String> topics) {
         byTopic.keySet().forEach(topic -> {
             if (!topics.contains(topic)) {
-                Meters gone = byTopic.remove(topic);
-                if (gone != null) {
-                    gone.all().forEach(registry::remove);
-                }
+                drop(topic);
             }
         });
     }

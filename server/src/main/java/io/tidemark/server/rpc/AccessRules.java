@@ -89,6 +89,15 @@ final class AccessRules implements ServerInterceptor {
                 Operation.DELETE,
                 request -> request.getPartition().getTopic());
         cluster(AdminServiceGrpc.getDescribeReplicasMethod(), Operation.DESCRIBE);
+        cluster(AdminServiceGrpc.getListStraysMethod(), Operation.DESCRIBE);
+        rule(
+                AdminServiceGrpc.getRemoveStraysMethod(),
+                (caller, request) -> caller.refusal(Access.toCluster(Operation.ALTER))
+                        .or(() -> caller.refusal(Operation.DELETE, request.getTopic())));
+        rule(
+                AdminServiceGrpc.getAdoptTopicMethod(),
+                (caller, request) -> caller.refusal(Access.toCluster(Operation.ALTER))
+                        .or(() -> caller.refusal(Operation.CREATE, request.getName())));
         cluster(AdminServiceGrpc.getListReassignmentsMethod(), Operation.DESCRIBE);
         cluster(AdminServiceGrpc.getDescribeBrokersMethod(), Operation.DESCRIBE);
         cluster(AdminServiceGrpc.getCheckStopMethod(), Operation.DESCRIBE);

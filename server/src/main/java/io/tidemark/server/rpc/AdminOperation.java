@@ -1,10 +1,13 @@
 package io.tidemark.server.rpc;
 
 import com.google.protobuf.Message;
+import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
+import io.tidemark.wire.v1.RemoveStraysRequest;
+import io.tidemark.wire.v1.RemoveStraysResponse;
 import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -27,6 +30,29 @@ record AdminOperation<Q, A>(
                 ErrorCode.LEADER_NOT_AVAILABLE,
                 ErrorCode.NOT_LEADER_OR_FOLLOWER,
                 DeleteRecordsMapper::refused);
+    }
+
+    /** Asks the controller what is assigned to this broker, and then removes here what is not. */
+    static AdminOperation<RemoveStraysRequest, RemoveStraysResponse> removeStrays(AdminRoute route, StrayCalls strays) {
+        Attempt<RemoveStraysRequest, RemoveStraysResponse> attempt = (request, timeout, answer) -> {
+            route.forward(ControllerCalls.REMOVE_STRAYS, request, timeout, reply -> {
+                if (reply instanceof Forwarded.Answered<RemoveStraysResponse> checked
+                        && AdminMapper.error(checked.message()) == ErrorCode.NONE) {
+                    strays.remove(
+                            request,
+                            checked.message().getAssignedPartitionsList(),
+                            done -> answer.accept(new Forwarded.Answered<>(done)));
+                } else {
+                    answer.accept(
+                            reply instanceof Forwarded.Unknown<RemoveStraysResponse> unknown
+                                    ? new Forwarded.NotSent<>(unknown.reason())
+                                    : reply);
+                }
+            });
+            return () -> {};
+        };
+        return new AdminOperation<>(
+                attempt, ErrorCode.NOT_CONTROLLER, ErrorCode.NOT_CONTROLLER, ControllerCalls.REMOVE_STRAYS::refusal);
     }
 
     /** The controller decides, and goes on with what it was asked, whoever still waits. */

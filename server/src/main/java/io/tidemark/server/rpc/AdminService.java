@@ -14,6 +14,7 @@ import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import io.tidemark.wire.v1.DescribeReplicasResponse;
+import io.tidemark.wire.v1.ListStraysResponse;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
@@ -27,6 +28,7 @@ public final class AdminService implements BindableService {
     private final LeaderRoute leaders;
     private final Supplier<BrokerReplicas> held;
     private final Executor describer;
+    private final StrayCalls strays;
     private final Scheduler scheduler;
     private final RequestMeters meters;
     private final Semaphore descriptions = new Semaphore(MAX_DESCRIPTIONS);
@@ -41,12 +43,14 @@ public final class AdminService implements BindableService {
             LeaderRoute leaders,
             Supplier<BrokerReplicas> held,
             Executor describer,
+            StrayCalls strays,
             Scheduler scheduler,
             StreamContext context) {
         this.route = route;
         this.leaders = leaders;
         this.held = held;
         this.describer = describer;
+        this.strays = strays;
         this.scheduler = scheduler;
         this.meters = context.meters();
     }
@@ -59,13 +63,23 @@ public final class AdminService implements BindableService {
                 .addMethod(AdminServiceGrpc.getDeleteRecordsMethod(), ServerCalls.asyncUnaryCall(this::deleteRecords))
                 .addMethod(
                         AdminServiceGrpc.getDescribeReplicasMethod(),
-                        ServerCalls.asyncUnaryCall((request, observer) -> describeReplicas(observer)));
-        ControllerCalls.ALL.forEach(call -> bind(service, call));
+                        ServerCalls.asyncUnaryCall((request, observer) -> describeReplicas(observer)))
+                .addMethod(
+                        AdminServiceGrpc.getListStraysMethod(),
+                        ServerCalls.asyncUnaryCall((request, observer) -> listStrays(observer)));
+        bind(service, ControllerCalls.REMOVE_STRAYS, AdminOperation.removeStrays(route, strays));
+        ControllerCalls.ALL.stream()
+                .filter(call -> !call.equals(ControllerCalls.REMOVE_STRAYS))
+                .forEach(call -> bind(service, call));
         return service.build();
     }
 
     private <Q, A extends Message> void bind(ServerServiceDefinition.Builder service, ControllerCall<Q, A> call) {
-        AdminOperation<Q, A> operation = AdminOperation.ofController(call, route);
+        bind(service, call, AdminOperation.ofController(call, route));
+    }
+
+    private <Q, A extends Message> void bind(
+            ServerServiceDefinition.Builder service, ControllerCall<Q, A> call, AdminOperation<Q, A> operation) {
         service.addMethod(call.method(), ServerCalls.asyncUnaryCall((request, observer) -> {
             UnaryAnswer<A> caller = new UnaryAnswer<>(observer, meters.of(call.name()));
             new AdminCall<>(operation, request, caller, scheduler).attempt();
@@ -80,6 +94,11 @@ public final class AdminService implements BindableService {
         } else {
             caller.answer(DeleteRecordsMapper.refused(ErrorCode.INVALID_REQUEST, objection), ErrorCode.INVALID_REQUEST);
         }
+    }
+
+    private void listStrays(StreamObserver<ListStraysResponse> observer) {
+        UnaryAnswer<ListStraysResponse> caller = new UnaryAnswer<>(observer, meters.of("ListStrays"));
+        strays.list(Caller.current()::sees, response -> caller.answer(response, AdminMapper.error(response)));
     }
 
     void describeReplicas(StreamObserver<DescribeReplicasResponse> observer) {

@@ -9,15 +9,19 @@ import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.mapping.ElectionMapper;
 import io.tidemark.mapping.ReassignmentMapper;
+import io.tidemark.mapping.StraysMapper;
 import io.tidemark.model.BrokerAction;
+import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.v1.AddPartitionsResponse;
 import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AdoptTopicRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
 import io.tidemark.wire.v1.AlterBrokerRequest;
@@ -28,6 +32,8 @@ import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteTopicResponse;
 import io.tidemark.wire.v1.ElectLeadersRequest;
 import io.tidemark.wire.v1.ReassignmentsResponse;
+import io.tidemark.wire.v1.RemoveStraysRequest;
+import io.tidemark.wire.v1.RemoveStraysResponse;
 import io.tidemark.wire.v1.ResignControllerResponse;
 import io.tidemark.wire.v1.StartReassignmentRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
@@ -44,6 +50,18 @@ import java.util.function.LongFunction;
  * new rpc of {@code admin.proto} needs a row here and nothing else in the broker.
  */
 public final class ControllerCalls {
+    /** The controller's half of the call: what is assigned. The broker that has the replicas removes them ({@link StrayCalls}). */
+    static final ControllerCall<RemoveStraysRequest, RemoveStraysResponse> REMOVE_STRAYS = ControllerCall.of(
+            AdminServiceGrpc.getRemoveStraysMethod(),
+            (request, context) -> {
+                TopicId id = TopicId.parse(request.getTopicId());
+                return token -> new ClusterEvent.AssignmentAsked(token, request.getBrokerId(), id);
+            },
+            Answer.AssignedPartitions.class,
+            assigned -> RemoveStraysResponse.newBuilder()
+                    .addAllAssignedPartitions(assigned.partitions())
+                    .build());
+
     static final List<ControllerCall<?, ?>> ALL = List.of(
             ControllerCall.of(
                     AdminServiceGrpc.getCreateTopicMethod(),
@@ -74,6 +92,12 @@ public final class ControllerCalls {
                     },
                     Answer.Done.class,
                     done -> DeleteTopicResponse.getDefaultInstance()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getAdoptTopicMethod(),
+                    (request, context) -> adoptTopic(request),
+                    Answer.TopicAdopted.class,
+                    adopted -> StraysMapper.toWire(adopted.topic())),
+            REMOVE_STRAYS,
             ControllerCall.of(
                     AdminServiceGrpc.getAlterTopicMethod(),
                     (request, context) -> token -> new ClusterEvent.TopicConfigsRequested(
@@ -158,6 +182,13 @@ public final class ControllerCalls {
         long start = context.randomness().nextLong();
         return token ->
                 new ClusterEvent.TopicCreationRequested(token, spec, id, start, effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> adoptTopic(AdoptTopicRequest request) {
+        TopicAdoption adoption = StraysMapper.fromWire(request);
+        List<BrokerStrays> lists =
+                request.getListsList().stream().map(StraysMapper::fromWire).toList();
+        return token -> new ClusterEvent.AdoptionRequested(token, adoption, lists, effect(request.getValidateOnly()));
     }
 
     private static LongFunction<ClusterEvent.Request> transferLeader(TransferLeaderRequest request) {

@@ -1,5 +1,6 @@
 package io.tidemark.server.rpc;
 
+import io.tidemark.mapping.StraysMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.deletion.DeleteRecords;
@@ -20,6 +21,9 @@ final class DeleteRecordsMapper {
                 || request.getPartition().getPartition() < 0) {
             return "a topic's name and a partition from 0 are needed";
         }
+        if (!request.getTopicId().matches("([0-9a-fA-F]{32})?")) {
+            return "a topic id has 32 hexadecimal digits";
+        }
         return request.getBeforeOffset() < RecordDeletion.TO_HIGH_WATERMARK
                 ? "before_offset is an offset, or -1 for the high watermark, not " + request.getBeforeOffset()
                 : "";
@@ -33,7 +37,11 @@ final class DeleteRecordsMapper {
     /** @param wait for replicas to follow */
     static DeleteRecords.Request fromWire(DeleteRecordsRequest request, Duration wait) {
         long waitMs = Math.max(0, Math.min(Integer.MAX_VALUE, wait.toMillis()));
-        return new DeleteRecords.Request(partition(request), request.getBeforeOffset(), (int) waitMs);
+        return new DeleteRecords.Request(
+                partition(request),
+                request.getBeforeOffset(),
+                (int) waitMs,
+                StraysMapper.topicId(request.getTopicId()));
     }
 
     static DeleteRecordsResponse toWire(DeleteRecords.Result result) {

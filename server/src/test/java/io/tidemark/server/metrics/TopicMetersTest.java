@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.model.Acks;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TopicState;
 import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatchBuilder;
@@ -14,13 +17,17 @@ import io.tidemark.replication.LeaderChannel;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.produce.Produce;
+import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.rpc.FetchPort;
 import io.tidemark.server.rpc.ProducePort;
 import io.tidemark.server.rpc.ReplicaFetchPort;
+import io.tidemark.server.status.States;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -73,6 +80,21 @@ final class TopicMetersTest {
         assertThat(count("bytes.in", "orders")).isEqualTo(sizeBytes);
         assertThat(count("records.in", "orders")).isEqualTo(3);
         assertThat(count("rejected", "orders")).isZero();
+    }
+
+    @Test
+    void shouldStartAtZeroForANewTopicOfTheSameName() {
+        ClusterView before = new ClusterView(
+                1, 1, States.brokers(1), new TreeMap<>(Map.of("orders", States.topic())), BrokerPolicy.NONE);
+        TopicState namesake = new TopicState("orders", new TopicId(9, 9), new TreeMap<>(), new TreeMap<>());
+        produce("orders", ErrorCode.NONE, batch(3));
+        meters.observe(before, States.update(States.brokers(1), States.topic()));
+        assertThat(count("records.in", "orders")).isEqualTo(3);
+
+        meters.observe(before, States.update(States.brokers(1), namesake));
+        produce("orders", ErrorCode.NONE, batch(1));
+
+        assertThat(count("records.in", "orders")).isEqualTo(1);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.tidemark.wire.v1.DescribeReplicasResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,7 @@ final class AdminServiceTest {
                 null,
                 () -> new BrokerReplicas(7, List.of(), List.of()),
                 waiting::add,
+                new StrayCalls(Optional::empty, chosen -> {}, waiting::add),
                 scheduler,
                 new StreamContext(
                         new OpenStreams(),

@@ -150,6 +150,10 @@ final class ThreeBrokers implements AutoCloseable {
         return halts;
     }
 
+    int zooKeeperPort() {
+        return zooKeeper.port();
+    }
+
     /** Where clients begin. */
     List<Endpoint> bootstrap() {
         return sites.values().stream()

@@ -172,7 +172,10 @@ final class CleanerBoard {
             long stamp = target.checkpoint().stampOf(log.partition());
             OptionalLong checkpoint = target.checkpoint().offsetOf(log.partition());
             Optional<Snapshot> snapshot = log.snapshot();
-            if (snapshot.isEmpty()) {
+            // A log may get its topic's settings and its committed bound after it was chosen under the broker's
+            // defaults.
+            if (snapshot.isEmpty()
+                    || !snapshot.get().config().compaction().policy().compacts()) {
                 return null;
             }
             CleaningPlan plan = CleanerPlanner.plan(

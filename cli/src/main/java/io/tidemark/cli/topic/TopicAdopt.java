@@ -1,0 +1,141 @@
+package io.tidemark.cli.topic;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.tidemark.cli.ClusterOptions;
+import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.DryRun;
+import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.Listing;
+import io.tidemark.cli.OutputOption;
+import io.tidemark.model.AdoptedTopic;
+import io.tidemark.model.TopicAdoption;
+import io.tidemark.model.TopicId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark topic adopt}. */
+@Command(
+        name = "adopt",
+        description = {
+            "Create a topic that ZooKeeper has lost, or its last partitions, from the replicas on the brokers' disks.",
+            "Its settings were lost too, so nothing of it expires or is compacted unless --config says so."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark topic adopt orders --dry-run", "  tidemark topic adopt orders -c cleanup.policy=compact"})
+final class TopicAdopt implements Callable<Integer> {
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Parameters(paramLabel = "NAME", description = "name of the topic")
+    private String name = "";
+
+    @Option(
+            names = "--topic-id",
+            paramLabel = "ID",
+            description = "which of several topics of that name; default: the only one")
+    private @Nullable String topicId;
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "a topic setting; may be repeated; default: unlimited retention, else the cluster's settings")
+    private Map<String, String> configs = new LinkedHashMap<>();
+
+    @Option(
+            names = "--ignore-down-brokers",
+            description = "go on without the records that only such brokers have; default: refuse")
+    private boolean ignoreDownBrokers;
+
+    @Option(
+            names = "--create-missing-partitions",
+            description = "create empty partitions where no broker has a copy; default: refuse")
+    private boolean createMissingPartitions;
+
+    /** The value of {@code --topic-id}. */
+    static TopicId topicId(String text) {
+        try {
+            return TopicId.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--topic-id has 32 hexadecimal digits, not \"" + text + "\"",
+                    "tidemark broker strays list");
+        }
+    }
+
+    @Override
+    public Integer call() {
+        TopicAdoption adoption = new TopicAdoption(
+                name,
+                Optional.ofNullable(topicId).map(TopicAdopt::topicId),
+                new TreeMap<>(configs),
+                ignoreDownBrokers,
+                createMissingPartitions);
+        AdoptedTopic adopted =
+                cluster.ask("cannot adopt topic " + name, admin -> admin.adoptTopic(adoption, dryRun.effect()));
+        Listing<AdoptedTopic.Partition> listing = Listing.<AdoptedTopic.Partition>of(
+                        TopicAdopt::json, row -> name + "/" + row.partition())
+                .number("PARTITION", AdoptedTopic.Partition::partition)
+                .number("LEADER", row -> row.replicas().get(0))
+                .text("REPLICAS", row -> TopicDescribe.joined(row.replicas()))
+                .number("LEADER EPOCH", AdoptedTopic.Partition::leaderEpoch)
+                .number("END OFFSET", AdoptedTopic.Partition::endOffset);
+        output.output().tree(json(adopted), head(adopted), listing, adopted.partitions());
+        return ExitCode.OK;
+    }
+
+    private List<String> head(AdoptedTopic adopted) {
+        String topic = "topic " + name + " (id " + adopted.topicId() + ")";
+        if (adopted.partitions().isEmpty()) {
+            return List.of("nothing to adopt: " + topic + " has all partitions of which there are stray replicas");
+        }
+        String verb = dryRun.isAsked() ? "would adopt " : "adopted ";
+        if (adopted.partitions().get(0).partition() > 0) {
+            return List.of(verb + "the last partitions of " + topic + ", which keeps its settings");
+        }
+        return List.of(
+                verb + topic + " with settings " + adopted.configs(),
+                "its earlier settings are unknown; a retention of -1 is unlimited; change them with: tidemark topic alter "
+                        + name);
+    }
+
+    private JsonObject json(AdoptedTopic adopted) {
+        JsonObject settings = new JsonObject();
+        adopted.configs().forEach(settings::addProperty);
+        JsonArray partitions = new JsonArray();
+        adopted.partitions().forEach(row -> partitions.add(json(row)));
+        JsonObject json = new JsonObject();
+        json.addProperty("name", name);
+        json.addProperty("topicId", adopted.topicId().toString());
+        json.addProperty("changed", !dryRun.isAsked() && !partitions.isEmpty());
+        json.add("configs", settings);
+        json.add("adopted", partitions);
+        return json;
+    }
+
+    private static JsonObject json(AdoptedTopic.Partition row) {
+        JsonObject json = new JsonObject();
+        json.addProperty("partition", row.partition());
+        json.addProperty("leader", row.replicas().get(0));
+        json.add("replicas", TopicDescribe.array(row.replicas()));
+        json.addProperty("leaderEpoch", row.leaderEpoch());
+        json.addProperty("endOffset", row.endOffset());
+        return json;
+    }
+}
