@@ -7,6 +7,7 @@ import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchEntry;
@@ -64,6 +65,20 @@ final class DeleteRecordsHandlerTest {
 
         // then
         assertThat(only()).isEqualTo(new DeleteRecords.Result(ErrorCode.NONE, "", 4, 10, -1, -1));
+    }
+
+    @Test
+    void shouldDeleteNothingOfAnotherTopicOfTheSameName() {
+        lead(1, 2);
+        write(10);
+        fetch(2, 10, 0);
+
+        var unused = broker.deleteHandler()
+                .delete(new DeleteRecords.Request(P0, 4, 1_000, new TopicId(404, 404)), results::add);
+        loops.runAll();
+
+        assertThat(only().error()).isEqualTo(ErrorCode.INCONSISTENT_TOPIC_ID);
+        assertThat(broker.partition(P0).log().startOffset()).isZero();
     }
 
     /** A live replica is waited for, in sync or not; one that goes is not waited for any more. */
