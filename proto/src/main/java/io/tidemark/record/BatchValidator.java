@@ -36,7 +36,7 @@ public final class BatchValidator {
      * CRC, attributes, counts, producer stamp, timestamps, and all records against the header (KAFKA-6554). Base offset
      * and leader epoch are the leader's to write and not looked at.
      *
-     * @param limits a batch above its size is {@link ErrorCode#MESSAGE_TOO_LARGE}, one with a later timestamp {@link
+     * @param limits a batch above its size is {@link ErrorCode#MESSAGE_TOO_LARGE}, one with a timestamp outside them {@link
      *     ErrorCode#INVALID_TIMESTAMP}
      */
     public static BatchValidation validateProduced(ByteBuffer batches, ProducedLimits limits) {
@@ -112,10 +112,26 @@ public final class BatchValidator {
         if (problem == null) {
             problem = stampProblem(batch);
         }
-        if (problem == null) {
-            problem = recordsProblem(batch, limits.keys(), limits.decode());
+        return problem == null ? recordsFault(batch, limits) : Fault.invalidIf(problem);
+    }
+
+    private static @Nullable Fault recordsFault(RecordBatch batch, ProducedLimits limits) {
+        try (RecordCursor cursor = new RecordCursor(batch, limits.decode(), RecordInput.Window.REUSE)) {
+            String problem = recordsProblem(batch, cursor, limits.keys());
+            if (problem != null) {
+                return Fault.invalidIf(problem);
+            }
+            if (cursor.smallestTimestampMs() < limits.minTimestampMs()) {
+                return new Fault(
+                        ErrorCode.INVALID_TIMESTAMP,
+                        "a record is dated " + cursor.smallestTimestampMs() + ", before the limit of "
+                                + limits.minTimestampMs()
+                                + ", which is the broker's clock minus message.timestamp.before.max.ms");
+            }
+            return timestampFault(batch, limits.maxTimestampMs());
+        } catch (InvalidBatchException e) {
+            return Fault.invalidIf(e.getMessage());
         }
-        return problem == null ? timestampFault(batch, limits.maxTimestampMs()) : Fault.invalidIf(problem);
     }
 
     private static @Nullable Fault timestampFault(RecordBatch batch, long maxTimestampMs) {
@@ -161,24 +177,20 @@ public final class BatchValidator {
     }
 
     /** Walks the records; the time index and look-ups by time trust the header's largest timestamp, so it must be true. */
-    private static @Nullable String recordsProblem(RecordBatch batch, ProducedLimits.Keys keys, DecodeLimits limits) {
-        try (RecordCursor cursor = new RecordCursor(batch, limits, RecordInput.Window.REUSE)) {
-            while (cursor.hasNext()) {
-                cursor.skipNext();
-            }
-            if (keys == ProducedLimits.Keys.REQUIRED && cursor.firstWithoutKey() >= 0) {
-                return "record " + cursor.firstWithoutKey() + " has no key, and the topic is compacted";
-            }
-            if (cursor.smallestTimestampMs() < RecordBatchBuilder.NO_TIMESTAMP) {
-                return "a record's timestamp is negative: " + cursor.smallestTimestampMs();
-            }
-            return cursor.largestTimestampMs() == batch.maxTimestampMs()
-                    ? null
-                    : "the header says that the largest timestamp is " + batch.maxTimestampMs() + ", it is "
-                            + cursor.largestTimestampMs();
-        } catch (InvalidBatchException e) {
-            return e.getMessage();
+    private static @Nullable String recordsProblem(RecordBatch batch, RecordCursor cursor, ProducedLimits.Keys keys) {
+        while (cursor.hasNext()) {
+            cursor.skipNext();
         }
+        if (keys == ProducedLimits.Keys.REQUIRED && cursor.firstWithoutKey() >= 0) {
+            return "record " + cursor.firstWithoutKey() + " has no key, and the topic is compacted";
+        }
+        if (cursor.smallestTimestampMs() < RecordBatchBuilder.NO_TIMESTAMP) {
+            return "a record's timestamp is negative: " + cursor.smallestTimestampMs();
+        }
+        return cursor.largestTimestampMs() == batch.maxTimestampMs()
+                ? null
+                : "the header says that the largest timestamp is " + batch.maxTimestampMs() + ", it is "
+                        + cursor.largestTimestampMs();
     }
 
     /** Remembers where the batches so far end. */

@@ -7,8 +7,10 @@ package io.tidemark.record;
  * @param maxTimestampMs no record may be later, for one of the far future would keep its segment for years (KAFKA-14991)
  * @param keys whether records must have one
  * @param decode bounds what is decompressed, none of which is kept
+ * @param minTimestampMs no record that has a timestamp may be earlier
  */
-public record ProducedLimits(int maxBatchBytes, long maxTimestampMs, Keys keys, DecodeLimits decode) {
+public record ProducedLimits(
+        int maxBatchBytes, long maxTimestampMs, Keys keys, DecodeLimits decode, long minTimestampMs) {
     /** Any timestamp is taken. */
     public static final long ANY_TIMESTAMP = Long.MAX_VALUE;
 
@@ -17,6 +19,11 @@ public record ProducedLimits(int maxBatchBytes, long maxTimestampMs, Keys keys, 
         OPTIONAL,
         /** The topic is compacted: a record without a key could never be replaced, nor kept. */
         REQUIRED
+    }
+
+    /** Without a limit for timestamps of the past. */
+    public ProducedLimits(int maxBatchBytes, long maxTimestampMs, Keys keys, DecodeLimits decode) {
+        this(maxBatchBytes, maxTimestampMs, keys, decode, 0);
     }
 
     /** Limits of size alone. */

@@ -75,7 +75,7 @@ final class RecordCursor implements AutoCloseable {
         return largestTimestampMs;
     }
 
-    /** The smallest timestamp by the deltas among the records passed so far; {@link Long#MAX_VALUE} before the first. */
+    /** The smallest timestamp by the deltas among the passed records that have one; {@link Long#MAX_VALUE} before the first. */
     long smallestTimestampMs() {
         return smallestTimestampMs;
     }
@@ -192,7 +192,9 @@ final class RecordCursor implements AutoCloseable {
     private void noteTimestamp(long delta) {
         timestampMs = timestamp(delta);
         largestTimestampMs = Math.max(largestTimestampMs, timestampMs);
-        smallestTimestampMs = Math.min(smallestTimestampMs, timestampMs);
+        if (timestampMs != RecordBatchBuilder.NO_TIMESTAMP) {
+            smallestTimestampMs = Math.min(smallestTimestampMs, timestampMs);
+        }
     }
 
     private void noteOffset(int delta) {

@@ -231,7 +231,8 @@ public final class BrokerConfig {
                 new MessageConfig(
                         config.value(BrokerKeys.MESSAGE_MAX_BYTES),
                         config.value(BrokerKeys.LOG_TIMESTAMP_TYPE),
-                        config.value(BrokerKeys.LOG_TIMESTAMP_AFTER_MAX)),
+                        config.value(BrokerKeys.LOG_TIMESTAMP_AFTER_MAX),
+                        config.value(BrokerKeys.LOG_TIMESTAMP_BEFORE_MAX)),
                 new RetentionConfig(
                         config.value(BrokerKeys.LOG_RETENTION_MS),
                         config.value(BrokerKeys.LOG_RETENTION_BYTES),

@@ -153,6 +153,10 @@ final class BrokerKeys {
     static final ConfigKey<Duration> LOG_TIMESTAMP_AFTER_MAX = ConfigKey.age("log.message.timestamp.after.max.ms", 0)
             .withDefault("3600000")
             .doc("A record dated so far in the future is refused.");
+    static final ConfigKey<Duration> LOG_TIMESTAMP_BEFORE_MAX = MessageConfig.pastLimitKey(
+                    "log.message.timestamp.before.max.ms")
+            .withDefault(Long.toString(Long.MAX_VALUE))
+            .doc("A record dated further in the past than this is refused; one without a timestamp is not.");
     static final ConfigKey<CleanupPolicy> LOG_CLEANUP_POLICY = ConfigKey.of(
                     "log.cleanup.policy", "delete, compact or compact,delete", CleanupPolicy::parse)
             .withDefault("delete")
@@ -311,6 +315,7 @@ final class BrokerKeys {
             LOG_ROLL_JITTER,
             LOG_TIMESTAMP_TYPE,
             LOG_TIMESTAMP_AFTER_MAX,
+            LOG_TIMESTAMP_BEFORE_MAX,
             LOG_CLEANUP_POLICY,
             LOG_CLEANER_MIN_CLEANABLE_RATIO,
             LOG_CLEANER_MIN_COMPACTION_LAG,

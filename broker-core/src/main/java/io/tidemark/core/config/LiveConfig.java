@@ -32,6 +32,7 @@ public final class LiveConfig {
         TOPIC_KEYS.put("log.flush.interval.ms", "flush.ms");
         TOPIC_KEYS.put("log.index.interval.bytes", "index.interval.bytes");
         TOPIC_KEYS.put("log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms");
+        TOPIC_KEYS.put("log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms");
         TOPIC_KEYS.put("log.message.timestamp.type", "message.timestamp.type");
         TOPIC_KEYS.put("log.retention.bytes", "retention.bytes");
         TOPIC_KEYS.put("log.retention.ms", "retention.ms");
@@ -102,17 +103,24 @@ public final class LiveConfig {
         return renamed;
     }
 
-    /** The cluster's overrides on a file's defaults. A value that somebody wrote past the checks counts as absent. */
+    /**
+     * The cluster's overrides on a file's defaults. A value that is not understood counts as absent, except where that could lose
+     * records: then every replica has to be in sync, and no election is unclean.
+     */
     public static TopicDefaults topicDefaults(TopicDefaults file, BrokerPolicy policy) {
-        Config given = BrokerKeys.ALL.parseGiven(policy.configsOf(BrokerPolicy.CLUSTER), new ArrayList<>());
+        SortedMap<String, String> texts = policy.configsOf(BrokerPolicy.CLUSTER);
+        Config given = BrokerKeys.ALL.parseGiven(texts, new ArrayList<>());
+        boolean setsMinIsr = texts.containsKey(BrokerKeys.MIN_INSYNC_REPLICAS.name());
+        boolean setsUnclean = texts.containsKey(BrokerKeys.UNCLEAN_LEADER_ELECTION.name());
         return new TopicDefaults(
                 given.given(BrokerKeys.NUM_PARTITIONS).orElse(file.partitions()),
                 given.given(BrokerKeys.DEFAULT_REPLICATION_FACTOR).orElse(file.replicationFactor()),
-                given.given(BrokerKeys.MIN_INSYNC_REPLICAS).orElse(file.minInsyncReplicas()),
-                given.given(BrokerKeys.UNCLEAN_LEADER_ELECTION).orElse(file.uncleanLeaderElection()));
+                given.given(BrokerKeys.MIN_INSYNC_REPLICAS)
+                        .orElse(setsMinIsr ? Integer.MAX_VALUE : file.minInsyncReplicas()),
+                given.given(BrokerKeys.UNCLEAN_LEADER_ELECTION).orElse(!setsUnclean && file.uncleanLeaderElection()));
     }
 
-    /** Every documented key of a broker, by name; {@code file} is what it was started with. */
+    /** Every documented key of a broker, by name, then the unknown ones of its overrides; {@code file} is what it was started with. */
     public static List<ConfigEntry> ofBroker(int brokerId, Map<String, String> file, BrokerPolicy policy) {
         List<ConfigEntry> entries = new ArrayList<>();
         for (ConfigKey<?> key : BrokerKeys.ALL.keys()) {
@@ -126,6 +134,8 @@ public final class LiveConfig {
             putIfSet(values, Source.BROKER, policy.configsOf(brokerId).get(key.name()));
             entries.add(new ConfigEntry(key.name(), scope(key.name()), values, key.doc()));
         }
+        entries.addAll(unknown(BrokerKeys.ALL, Source.CLUSTER, policy.configsOf(BrokerPolicy.CLUSTER)));
+        entries.addAll(unknown(BrokerKeys.ALL, Source.BROKER, policy.configsOf(brokerId)));
         return entries;
     }
 
@@ -154,7 +164,19 @@ public final class LiveConfig {
                 entries.put(key, new ConfigEntry(key, Source.TOPIC, values, inherited.doc()));
             }
         }
+        unknown(TopicConfig.definition(), Source.TOPIC, overrides).forEach(entry -> entries.put(entry.key(), entry));
         return List.copyOf(entries.values());
+    }
+
+    private static List<ConfigEntry> unknown(ConfigDef definition, Source source, Map<String, String> overrides) {
+        return overrides.entrySet().stream()
+                .filter(entry -> definition.unknown(entry.getKey()).isPresent())
+                .map(entry -> new ConfigEntry(
+                        entry.getKey(),
+                        source,
+                        new TreeMap<>(Map.of(source, entry.getValue())),
+                        "Unknown to this version, and skipped."))
+                .toList();
     }
 
     private static void putIfSet(SortedMap<Source, String> values, Source source, @Nullable String value) {

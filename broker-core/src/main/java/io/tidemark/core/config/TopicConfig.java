@@ -38,6 +38,10 @@ public final class TopicConfig {
     private static final ConfigKey<Duration> TIMESTAMP_AFTER_MAX = ConfigKey.age("message.timestamp.after.max.ms", 0)
             .withoutDefault()
             .doc("As log.message.timestamp.after.max.ms of the broker.");
+    private static final ConfigKey<Duration> TIMESTAMP_BEFORE_MAX = MessageConfig.pastLimitKey(
+                    "message.timestamp.before.max.ms")
+            .withoutDefault()
+            .doc("As log.message.timestamp.before.max.ms of the broker.");
     private static final ConfigKey<Duration> SEGMENT_AGE =
             ConfigKey.age("segment.ms", 1).withoutDefault().doc("As log.roll.ms of the broker.");
     private static final ConfigKey<Duration> SEGMENT_JITTER =
@@ -87,6 +91,7 @@ public final class TopicConfig {
             SEGMENT_BYTES,
             SEGMENT_JITTER,
             TIMESTAMP_AFTER_MAX,
+            TIMESTAMP_BEFORE_MAX,
             TIMESTAMP_TYPE,
             UNCLEAN_LEADER_ELECTION));
 
@@ -113,6 +118,11 @@ public final class TopicConfig {
         return errors.isEmpty()
                 ? new ConfigOutcome.Valid<>(new TopicConfig(values))
                 : new ConfigOutcome.Invalid<>(errors);
+    }
+
+    /** Those of the texts that are understood, each on its own. */
+    static TopicConfig ofUnderstood(Map<String, String> texts) {
+        return new TopicConfig(ALL.parseGiven(texts, new ArrayList<>()));
     }
 
     /** What its logs run with on a broker with these defaults. */
@@ -147,7 +157,8 @@ public final class TopicConfig {
         return new MessageConfig(
                 config.given(MAX_MESSAGE_BYTES).orElse(defaults.maxBytes()),
                 config.given(TIMESTAMP_TYPE).orElse(defaults.timestampType()),
-                config.given(TIMESTAMP_AFTER_MAX).orElse(defaults.timestampAfterMax()));
+                config.given(TIMESTAMP_AFTER_MAX).orElse(defaults.timestampAfterMax()),
+                config.given(TIMESTAMP_BEFORE_MAX).orElse(defaults.timestampBeforeMax()));
     }
 
     /** A topic's own lag counts where it contradicts the broker's other one. */

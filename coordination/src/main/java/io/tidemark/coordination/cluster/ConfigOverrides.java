@@ -1,6 +1,7 @@
 package io.tidemark.coordination.cluster;
 
 import io.tidemark.core.config.LiveConfig;
+import io.tidemark.core.config.StoredSettings;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ErrorCode;
@@ -32,11 +33,14 @@ final class ConfigOverrides {
         change.set().forEach((key, value) -> next.put(key, value.trim()));
         // What a newer version has set can be taken away, whatever its name.
         Stream<String> unset = change.unset().stream().filter(key -> !before.containsKey(key));
+        SortedMap<String, String> checked = new TreeMap<>(next);
+        checked.entrySet().removeIf(each -> !StoredSettings.isBrokerSetting(each.getKey(), each.getValue()));
+        change.set().forEach((key, value) -> checked.put(key, value.trim()));
         return Stream.concat(change.set().keySet().stream(), unset)
                 .flatMap(key -> LiveConfig.keyRefusal(brokerId, TopicRules.brief(key)).stream())
                 .findFirst()
-                .or(() -> excess(draft.policy().withConfigs(brokerId, next), next))
-                .or(() -> LiveConfig.valueRefusal(next))
+                .or(() -> excess(draft.policy().withConfigs(brokerId, next), checked))
+                .or(() -> LiveConfig.valueRefusal(checked))
                 .<Answer>map(reason -> new Answer.Refused(ErrorCode.INVALID_CONFIG, reason))
                 .orElseGet(() -> new Answer.BrokerConfigs(next));
     }

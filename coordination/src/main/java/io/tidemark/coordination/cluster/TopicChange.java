@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicCreationRequested;
+import io.tidemark.core.config.StoredSettings;
 import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
@@ -146,7 +147,11 @@ final class TopicChange {
         SortedMap<String, String> configs = new TreeMap<>(topic.configs());
         configs.keySet().removeAll(request.unset());
         configs.putAll(request.set());
-        Optional<String> refusal = absent(topic, request.unset()).or(() -> TopicRules.refusal(configs));
+        // What a newer version has stored stays as it is, and does not stand in the way of other changes.
+        SortedMap<String, String> checked = new TreeMap<>(configs);
+        checked.entrySet().removeIf(each -> !StoredSettings.isTopicSetting(each.getKey(), each.getValue()));
+        checked.putAll(request.set());
+        Optional<String> refusal = absent(topic, request.unset()).or(() -> TopicRules.refusal(checked));
         if (refusal.isPresent()) {
             draft.refuse(request.token(), ErrorCode.INVALID_CONFIG, refusal.get());
             return;

@@ -32,11 +32,11 @@ final class TopicRules {
 
     /**
      * min(configured, assigned replicas), at least 1: a partition never waits for more copies than it is to have. An
-     * override that somebody wrote past the checks counts as absent.
+     * override that is not understood asks for all replicas, since any lower number could be less than it means.
      */
     int effectiveMinIsr(ClusterDraft draft, SortedMap<String, String> configs, int replicas) {
         int configured = Optional.ofNullable(configs.get(MIN_ISR))
-                .flatMap(TopicRules::positive)
+                .map(text -> positive(text).orElse(replicas))
                 .orElse(draft.topicDefaults(settings.topicDefaults()).minInsyncReplicas());
         return Math.max(1, Math.min(configured, replicas));
     }

@@ -6,6 +6,7 @@ import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.coordination.zookeeper.ZkContent.Incarnation;
 import io.tidemark.coordination.zookeeper.ZkContent.ProducerIdBlock;
 import io.tidemark.coordination.zookeeper.ZkContent.Topic;
+import io.tidemark.core.config.StoredSettings;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.BrokerPolicy;
@@ -166,12 +167,14 @@ public final class ZkCodec {
     }
 
     public static String encodeTopicConfig(SortedMap<String, String> configs, String carry) {
-        return ZkJson.print(
-                TopicConfigNode.newBuilder()
-                        .setVersion(ZkMessages.VERSION)
-                        .putAllConfigs(configs)
-                        .build(),
-                carry);
+        TopicConfigNode.Builder node = TopicConfigNode.newBuilder()
+                .setVersion(ZkMessages.VERSION)
+                .putAllConfigs(StoredSettings.original(configs));
+        SortedMap<String, String> added = StoredSettings.added(configs);
+        if (!added.isEmpty()) {
+            node.getAddedBuilder().putAllConfigs(added);
+        }
+        return ZkJson.print(node.build(), carry);
     }
 
     public static Decoded<SortedMap<String, String>> decodeTopicConfig(String topic, String text) {
@@ -179,7 +182,8 @@ public final class ZkCodec {
                 ZkPaths.topicConfig(topic),
                 text,
                 TopicConfigNode.newBuilder(),
-                read -> Collections.unmodifiableSortedMap(new TreeMap<>(read.getConfigsMap())));
+                read -> Collections.unmodifiableSortedMap(StoredSettings.joined(
+                        read.getConfigsMap(), read.getAdded().getConfigsMap())));
     }
 
     /** Text of {@link ZkPaths#BROKER_POLICY}. */
@@ -264,7 +268,7 @@ public final class ZkCodec {
         return ZkJson.print(node.build(), carry);
     }
 
-    /** Content of {@link ZkPaths#ACLS}. One bad entry makes it bad as a whole: that one may be a denial. */
+    /** Content of {@link ZkPaths#ACLS}. One bad entry makes it bad as a whole; {@link StoredAcls} reads around those. */
     public static Decoded<List<Acl>> decodeAcls(String text) {
         return decode(
                 ZkPaths.ACLS,
@@ -287,8 +291,8 @@ public final class ZkCodec {
             String path, String text, B builder, Function<B, T> toRecord) {
         try {
             boolean unknownFields = ZkJson.read(text, builder);
-            ZkMessages.requireVersion(builder);
-            return Decoded.of(path, toRecord.apply(builder), unknownFields ? text : NOTHING_CARRIED);
+            boolean isNewer = ZkMessages.requireVersion(builder) > ZkMessages.VERSION;
+            return Decoded.of(path, toRecord.apply(builder), unknownFields || isNewer ? text : NOTHING_CARRIED);
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Decoded.bad(path, String.valueOf(e.getMessage()));
         }

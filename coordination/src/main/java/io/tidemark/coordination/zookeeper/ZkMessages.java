@@ -37,10 +37,12 @@ final class ZkMessages {
 
     private ZkMessages() {}
 
-    static void requireVersion(Message.Builder node) {
-        FieldDescriptor version = node.getDescriptorForType().findFieldByName("version");
-        boolean present = version != null && node.getField(version) instanceof Integer number && number >= VERSION;
-        require(present, "no version");
+    /** The node's version. */
+    static int requireVersion(Message.Builder node) {
+        FieldDescriptor field = node.getDescriptorForType().findFieldByName("version");
+        int version = field != null && node.getField(field) instanceof Integer number ? number : 0;
+        require(version >= VERSION, "no version");
+        return version;
     }
 
     static String required(String value, String field) {

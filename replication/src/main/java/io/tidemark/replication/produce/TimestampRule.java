@@ -9,8 +9,8 @@ import io.tidemark.record.RecordBatches;
 import java.nio.ByteBuffer;
 
 /**
- * What a topic does with the timestamps that producers write (KAFKA-14991): with {@code CreateTime} it refuses those of the far
- * future, with {@code LogAppendTime} it puts its own in their place. Pure.
+ * What a topic does with the timestamps that producers write (KAFKA-14991): with {@code CreateTime} it refuses those too far from
+ * its clock, with {@code LogAppendTime} it puts its own in their place. Pure.
  */
 final class TimestampRule {
     private final MessageConfig messages;
@@ -24,7 +24,12 @@ final class TimestampRule {
 
     /** What is taken of a producer. */
     ProducedLimits limits(ProducedLimits.Keys keys) {
-        return new ProducedLimits(messages.maxBytes(), messages.latestTimestampMs(nowMs), keys, DecodeLimits.DEFAULT);
+        return new ProducedLimits(
+                messages.maxBytes(),
+                messages.latestTimestampMs(nowMs),
+                keys,
+                DecodeLimits.DEFAULT,
+                messages.earliestTimestampMs(nowMs));
     }
 
     /** Writes the leader's time into valid batches of a topic that goes by it. */

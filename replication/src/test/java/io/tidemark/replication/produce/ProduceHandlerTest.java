@@ -270,6 +270,24 @@ final class ProduceHandlerTest {
         assertThat(batches).isEqualTo(2);
     }
 
+    @Test
+    void shouldRefuseABatchWithOneRecordThatIsTooOldButNoneWithoutATimestamp() {
+        // given: a limit of a minute, and a clock that shows ten
+        broker.takes(new MessageConfig(1 << 20, TimestampType.CREATE_TIME, Duration.ZERO, Duration.ofMinutes(1)));
+        lead(P0, log0, 1, 1);
+        lead(P1, log1, 1, 1);
+        scheduler.clock().advance(Duration.ofMinutes(10));
+
+        // when
+        produce(Acks.ALL, part(P0, timed(600_000, -1, 539_999, 600_000)), part(P1, timed(-1, 540_000)));
+
+        // then
+        assertThat(errors()).containsExactly(ErrorCode.INVALID_TIMESTAMP, ErrorCode.NONE);
+        assertThat(answers.get(0).get(0).message()).contains("539999", "540000", "message.timestamp.before.max.ms");
+        assertThat(log0.end().offset()).isZero();
+        assertThat(log1.end().offset()).isEqualTo(2);
+    }
+
     private static ByteBuffer timed(long... timestampsMs) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, 1 << 20, 1 << 20);
         for (long timestampMs : timestampsMs) {

@@ -180,7 +180,9 @@ final class Doors {
                 messageLimits(config).clientMaxBytes(),
                 config.log().messages().maxBytes(),
                 topic -> topics.messages(topic)
-                        .latestTimestampMs(foundation.clock().wallMs()));
+                        .latestTimestampMs(foundation.clock().wallMs()),
+                topic -> topics.messages(topic)
+                        .earliestTimestampMs(foundation.clock().wallMs()));
     }
 
     /** With the clients' streams, and a budget of its own: see there why. */

@@ -8,6 +8,7 @@ import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.log.LogScrubber;
 import io.tidemark.core.metrics.InvalidBatches;
+import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
@@ -68,6 +69,7 @@ final class Observation {
         this.topics = new TopicMeters(
                 foundation.registry(), topic -> metadata.view().topics().containsKey(topic));
         this.controller = new ControllerMeters(foundation.registry());
+        UnreadableItems.register(foundation.registry(), "setting", metadata::skippedSettings);
     }
 
     void applied(ClusterView before, ClusterUpdate update) {

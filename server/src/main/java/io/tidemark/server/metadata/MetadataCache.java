@@ -4,6 +4,7 @@ import io.tidemark.model.ClusterUpdate;
 
 /** Holds the latest {@link ClusterView}. Thread-safe; readers take no lock. */
 public final class MetadataCache {
+    private final SkippedSettings skipped = new SkippedSettings();
     private volatile ClusterView view = ClusterView.EMPTY;
 
     public ClusterView view() {
@@ -12,6 +13,13 @@ public final class MetadataCache {
 
     /** Takes over what the controller of that epoch told; the push contract has put updates in order. */
     public synchronized void apply(ClusterUpdate update, int controllerEpoch) {
-        view = view.after(update, controllerEpoch);
+        ClusterView before = view;
+        view = before.after(update, controllerEpoch);
+        skipped.review(before, update, view);
+    }
+
+    /** How many overrides of topics, brokers and the cluster this version does not understand. */
+    public synchronized int skippedSettings() {
+        return skipped.count();
     }
 }

@@ -42,6 +42,7 @@ final class ClusterPublisher implements PublishPort, AutoCloseable {
     private final ClientTransport transport;
     private final int batchBytes;
     private final ToLongFunction<String> latestTimestampMs;
+    private final ToLongFunction<String> earliestTimestampMs;
     private final Map<Acks, Producer> producers = new EnumMap<>(Acks.class);
     private @Nullable Endpoint bootstrap;
     private boolean closed;
@@ -51,6 +52,7 @@ final class ClusterPublisher implements PublishPort, AutoCloseable {
         this.transport = transport;
         this.batchBytes = Math.min(BATCH_BYTES, limits.maxBatchBytes());
         this.latestTimestampMs = limits.latestTimestampMs();
+        this.earliestTimestampMs = limits.earliestTimestampMs();
     }
 
     synchronized void bootstrap(Endpoint self) {
@@ -91,6 +93,13 @@ final class ClusterPublisher implements PublishPort, AutoCloseable {
                     ErrorCode.INVALID_TIMESTAMP,
                     "the record is dated " + timestampMs + ", beyond the limit of " + latestMs
                             + ", which is the broker's clock plus message.timestamp.after.max.ms");
+        }
+        long earliestMs = timestampMs == null ? 0 : earliestTimestampMs.applyAsLong(publication.topic());
+        if (timestampMs != null && timestampMs < earliestMs) {
+            throw new TidemarkException(
+                    ErrorCode.INVALID_TIMESTAMP,
+                    "the record is dated " + timestampMs + ", before the limit of " + earliestMs
+                            + ", which is the broker's clock minus message.timestamp.before.max.ms");
         }
     }
 

@@ -34,8 +34,13 @@ public final class PlainAccess implements AutoCloseable {
      * @param maxMessageBytes of one message of a listener for clients
      * @param maxBatchBytes largest batch that topics take by default ({@code max.message.bytes})
      * @param latestTimestampMs that a record of the topic may carry now, as far as this broker knows
+     * @param earliestTimestampMs likewise
      */
-    public record Limits(int maxMessageBytes, int maxBatchBytes, ToLongFunction<String> latestTimestampMs) {}
+    public record Limits(
+            int maxMessageBytes,
+            int maxBatchBytes,
+            ToLongFunction<String> latestTimestampMs,
+            ToLongFunction<String> earliestTimestampMs) {}
 
     /** @param own this broker's credentials; empty for plaintext */
     public PlainAccess(Limits limits, Optional<Supplier<Credentials>> own, MeterRegistry registry) {

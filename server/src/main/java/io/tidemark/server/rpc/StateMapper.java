@@ -1,5 +1,6 @@
 package io.tidemark.server.rpc;
 
+import io.tidemark.core.config.StoredSettings;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
@@ -105,7 +106,8 @@ final class StateMapper {
         var wire = io.tidemark.wire.internal.v1.TopicState.newBuilder()
                 .setName(topic.name())
                 .setTopicId(topic.id().toString())
-                .putAllConfigs(topic.configs());
+                .putAllConfigs(StoredSettings.original(topic.configs()))
+                .putAllAddedConfigs(StoredSettings.added(topic.configs()));
         topic.partitions().values().forEach(state -> wire.addPartitions(toWire(state)));
         return wire.build();
     }
@@ -115,7 +117,8 @@ final class StateMapper {
         SortedMap<Integer, PartitionState> partitions = new TreeMap<>();
         wire.getPartitionsList()
                 .forEach(state -> partitions.put(state.getPartition(), fromWire(wire.getName(), id, state)));
-        return new TopicState(wire.getName(), id, new TreeMap<>(wire.getConfigsMap()), partitions);
+        SortedMap<String, String> configs = StoredSettings.joined(wire.getConfigsMap(), wire.getAddedConfigsMap());
+        return new TopicState(wire.getName(), id, configs, partitions);
     }
 
     private static io.tidemark.wire.internal.v1.Member toWire(Member member) {
