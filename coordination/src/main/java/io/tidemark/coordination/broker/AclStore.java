@@ -1,6 +1,7 @@
 package io.tidemark.coordination.broker;
 
 import io.tidemark.coordination.zookeeper.Decoded;
+import io.tidemark.coordination.zookeeper.StoredAcls;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * The cluster's ACLs in one node, which every broker watches and any broker replaces by compare-and-set. State is confined to the
  * session's loop, where all answers are given; methods may be called on any thread.
  *
- * <p>While ZooKeeper is away the last ACLs stand. A node that cannot be understood allows nothing, and is not overwritten.
+ * <p>While ZooKeeper is away the last ACLs stand. A node that cannot be understood allows nothing, and is not overwritten;
+ * for single entries see {@link StoredAcls}.
  */
 public final class AclStore {
     private static final Logger LOG = LoggerFactory.getLogger(AclStore.class);
@@ -36,6 +38,7 @@ public final class AclStore {
     private long reads;
 
     private boolean altering;
+    private volatile List<String> unreadable = List.of();
 
     /** What became of a change. */
     public sealed interface Outcome {
@@ -83,11 +86,19 @@ public final class AclStore {
         });
     }
 
-    private void adopt(Decoded<List<Acl>> acls) {
-        if (!acls.isOk()) {
-            LOG.error("no ACL allows anything until this is mended: {}", acls.problem());
+    private void adopt(Decoded<StoredAcls> acls) {
+        StoredAcls stored = acls.toOptional().orElse(StoredAcls.NONE);
+        List<String> skipped = acls.isOk() ? stored.unreadable() : List.of(acls.problem());
+        if (!skipped.isEmpty() && !skipped.equals(unreadable)) {
+            LOG.error("this version cannot read these ACLs; they allow nothing and deny all they could: {}", skipped);
         }
-        listener.accept(acls.toOptional().orElse(List.of()));
+        unreadable = skipped;
+        listener.accept(stored.inForce());
+    }
+
+    /** How many entries cannot be read; 1 if the whole node cannot. */
+    public int unreadable() {
+        return unreadable.size();
     }
 
     /** Answers once, when the change is durable and the listener knows it. One change at a time is taken. */
@@ -109,25 +120,25 @@ public final class AclStore {
     }
 
     private void replace(ZkResult<ZkNode> found, AclChange change, boolean validateOnly, Consumer<Outcome> answer) {
-        Decoded<List<Acl>> stored = decode(found.value());
-        List<Acl> before = stored.toOptional().orElse(List.of());
-        List<Acl> after = change.applyTo(before);
-        Outcome done = new Outcome.Done(change.effectOn(before));
+        Decoded<StoredAcls> stored = decode(found.value());
+        StoredAcls before = stored.toOptional().orElse(StoredAcls.NONE);
+        StoredAcls after = new StoredAcls(change.applyTo(before.readable()), before.unreadable());
+        Outcome done = new Outcome.Done(change.effectOn(before.readable()));
         if (!isAnswer(found)) {
             answer.accept(new Outcome.Refused(
                     ErrorCode.BROKER_NOT_AVAILABLE, "cannot read the ACLs in ZooKeeper: " + found.kind()));
         } else if (!stored.isOk()) {
             answer.accept(new Outcome.Refused(ErrorCode.INVALID_CONFIG, stored.problem()));
-        } else if (after.size() > AclChange.MAX_ACLS) {
+        } else if (after.readable().size() + after.unreadable().size() > AclChange.MAX_ACLS) {
             answer.accept(new Outcome.Refused(
                     ErrorCode.POLICY_VIOLATION, "a cluster has at most " + AclChange.MAX_ACLS + " ACLs; use prefixes"));
         } else if (validateOnly) {
             answer.accept(done);
         } else {
             // Also if nothing changes: the server that was read may lag, and only a write shows that.
-            write(found.value(), ZkCodec.encodeAcls(after, stored.carry()), written -> {
+            write(found.value(), after.encode(stored.carry()), written -> {
                 if (written.isOk()) {
-                    listener.accept(after);
+                    listener.accept(after.inForce());
                 }
                 answer.accept(written.isOk() ? done : unwritten(written.kind()));
             });
@@ -159,9 +170,9 @@ public final class AclStore {
         return result.isOk() || result.kind() == ZkResult.Kind.NO_NODE;
     }
 
-    private static Decoded<List<Acl>> decode(@Nullable ZkNode node) {
+    private static Decoded<StoredAcls> decode(@Nullable ZkNode node) {
         return node == null
-                ? new Decoded<>(ZkPaths.ACLS, List.of(), ZkCodec.NOTHING_CARRIED, "")
-                : ZkCodec.decodeAcls(node.data());
+                ? new Decoded<>(ZkPaths.ACLS, StoredAcls.NONE, ZkCodec.NOTHING_CARRIED, "")
+                : StoredAcls.decode(node.data());
     }
 }

@@ -20,6 +20,8 @@ public record Notice(Kind kind, String text) {
         RECOVERY_ELECTION,
         /** A replica that may lack acknowledged records leads, because the topic or an operator allows it (I14). */
         UNCLEAN_ELECTION,
+        /** A new controller cannot read a node, and leaves alone what the node belongs to. */
+        UNREADABLE_NODE,
         /** An in-sync set proposal was refused. */
         PROPOSAL_REFUSED,
         /** A damaged copy left the in-sync and the eligible set, to be fetched again. */

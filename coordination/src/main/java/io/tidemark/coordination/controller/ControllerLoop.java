@@ -19,6 +19,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The controller of one broker: stands for election, and while elected takes events one at a time. A shell: what to do is
@@ -46,6 +47,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
 
     private @Nullable BrokerWatch brokers;
     private @Nullable DeadBrokers deadBrokers;
+    private UnreadableNodes unreadable = new UnreadableNodes();
     private Cancellable reload = () -> {};
     private long lastToken;
     /** Rises with each mandate and resignation: what was loaded for another one is dropped. */
@@ -118,7 +120,8 @@ public final class ControllerLoop implements ControllerElection.Listener {
                 answer.accept(new Answer.Refused(
                         ErrorCode.THROTTLED, "the controller has " + MAX_OPEN_REQUESTS + " requests to answer"));
             } else {
-                current.request(request.apply(++lastToken), answer);
+                ClusterEvent.Request event = request.apply(++lastToken);
+                unreadable.refusal(event).ifPresentOrElse(answer, () -> current.request(event, answer));
             }
         });
     }
@@ -207,6 +210,8 @@ public final class ControllerLoop implements ControllerElection.Listener {
     }
 
     private void begin(Mandate mandate, StateLoader.Loaded.State loaded) {
+        unreadable = loaded.unreadable();
+        unreadable.notices().forEach(this::noticed);
         StateStore store = new StateStore(ports.session(), mandate, loaded.carried(), machine.rules());
         ClusterState state =
                 remembered == null ? loaded.state() : loaded.state().remembering(remembered);
@@ -228,7 +233,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     }
 
     private void brokersChanged(Term begun, SortedMap<Integer, BrokerRegistration> registrations) {
-        begun.handle(new ClusterEvent.BrokersChanged(registrations));
+        begun.handle(new ClusterEvent.BrokersChanged(unreadable.usable(registrations)));
         DeadBrokers suspicions = deadBrokers;
         if (deadController != null && suspicions != null) {
             deadController.takeProven().ifPresent(suspicions::isProven);
@@ -236,7 +241,8 @@ public final class ControllerLoop implements ControllerElection.Listener {
     }
 
     private void noticed(Notice notice) {
-        LOG.info("{}: {}", notice.kind(), notice.text());
+        LOG.atLevel(notice.kind() == Notice.Kind.UNREADABLE_NODE ? Level.ERROR : Level.INFO)
+                .log("{}: {}", notice.kind(), notice.text());
         listener.noticed(notice);
     }
 

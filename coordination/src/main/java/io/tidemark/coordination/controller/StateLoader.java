@@ -44,6 +44,7 @@ final class StateLoader {
     private final SortedMap<String, TopicNodes> topics = new TreeMap<>();
     private final List<Reassignment> reassignments = new ArrayList<>();
     private final SortedMap<String, String> carried = new TreeMap<>();
+    private final UnreadableNodes unreadable = new UnreadableNodes();
     private NextProducerIds producerIds = NextProducerIds.NONE;
     private VersionedPolicy policy = VersionedPolicy.NONE;
     private @Nullable Loaded failure;
@@ -52,9 +53,10 @@ final class StateLoader {
     /** What was found. */
     sealed interface Loaded {
         /** @param carried fields of newer versions, by path */
-        record State(ClusterState state, SortedMap<String, String> carried) implements Loaded {}
+        record State(ClusterState state, SortedMap<String, String> carried, UnreadableNodes unreadable)
+                implements Loaded {}
 
-        /** A read failed, or a node cannot be understood: without it nothing may be decided. */
+        /** A read failed: without it nothing may be decided. */
         record Failed(String problem) implements Loaded {}
 
         /** The connection or the session was lost meanwhile, which says nothing against the nodes. */
@@ -103,7 +105,7 @@ final class StateLoader {
     private void incarnation(String name) {
         int id = ZkPaths.number(name).orElse(-1);
         if (id < 0) {
-            fail("not a broker id: " + ZkPaths.BROKER_INCARNATIONS + "/" + name);
+            unreadable.add(ZkPaths.BROKER_INCARNATIONS + "/" + name, "not a broker id");
             return;
         }
         read(
@@ -127,6 +129,9 @@ final class StateLoader {
         read(ZkPaths.topic(name), text -> ZkCodec.decodeTopic(name, text), Missing.IS_A_PROBLEM, (content, version) -> {
             nodes.content = content;
             nodes.topicVersion = version;
+            if (content.deleting()) {
+                UnreadableNodes.knownChildren(name, content).forEach(this::checkChildren);
+            }
             List<Integer> numbers = List.copyOf(content.replicas().keySet());
             for (int from = 0; from < numbers.size(); from += PARTITIONS_PER_READ) {
                 partitions(
@@ -170,7 +175,8 @@ final class StateLoader {
         Runnable assemble = () -> ReassignmentNodes.read(id, header, version, chunks.values())
                 .ifPresentOrElse(
                         reassignments::add,
-                        () -> fail("the marks of " + ZkPaths.reassignment(id) + " do not fit its moves"));
+                        () -> unreadable.add(ZkPaths.reassignment(id), "its marks do not fit its moves"));
+        checkChildren(ZkPaths.reassignment(id), UnreadableNodes.numbers(header.chunks()));
         for (int number = 0; number < header.chunks(); number++) {
             int chunk = number;
             read(
@@ -184,6 +190,14 @@ final class StateLoader {
                         }
                     });
         }
+    }
+
+    private void checkChildren(String path, List<String> known) {
+        open++;
+        session.children(path, ZkWatch.NONE, answer -> {
+            unreadable.requireChildren(path, Objects.requireNonNullElse(answer.value(), List.of()), known);
+            close();
+        });
     }
 
     private void list(String path, Consumer<List<String>> taker) {
@@ -211,8 +225,10 @@ final class StateLoader {
             ZkNode node = answer.value();
             if (answer.isOk() && node != null) {
                 take(path, decoder.apply(node.data()), node.stat().version(), taker);
-            } else if (answer.kind() != ZkResult.Kind.NO_NODE || missing == Missing.IS_A_PROBLEM) {
+            } else if (answer.kind() != ZkResult.Kind.NO_NODE) {
                 fail("cannot read " + path, answer.kind());
+            } else if (missing == Missing.IS_A_PROBLEM) {
+                unreadable.add(path, path + " is missing");
             }
             close();
         };
@@ -220,7 +236,7 @@ final class StateLoader {
 
     private <T> void take(String path, Decoded<T> decoded, int version, Taker<T> taker) {
         if (!decoded.isOk()) {
-            fail(decoded.problem());
+            unreadable.add(path, decoded.problem());
             return;
         }
         if (!decoded.carry().isEmpty()) {
@@ -256,8 +272,8 @@ final class StateLoader {
         for (Map.Entry<String, TopicNodes> entry : topics.entrySet()) {
             TopicNodes nodes = entry.getValue();
             ZkContent.Topic content = nodes.content;
-            if (content == null) {
-                return new Loaded.Failed("no content of " + ZkPaths.topic(entry.getKey()));
+            if (content == null || unreadable.hasTopic(entry.getKey())) {
+                continue;
             }
             Topic topic = new Topic(
                     entry.getKey(),
@@ -270,8 +286,9 @@ final class StateLoader {
         }
         return new Loaded.State(
                 ClusterState.loaded(mandate.controllerEpoch(), incarnations, live, deleting, producerIds)
-                        .withPolicy(policy)
-                        .withReassignments(reassignments),
-                carried);
+                        .withPolicy(unreadable.usable(policy))
+                        .withReassignments(unreadable.usable(reassignments)),
+                carried,
+                unreadable);
     }
 }

@@ -88,6 +88,10 @@ final class StateStore {
     }
 
     private void remember(ZkOp operation) {
+        if (operation instanceof ZkOp.Delete) {
+            // A later node of that path must not inherit them.
+            carried.remove(operation.path());
+        }
         if (operation instanceof ZkOp.Create) {
             predecessor = new ZkOp.Check(operation.path(), 0);
         } else if (operation instanceof ZkOp.SetData set && set.version() != ZkSession.ANY_VERSION) {

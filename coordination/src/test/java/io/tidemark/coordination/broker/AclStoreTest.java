@@ -12,12 +12,16 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
+import io.tidemark.model.AclPolicy;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Principal;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class AclStoreTest {
     private static final Acl A = acl("app", "a");
@@ -107,5 +111,78 @@ final class AclStoreTest {
         assertThat(one.alter(longest, List.of())).isEqualTo(ErrorCode.NONE);
         assertThat(one.alter(List.of(A), List.of())).isEqualTo(ErrorCode.POLICY_VIOLATION);
         assertThat(ZkCodec.encodeAcls(longest, "").length()).isLessThan(1_000_000);
+    }
+
+    private static String entry(String permission, String operation, String resource, String name, String more) {
+        return "{\"permission\":\"%s\",\"principal\":\"app\",\"operation\":\"%s\",\"resource\":\"%s\",\"name\":\"%s\"%s}"
+                .formatted(permission, operation, resource, name, more);
+    }
+
+    private void store(String... entries) {
+        one.alter(List.of(), List.of());
+        String text = "{\"version\":2,\"acls\":[" + String.join(",", entries) + "]}";
+        ensemble.tree().set(one.session.sessionId(), ZkPaths.ACLS, text, ZkSession.ANY_VERSION);
+        loops.runAll();
+    }
+
+    private boolean mayRead(String topic) {
+        return new AclPolicy(true, List.of(), two.known)
+                .objection(new Principal("app"), Access.toTopic(Access.Operation.READ, topic))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldGrantNothingByAnUnreadableAllowAndHonourTheOthers() {
+        store(
+                entry("ALLOW", "READ", "TOPIC", "plain", ""),
+                entry("ALLOW", "READ", "TOPIC", "unset", ",\"host\":\"\""),
+                entry("ALLOW", "READ", "TOPIC", "conditional", ",\"host\":\"10.0.0.1\""),
+                entry("ALLOW", "READ", "GROUP", "group", ""),
+                entry("ALLOW", "PEEK", "TOPIC", "peek", ""));
+
+        assertThat(List.of("plain", "unset", "conditional", "group", "peek"))
+                .filteredOn(this::mayRead)
+                .containsExactly("plain", "unset");
+        assertThat(two.store.unreadable()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DENY, PEEK, TOPIC, secret, true",
+        "AUDIT, READ, TOPIC, secret, true",
+        "DENY, READ, TOPIC, ~s.*t, false",
+        "DENY, READ, NAMESPACE, s, false"
+    })
+    void shouldDenyAllThatAnUnreadableEntryCouldDeny(
+            String permission, String operation, String resource, String name, boolean readsOthers) {
+        store(entry("ALLOW", "READ", "TOPIC", "*", ""), entry(permission, operation, resource, name, ""));
+
+        assertThat(mayRead("secret")).isFalse();
+        assertThat(mayRead("other")).isEqualTo(readsOthers);
+    }
+
+    @Test
+    void shouldDenyEverybodyByADenialWhosePrincipalIsUnreadable() {
+        store(
+                entry("ALLOW", "READ", "TOPIC", "*", ""),
+                entry("DENY", "READ", "TOPIC", "secret", "").replace("app", "Group:interns"));
+
+        assertThat(List.of("secret", "other")).filteredOn(this::mayRead).containsExactly("other");
+    }
+
+    @Test
+    void shouldKeepUnreadableEntriesAsTheyAreWhenOthersChange() {
+        String allow = entry("ALLOW", "DESCRIBE", "TOPIC", "b", ",\"host\":\"h\"");
+        String deny = entry("DENY", "PEEK", "TOPIC", "secret", "");
+        store(allow, entry("ALLOW", "DESCRIBE", "TOPIC", "a", ""), deny);
+
+        assertThat(one.alter(List.of(B), List.of(A))).isEqualTo(ErrorCode.NONE);
+
+        assertThat(ensemble.tree().contents().get(ZkPaths.ACLS))
+                .isEqualTo("{\"version\":2,\"acls\":[" + entry("ALLOW", "DESCRIBE", "TOPIC", "b", "") + "," + allow
+                        + "," + deny + "]}");
+        assertThat(two.known)
+                .containsExactly(
+                        B, new Acl(Acl.Permission.DENY, "app", Access.toTopic(Access.Operation.ALL, "secret")));
     }
 }

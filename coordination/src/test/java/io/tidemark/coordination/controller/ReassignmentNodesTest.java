@@ -95,7 +95,11 @@ final class ReassignmentNodesTest {
         write(2, 1);
         ensemble.tree().set(writer, ZkPaths.reassignmentChunk("r", 0), ZkCodec.encodeMoves(List.of()), 0);
 
-        assertThat(load())
-                .isEqualTo(new StateLoader.Loaded.Failed("the marks of /admin/reassignments/r do not fit its moves"));
+        StateLoader.Loaded.State loaded = (StateLoader.Loaded.State) load();
+        assertThat(loaded.state().reassignments()).isEmpty();
+        assertThat(loaded.unreadable().notices())
+                .singleElement()
+                .satisfies(notice ->
+                        assertThat(notice.text()).contains("/admin/reassignments/r", "marks do not fit its moves"));
     }
 }

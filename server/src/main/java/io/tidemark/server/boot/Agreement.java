@@ -19,6 +19,7 @@ import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSettings;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ZooKeeperConfig;
+import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.Acl;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.runtime.EventLoops;
@@ -155,6 +156,7 @@ final class Agreement {
     /** The ACLs, watched from now on. */
     AclStore acls(Consumer<List<Acl>> listener) {
         AclStore store = new AclStore(session, loop, listener);
+        UnreadableItems.register(foundation.registry(), "acl", store::unreadable);
         store.start();
         return store;
     }

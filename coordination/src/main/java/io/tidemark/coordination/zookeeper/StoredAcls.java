@@ -1,0 +1,142 @@
+package io.tidemark.coordination.zookeeper;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
+import io.tidemark.model.Access.ResourceType;
+import io.tidemark.model.Acl;
+import io.tidemark.model.Acl.Permission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The content of {@link ZkPaths#ACLS}, read one entry at a time. Pure.
+ *
+ * <p>An entry is unreadable if it has an unknown value, or an unknown field that is set: that may be a condition. An unreadable
+ * ALLOW grants nothing. Any other unreadable entry denies everything that its known parts leave possible. Both survive a rewrite.
+ *
+ * @param readable the entries that are understood
+ * @param unreadable the JSON text of the others
+ */
+public record StoredAcls(List<Acl> readable, List<String> unreadable) {
+    /** Of a cluster without the node. */
+    public static final StoredAcls NONE = new StoredAcls(List.of(), List.of());
+
+    private static final String ENTRIES = "acls";
+    private static final List<String> FIELDS = List.of("permission", "principal", "operation", "resource", "name");
+    /** Nodes print fields that are not set. */
+    private static final List<String> UNSET = List.of("\"\"", "0", "\"0\"", "false", "null", "[]", "{}");
+
+    public StoredAcls {
+        readable = List.copyOf(readable);
+        unreadable = List.copyOf(unreadable);
+    }
+
+    /** The result is bad only if the node as a whole cannot be read. */
+    public static Decoded<StoredAcls> decode(String text) {
+        List<String> unreadable = new ArrayList<>();
+        Decoded<List<Acl>> rest = ZkCodec.decodeAcls(withoutUnreadable(text, unreadable));
+        StoredAcls value = rest.toOptional()
+                .map(readable -> new StoredAcls(readable, unreadable))
+                .orElse(null);
+        return new Decoded<>(rest.path(), value, rest.carry(), rest.problem());
+    }
+
+    /** The text of the node; {@code carry} is that of {@link #decode}. */
+    public String encode(String carry) {
+        JsonObject node =
+                JsonParser.parseString(ZkCodec.encodeAcls(readable, carry)).getAsJsonObject();
+        unreadable.forEach(entry -> node.getAsJsonArray(ENTRIES).add(JsonParser.parseString(entry)));
+        return node.toString();
+    }
+
+    /** The entries to enforce. */
+    public List<Acl> inForce() {
+        Stream<Acl> denials = unreadable.stream()
+                .map(JsonParser::parseString)
+                .filter(entry -> !field(entry, "permission").equals(Permission.ALLOW.name()))
+                .flatMap(StoredAcls::widestDenials);
+        return Stream.concat(readable.stream(), denials).distinct().toList();
+    }
+
+    private static String withoutUnreadable(String text, List<String> unreadable) {
+        try {
+            if (JsonParser.parseString(text) instanceof JsonObject node && node.get(ENTRIES) instanceof JsonArray all) {
+                JsonArray kept = new JsonArray();
+                for (JsonElement entry : all) {
+                    if (isReadable(entry)) {
+                        kept.add(entry);
+                    } else {
+                        unreadable.add(entry.toString());
+                    }
+                }
+                node.add(ENTRIES, kept);
+                return node.toString();
+            }
+            return text;
+        } catch (JsonParseException e) {
+            // The codec reports what is wrong with it.
+            return text;
+        }
+    }
+
+    private static boolean isReadable(JsonElement entry) {
+        return entry instanceof JsonObject fields
+                && fields.entrySet().stream()
+                        .allMatch(each -> FIELDS.contains(each.getKey())
+                                ? each.getValue().isJsonPrimitive()
+                                : UNSET.contains(each.getValue().toString()))
+                && ifValid(() -> new Acl(
+                                Permission.valueOf(field(entry, "permission")),
+                                field(entry, "principal"),
+                                new Access(
+                                        Operation.valueOf(field(entry, "operation")),
+                                        ResourceType.valueOf(field(entry, "resource")),
+                                        field(entry, "name"))))
+                        .isPresent();
+    }
+
+    /** Each part that is not understood is replaced by its wildcard. */
+    private static Stream<Acl> widestDenials(JsonElement entry) {
+        Operation operation =
+                ifValid(() -> Operation.valueOf(field(entry, "operation"))).orElse(Operation.ALL);
+        Access allTopics = Access.toTopic(operation, Acl.ANY);
+        Acl onAllTopics = denial(field(entry, "principal"), allTopics)
+                .orElseGet(() -> new Acl(Permission.DENY, Acl.ANY, allTopics));
+        String principal = onAllTopics.principal();
+        Optional<Acl> onCluster = denial(principal, Access.toCluster(operation));
+        return switch (field(entry, "resource")) {
+            case "TOPIC" ->
+                Stream.of(denial(principal, Access.toTopic(operation, field(entry, "name")))
+                        .orElse(onAllTopics));
+            case "CLUSTER" -> Stream.of(onCluster.orElse(onAllTopics));
+            default -> Stream.concat(Stream.of(onAllTopics), onCluster.stream());
+        };
+    }
+
+    private static Optional<Acl> denial(String principal, Access access) {
+        return ifValid(() -> new Acl(Permission.DENY, principal, access));
+    }
+
+    private static String field(JsonElement entry, String name) {
+        return entry instanceof JsonObject fields && fields.get(name) instanceof JsonPrimitive value
+                ? value.getAsString()
+                : "";
+    }
+
+    private static <T> Optional<T> ifValid(Supplier<T> value) {
+        try {
+            return Optional.of(value.get());
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+}
