@@ -25,7 +25,8 @@ public final class StoredSettings {
         SAFE_SIDE.put(
                 "cleanup.policy",
                 Map.of("cleanup.policy", "delete", "retention.ms", NO_LIMIT, "retention.bytes", NO_LIMIT));
-        SAFE_SIDE.put("delete.retention.ms", Map.of("delete.retention.ms", FOREVER));
+        // A pass would write some time into each new tombstone, for good.
+        SAFE_SIDE.put("delete.retention.ms", Map.of("min.compaction.lag.ms", FOREVER));
         SAFE_SIDE.put("message.timestamp.type", Map.of("retention.ms", NO_LIMIT));
         SAFE_SIDE.put("min.compaction.lag.ms", Map.of("min.compaction.lag.ms", FOREVER));
         SAFE_SIDE.put("retention.bytes", Map.of("retention.bytes", NO_LIMIT));

@@ -67,8 +67,7 @@ final class TopicSettingsTest {
                 .isEqualTo(FILE.retention().withLimits(1_000, -1));
         assertThat(pushed("message.timestamp.type=Hybrid").retention().maxAgeMs())
                 .isEqualTo(-1);
-        assertThat(pushed("delete.retention.ms=-1").compaction().deleteRetention())
-                .isEqualTo(CompactionConfig.FOREVER);
+        assertThat(pushed("delete.retention.ms=-1").compaction().minLag()).isEqualTo(CompactionConfig.FOREVER);
         assertThat(pushed("min.compaction.lag.ms=1h", "max.compaction.lag.ms=5")
                         .compaction()
                         .minLag())
