@@ -174,6 +174,12 @@ public final class RecordBatch {
         return (attributes() & CONTROL_BIT) != 0;
     }
 
+    /** Whether this version could have written its attributes. */
+    public boolean hasOnlyKnownAttributes() {
+        return (attributes() & ~(CODEC_MASK | APPEND_TIME_BIT | DELETE_HORIZON_BIT)) == 0
+                && Codec.isKnown(attributes() & CODEC_MASK);
+    }
+
     /** From when on compaction may drop the batch's tombstones; empty until a pass first kept one (KAFKA-8522). */
     public OptionalLong deleteHorizonMs() {
         return (attributes() & DELETE_HORIZON_BIT) == 0 ? OptionalLong.empty() : OptionalLong.of(baseTimestampMs());

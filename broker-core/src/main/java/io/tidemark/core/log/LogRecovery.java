@@ -8,6 +8,7 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.log.LeaderEpochs.EpochStart;
 import io.tidemark.core.log.segment.BatchScan;
 import io.tidemark.core.log.segment.IndexRebuild;
+import io.tidemark.core.log.segment.NewerBatches;
 import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.log.segment.SegmentSpace;
 import io.tidemark.record.RecordBatch;
@@ -160,7 +161,7 @@ final class LogRecovery {
                 break;
             }
 
-            Checked checked = check(new SegmentFiles(directory, base), base == bases.last());
+            Checked checked = check(new SegmentFiles(directory, base), left.tailSet(base, false));
             snapshots.force(base);
             before = checked;
             if (!checked.isWhole()) {
@@ -174,7 +175,8 @@ final class LogRecovery {
 
     private record Checked(long endOffset, int sizeBytes, boolean isWhole) {}
 
-    private Checked check(SegmentFiles files, boolean isLast) throws IOException {
+    private Checked check(SegmentFiles files, NavigableSet<Long> later) throws IOException {
+        boolean isLast = later.isEmpty();
         IndexRebuild indexes = new IndexRebuild(space, files, config);
         try (FileHandle file = io.openForAppend(files.log())) {
             int sizeBytes = (int) Math.min(file.size(), Integer.MAX_VALUE);
@@ -193,6 +195,7 @@ final class LogRecovery {
                 }
             }
             if (end < file.size()) {
+                keepIfNewer(files, file, end, later);
                 LOG.warn(
                         "{} is cut from {} to {} bytes, at offset {}: {}",
                         files.log(),
@@ -216,6 +219,16 @@ final class LogRecovery {
             file.force();
             indexes.finish(isLast ? IndexRebuild.Durability.NONE : IndexRebuild.Durability.FORCED);
             return new Checked(endOffset, end, isWhole);
+        }
+    }
+
+    /** What a newer version wrote is no damage: it stops the start if that is certain, and is kept beside the log if not. */
+    private void keepIfNewer(SegmentFiles files, FileHandle file, int position, NavigableSet<Long> later)
+            throws IOException {
+        if (NewerBatches.startsAt(file, position, behind)) {
+            NewerBatches.requireNoRunAt(file, position, behind, files.log());
+            stamp.remove();
+            new UnreadableTail(io, directory).keep(files, file, position, later);
         }
     }
 
@@ -285,7 +298,7 @@ final class LogRecovery {
     /**
      * A segment begins where the one before ends, but for gaps that were copied from a leader; the snapshot of its base says how
      * large the one before was. Without a whole snapshot a gap is a natural one only where snapshots were pruned, which is in front
-     * of the oldest: a later one was never durable, and so was nothing behind it. If nothing was recorded about the log then
+     * of the oldest: a later one was never durable, and so was nothing behind it; one of a newer version is whole. If nothing was recorded about the log then
      * it is cut only for a gap above its {@link GapBound}.
      */
     private boolean isHole(Checked before, long base) throws IOException {
@@ -300,7 +313,7 @@ final class LogRecovery {
             return snapshot.get().precedingBytes() > before.sizeBytes();
         }
         NavigableSet<Long> known = snapshots.offsets();
-        return known.isEmpty() || base >= known.first();
+        return (known.isEmpty() || base >= known.first()) && !snapshots.isOfNewerVersion(base);
     }
 
     /** Removes segments, the last one first, so that a crash leaves a prefix. */

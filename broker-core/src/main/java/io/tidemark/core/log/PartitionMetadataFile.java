@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code partition.metadata} of a partition directory: to which topic of that name the data belongs, and its
- * {@link GapBound}, each with its {@link TextChecksum}. Where the last line is missing or damaged the bound is unknown. An id counts
- * unless its checksum speaks against it.
+ * {@link GapBound}, each with its {@link TextChecksum}. Where its line is missing or damaged the bound is unknown. An id counts
+ * unless its checksum speaks against it. Lines with other keys are skipped, and survive a rewrite.
  *
  * <pre>
  * version: 0
@@ -35,19 +36,23 @@ public final class PartitionMetadataFile {
     private static final String TOPIC_ID_KEY = "topic_id: ";
     private static final String ID_CHECKSUM_KEY = "topic_id_crc: ";
     private static final Pattern DENSE_FROM = Pattern.compile("dense_from: (\\d{1,18}) .*");
+    private static final Pattern UNKNOWN_LINE =
+            Pattern.compile("(?!(version|topic_id|topic_id_crc|dense_from):)\\w+: .*");
 
+    private final Files io;
     private final AtomicFile file;
 
     /** What the file says; {@code denseFrom} may be {@link GapBound#UNKNOWN}. */
     record Content(TopicId topicId, long denseFrom) {}
 
     public PartitionMetadataFile(Files io, Path partitionDirectory) {
+        this.io = io;
         this.file = new AtomicFile(io, partitionDirectory, FILE_NAME);
     }
 
     void write(TopicId topicId, long denseFrom) throws IOException {
         String text = VERSION_LINE + "\n" + TOPIC_ID_KEY + topicId + "\n" + checksumLineOf(topicId) + "\n"
-                + lineOf(denseFrom) + "\n";
+                + unknownLines() + lineOf(denseFrom) + "\n";
         file.replace(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -59,6 +64,15 @@ public final class PartitionMetadataFile {
     /** The offset above which no gap of the log ends; {@link Long#MAX_VALUE} if the file does not say. */
     public long denseFrom() {
         return read().map(Content::denseFrom).orElse(GapBound.UNKNOWN);
+    }
+
+    private String unknownLines() {
+        Optional<byte[]> old = io.exists(file.path()) ? file.read() : Optional.empty();
+        return old.stream()
+                .flatMap(content -> new String(content, StandardCharsets.UTF_8).lines())
+                .filter(UNKNOWN_LINE.asMatchPredicate())
+                .map(line -> line + "\n")
+                .collect(Collectors.joining());
     }
 
     private static String lineOf(long denseFrom) {
@@ -88,13 +102,17 @@ public final class PartitionMetadataFile {
                     && lines.get(1).startsWith(TOPIC_ID_KEY)) {
                 TopicId topicId = TopicId.parse(lines.get(1).substring(TOPIC_ID_KEY.length()));
                 if (lines.stream().noneMatch(line -> contradicts(line, topicId))) {
-                    return Optional.of(new Content(topicId, denseFromIn(lines.get(lines.size() - 1))));
+                    long denseFrom = lines.stream()
+                            .mapToLong(PartitionMetadataFile::denseFromIn)
+                            .min()
+                            .orElseThrow();
+                    return Optional.of(new Content(topicId, denseFrom));
                 }
             }
         } catch (IllegalArgumentException e) {
             LOG.debug("not a topic id", e);
         }
-        LOG.error("{} is damaged", file.path());
+        LOG.error("{} is damaged, or of a newer version", file.path());
         return Optional.empty();
     }
 }

@@ -70,6 +70,13 @@ record ProducerSnapshot(long endOffset, int lastEpoch, int precedingBytes, Colle
         return Optional.of(new ProducerSnapshot(endOffset, lastEpoch, precedingBytes, producers));
     }
 
+    /** Whether the content is whole, and has a version that {@link #decode} does not read. */
+    static boolean isOfNewerVersion(byte[] content) {
+        ByteBuffer bytes = ByteBuffer.wrap(content);
+        int crcAt = content.length - CRC_BYTES;
+        return crcAt >= Short.BYTES && bytes.getInt(crcAt) == crcOf(content, crcAt) && bytes.getShort() > VERSION;
+    }
+
     private static ProducerState decodeProducer(ByteBuffer bytes) {
         long producerId = bytes.getLong();
         short epoch = bytes.getShort();

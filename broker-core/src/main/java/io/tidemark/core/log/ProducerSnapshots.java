@@ -142,6 +142,15 @@ final class ProducerSnapshots {
         }
     }
 
+    /** Whether the snapshot of that name is passed over only because a newer version wrote it. */
+    boolean isOfNewerVersion(long nameOffset) throws IOException {
+        try (FileHandle handle = io.openForRead(file(nameOffset))) {
+            return ProducerSnapshot.isOfNewerVersion(handle.content(MAX_BYTES));
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
     /**
      * Deletes those named above {@code endOffset}, durably: they know of batches that are no more, and one that came back would be
      * taken for a snapshot of the batches that have got their offsets since.

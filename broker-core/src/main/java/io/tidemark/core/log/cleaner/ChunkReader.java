@@ -157,6 +157,11 @@ final class ChunkReader {
             if (!batch.isCrcValid()) {
                 throw new InvalidBatchException("wrong CRC of " + batch);
             }
+            if (!batch.hasOnlyKnownAttributes()) {
+                // Its keys may not replace others, as those of an aborted transaction would not.
+                throw new InvalidBatchException(
+                        "a newer version wrote the attributes " + batch.attributes() + " of " + batch);
+            }
             boolean rises = batch.baseOffset() > lastOffset && batch.lastOffset() >= batch.baseOffset();
             if (!rises || batch.baseOffset() < segment.base() || batch.lastOffset() >= upperOffset) {
                 throw new InvalidBatchException(

@@ -57,6 +57,7 @@ final class SegmentSurvey {
         List<BadStretch> found = new ArrayList<>();
         BadStretch bad = firstFrom(0, files.base() - 1);
         while (bad != null && found.size() < MAX_STRETCHES) {
+            NewerBatches.requireNoRunAt(file, bad.position(), files.base(), files.log());
             requireNoneOfOthers(bad);
             found.add(bad);
             bad = bad.behindPosition() >= sizeBytes ? null : firstFrom(bad.behindPosition(), bad.behindOffset() - 1);
