@@ -88,7 +88,7 @@ public final class BrokersMapper {
     public static List<StopObstacle> obstacles(CheckStopResponse response) {
         return response.getObstaclesList().stream()
                 .map(each -> new StopObstacle(
-                        AdminMapper.constant(StopObstacle.Kind.class, each.getKind()),
+                        NewerConstants.constant(each.getKind(), StopObstacle.Kind.BROKER_RECOVERING),
                         each.getSubject(),
                         each.getText()))
                 .toList();
@@ -170,7 +170,7 @@ public final class BrokersMapper {
         BrokerNode node = wire.getNode();
         return new BrokerStatus(
                 node.getId(),
-                AdminMapper.constant(BrokerStatus.State.class, wire.getState()),
+                NewerConstants.constant(wire.getState(), BrokerStatus.State.UNREGISTERED),
                 node.getDrained(),
                 new Endpoint(node.getClient().getHost(), node.getClient().getPort()),
                 node.getRack(),

@@ -59,7 +59,7 @@ public final class ElectionMapper {
         return wire.getResultsList().stream()
                 .map(each -> new ElectionResult(
                         AdminMapper.fromWire(each.getPartition()),
-                        AdminMapper.constant(ElectionResult.Outcome.class, each.getOutcome()),
+                        NewerConstants.constant(each.getOutcome(), ElectionResult.Outcome.IMPOSSIBLE),
                         each.getLeader(),
                         each.getDetail()))
                 .toList();

@@ -107,7 +107,7 @@ public final class ReassignmentMapper {
         return new ReassignmentStatus(
                 wire.getId(),
                 wire.getOwner(),
-                AdminMapper.constant(ReassignmentStatus.State.class, wire.getState()),
+                NewerConstants.constant(wire.getState(), ReassignmentStatus.State.BLOCKED),
                 wire.getThrottleBytesPerSecond(),
                 wire.getBatchSize(),
                 wire.getMovesPerBroker(),
@@ -117,7 +117,7 @@ public final class ReassignmentMapper {
                 wire.getMovesList().stream()
                         .map(each -> new ReassignmentStatus.Move(
                                 move(each.getMove()),
-                                AdminMapper.constant(ReassignmentStatus.Step.class, each.getStep()),
+                                NewerConstants.constant(each.getStep(), ReassignmentStatus.Step.BLOCKED),
                                 each.getReason()))
                         .toList());
     }

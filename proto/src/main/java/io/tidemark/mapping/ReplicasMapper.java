@@ -54,7 +54,7 @@ public final class ReplicasMapper {
         return new BrokerReplicas.Replica(
                 AdminMapper.fromWire(wire.getPartition()),
                 wire.getDirectory(),
-                AdminMapper.constant(BrokerReplicas.Role.class, wire.getRole()),
+                NewerConstants.constant(wire.getRole(), BrokerReplicas.Role.FOLLOWER),
                 wire.getSizeBytes(),
                 wire.getEndPosition(),
                 wire.getLogEndOffset(),
