@@ -27,7 +27,9 @@ public final class BatchCompactor {
         if (retained.isEmpty()) {
             throw new IllegalArgumentException("no record is left of " + source);
         }
-        long baseTimestampMs = deleteHorizonMs.orElse(source.baseTimestampMs());
+        // A producer may choose a base so far below 0 that the distance to an append time does not fit 64 bits.
+        long baseTimestampMs =
+                deleteHorizonMs.orElse(Math.max(source.baseTimestampMs(), RecordBatchBuilder.NO_TIMESTAMP));
         GrowingBuffer plain = new GrowingBuffer(Math.max(2 * RecordBatch.HEADER_BYTES, source.sizeBytes()));
         plain.buffer().position(RecordBatch.HEADER_BYTES);
         long maxTimestampMs = Long.MIN_VALUE;

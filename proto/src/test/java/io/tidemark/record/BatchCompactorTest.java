@@ -145,4 +145,18 @@ final class BatchCompactorTest {
         // then
         assertThat(BatchValidator.validateProduced(batch, 1 << 20).error()).isEqualTo(ErrorCode.INVALID_RECORD);
     }
+
+    @Test
+    void shouldKeepAnAppendTimeThatIsFurtherFromTheProducersBaseThan64BitsReach() {
+        // given: a record of the year 1970, by a delta from a base near the lowest long
+        ByteBuffer bytes = RawBatch.of(Codec.NONE, 1, RawBatch.record(Long.MAX_VALUE, 0, -1, -1, 0));
+        RecordBatch source = RecordBatch.at(bytes.putLong(RecordBatch.BASE_TIMESTAMP_AT, -Long.MAX_VALUE), 0);
+        source.stampAppendTime(5_000);
+
+        ByteBuffer kept = BatchCompactor.retain(source, source.select((key, offset) -> true), OptionalLong.empty());
+
+        assertThat(RecordBatch.at(kept, 0).records())
+                .extracting(LogRecord::timestampMs)
+                .containsExactly(5_000L);
+    }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -45,6 +46,12 @@ public final class DiskFiles implements Files {
     @Override
     public long size(Path file) throws IOException {
         return java.nio.file.Files.size(file);
+    }
+
+    @Override
+    public OptionalLong lastModifiedMs(Path file) {
+        long modifiedMs = file.toFile().lastModified();
+        return modifiedMs == 0 ? OptionalLong.empty() : OptionalLong.of(modifiedMs);
     }
 
     @Override

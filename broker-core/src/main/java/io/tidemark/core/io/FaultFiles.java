@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** Files whose operations fail, come short or are slow as a {@link FaultPlan} says; otherwise those of a delegate. */
@@ -44,6 +45,11 @@ public final class FaultFiles implements Files {
     public long size(Path file) throws IOException {
         pass(FileOperation.SIZE, file);
         return delegate.size(file);
+    }
+
+    @Override
+    public OptionalLong lastModifiedMs(Path file) {
+        return delegate.lastModifiedMs(file);
     }
 
     @Override

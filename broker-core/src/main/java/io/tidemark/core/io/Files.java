@@ -5,6 +5,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Every file operation of a broker. Thread-safe.
@@ -25,6 +26,11 @@ public interface Files {
 
     /** Size in bytes. */
     long size(Path file) throws IOException;
+
+    /** When the file was last written, by the wall clock; empty if that cannot be found out. */
+    default OptionalLong lastModifiedMs(Path file) {
+        return OptionalLong.empty();
+    }
 
     boolean exists(Path path);
 

@@ -3,6 +3,7 @@ package io.tidemark.core.io;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** The base of decorators that change few operations. Default methods are not forwarded, so they go through the overrides. */
 public abstract class ForwardingFiles implements Files {
@@ -30,6 +31,11 @@ public abstract class ForwardingFiles implements Files {
     @Override
     public long size(Path file) throws IOException {
         return delegate.size(file);
+    }
+
+    @Override
+    public OptionalLong lastModifiedMs(Path file) {
+        return delegate.lastModifiedMs(file);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.ByteBuffer;
@@ -163,6 +164,11 @@ public interface Log {
      * @return what went; nothing, too, if the log was truncated meanwhile: the next call decides again
      */
     RetentionResult applyRetention(long nowMs);
+
+    /** As {@link #applyRetention(long)}, for a caller whose wall clock may be stepped. Both also roll a segment that is too old. */
+    default RetentionResult applyRetention(LogTime now) {
+        return applyRetention(now.wallMs());
+    }
 
     /**
      * Forgets the idempotent producers that have appended nothing for {@code producer.id.expiration.ms}, as far as earlier calls

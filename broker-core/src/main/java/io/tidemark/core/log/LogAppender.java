@@ -29,12 +29,14 @@ final class LogAppender {
     private final LogState state;
     private final LogRoller roller;
     private final SegmentAges ages;
+    private final RollBrake brake;
     private final SafetyRules rules;
 
     LogAppender(LogState state, LogRoller roller, SegmentAges ages, SafetyRules rules) {
         this.state = state;
         this.roller = roller;
         this.ages = ages;
+        this.brake = new RollBrake(state);
         this.rules = rules;
     }
 
@@ -154,14 +156,16 @@ final class LogAppender {
         int lastEpoch = before.end().lastEpoch();
         int runStart = batches.position();
         int at = runStart;
-        long firstTimestampMs = firstTimestampMs(segments.active(), view);
+        long firstTimestampMs = ages.firstTimestampMs(segments.active());
         for (RecordBatch batch : view) {
             if (mustRoll(pending(segments.active(), at - runStart, firstTimestampMs, config), batch, config)) {
                 writeRun(segments.active(), batches.slice(runStart, at - runStart), config);
                 runStart = at;
                 segments = roller.roll(segments, batch.baseOffset(), endOf(segments.active(), nextOffset, lastEpoch));
-                firstTimestampMs = batch.ageTimestampMs();
+                firstTimestampMs = -1;
             }
+            firstTimestampMs = firstTimestampMs < 0 ? batch.ageTimestampMs() : firstTimestampMs;
+            brake.onBatch();
             epochs = epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
             nextOffset = batch.nextOffset();
             lastEpoch = batch.partitionLeaderEpoch();
@@ -182,10 +186,6 @@ final class LogAppender {
         }
     }
 
-    private static long firstTimestampMs(Segment active, RecordBatches coming) throws IOException {
-        return active.sizeBytes() == 0 ? coming.iterator().next().ageTimestampMs() : active.firstTimestampMs();
-    }
-
     /** The active segment with what is about to be written to it. */
     private RollPolicy.Active pending(Segment active, int pendingBytes, long firstTimestampMs, LogConfig config) {
         return new RollPolicy.Active(
@@ -195,9 +195,12 @@ final class LogAppender {
                 new RollPolicy.Age(firstTimestampMs, ages.limitMs(active, config)));
     }
 
-    private static boolean mustRoll(RollPolicy.Active active, RecordBatch batch, LogConfig config) {
+    private boolean mustRoll(RollPolicy.Active active, RecordBatch batch, LogConfig config) {
         RollPolicy.Next next = new RollPolicy.Next(batch.lastOffset(), batch.sizeBytes(), batch.maxTimestampMs());
-        return RollPolicy.decide(active, next, config) != RollPolicy.Reason.NONE;
+        RollPolicy.Reason reason = RollPolicy.decide(active, next, config);
+        return reason == RollPolicy.Reason.TIME
+                ? brake.admitsRoll(active.age().limitMs())
+                : reason != RollPolicy.Reason.NONE;
     }
 
     private static LogEnd endOf(Segment active, long offset, int epoch) {

@@ -1,11 +1,15 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.config.RetentionConfig;
 import io.tidemark.core.log.LogRetention.Candidate;
+import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.Segments;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The front of a log: its start offset, and the segments that go when it rises.
@@ -31,7 +35,8 @@ final class LogHead {
             OpenSwap swap,
             DelayedDeletion deletion,
             EpochWriter epochWriter,
-            LogForcer forcer) {}
+            LogForcer forcer,
+            SegmentAges ages) {}
 
     LogHead(LogState state, Parts parts) {
         this.state = state;
@@ -77,12 +82,34 @@ final class LogHead {
     }
 
     /** As {@link Log#applyRetention}. */
-    RetentionResult applyRetention(long nowMs) {
+    RetentionResult applyRetention(LogTime now) {
+        try {
+            rollIfOld(now);
+            return shorten(now);
+        } catch (IOException e) {
+            throw state.fenceUnlocked("read the timestamps of", e);
+        }
+    }
+
+    /**
+     * Timestamps alone do not end a segment if they are missing, stand still, or no record comes. A log in whose active segment
+     * nothing is committed is left as it is: it may be a stray one, which runs with the broker's defaults.
+     */
+    private void rollIfOld(LogTime now) throws IOException {
+        Segment active = state.view().segments().active();
+        if (state.committedBound() > active.base()) {
+            long ageMs = active.times().sinceFirstWriteMs(now);
+            rollIf(view -> view.segments().active() == active && ageMs > parts.ages.limitMs(active, state.config()));
+        }
+    }
+
+    private RetentionResult shorten(LogTime now) throws IOException {
         long truncations = state.truncations();
         LogView view = state.view();
-        LogRetention.Decision decision = LogRetention.decide(factsOf(view), state.config(), nowMs);
+        LogConfig config = state.config();
+        LogRetention.Decision decision = LogRetention.decide(factsOf(view, config, now), config, now.wallMs());
         boolean mayEmpty = decision.takesActive() || view.segments().active().sizeBytes() == 0;
-        if (decision.going().isEmpty() || (mayEmpty && !roll(view))) {
+        if (decision.going().isEmpty() || (mayEmpty && !rollIf(view::equals))) {
             return RetentionResult.NOTHING;
         }
         parts.forcer.forceSealed();
@@ -92,23 +119,26 @@ final class LogHead {
         return removeBelow(recordStartOffset(), decision, truncations);
     }
 
-    private LogRetention.Facts factsOf(LogView view) {
+    private LogRetention.Facts factsOf(LogView view, LogConfig config, LogTime now) throws IOException {
+        long limitMs =
+                config.compaction().policy().deletes() ? config.retention().maxAgeMs() : RetentionConfig.UNLIMITED;
         List<Candidate> candidates = new ArrayList<>();
         for (Segment segment : view.segments().all()) {
             candidates.add(new Candidate(
                     segment.base(),
                     view.publishedBytes(segment),
-                    segment.largestTimestampMs(),
+                    segment.times().newestMs(now, limitMs),
                     segment.hasUnreadTimestamps()));
         }
         return new LogRetention.Facts(candidates, view.startOffset(), view.end().offset(), state.committedBound());
     }
 
-    /** Begins a new segment at the end of the log, unless something was published since {@code view}. */
-    private boolean roll(LogView view) {
+    /** Begins a new segment at the end of the log, if the log meets the condition under its lock. */
+    private boolean rollIf(Predicate<LogView> condition) {
         state.lock();
         try {
-            if (!state.view().equals(view)) {
+            LogView view = state.view();
+            if (!condition.test(view)) {
                 return false;
             }
             Segments rolled = parts.roller.roll(view.segments(), view.end().offset(), view.end());

@@ -1,6 +1,7 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.log.LogRetention.Reason;
+import io.tidemark.core.log.segment.LogClock;
 import io.tidemark.core.metrics.HousekeepingMetrics;
 import io.tidemark.core.runtime.Invariant.InvariantBrokenException;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -25,6 +26,7 @@ public final class LogHousekeeping implements AutoCloseable {
 
     private final LogRegistry logs;
     private final Clock clock;
+    private final LogClock logClock;
     private final HousekeepingMetrics metrics;
     private final Consumer<TopicPartition> startMoved;
     private final Cancellable task;
@@ -46,6 +48,7 @@ public final class LogHousekeeping implements AutoCloseable {
             Duration interval) {
         this.logs = logs;
         this.clock = clock;
+        this.logClock = new LogClock(clock);
         this.metrics = metrics;
         this.startMoved = startMoved;
         this.task = scheduler.scheduleEvery(interval, this::tendAll);
@@ -82,7 +85,7 @@ public final class LogHousekeeping implements AutoCloseable {
     }
 
     private void shorten(Log log) {
-        RetentionResult result = log.applyRetention(clock.wallMs());
+        RetentionResult result = log.applyRetention(logClock.now());
         if (result.isNothing()) {
             return;
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link Reason#LOG_START}: all of it lies below the log start offset, whatever {@code cleanup.policy} is;
- *   <li>{@link Reason#TIME}: its largest timestamp is more than {@code retention.ms} ago;
+ *   <li>{@link Reason#TIME}: its newest record is more than {@code retention.ms} ago;
  *   <li>{@link Reason#SIZE}: what is left without it is still {@code retention.bytes} or more.
  * </ul>
  *
@@ -25,11 +25,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>The active segment</b> goes under the same rules as every other, which means as a whole or not at all, and never while
  * it is empty. It is rolled first, so that the log always has an active segment (S48): {@link Decision#takesActive()}.
  *
- * <p><b>Times.</b> A batch may carry no time (-1). A segment in which none has one is taken to be as old as the first
- * segment behind it that has: it was written before that one. If there is none it stays, as far as time goes. A segment of which
- * some batches could not be read is taken to be as old as its latest batch that could, or as the next segment, whichever is later. A segment
- * that is dated in the future keeps itself and what is behind it until that time has passed; how far in the future that can
- * be is limited when records are accepted ({@code message.timestamp.after.max.ms}, KAFKA-14991), so it cannot be for ever.
+ * <p><b>Times.</b> The time of a segment is that of its newest record, as {@link io.tidemark.core.log.segment.SegmentTimes} dates
+ * it. A segment without any record is taken to be as old as the next one that has some. A segment of which some batches could not be
+ * read is taken to be as old as its latest batch that could, or as the next segment, whichever is later.
  */
 public final class LogRetention {
     /** Instead of a timestamp: there is none. */
@@ -64,7 +62,7 @@ public final class LogRetention {
      *
      * @param base its name
      * @param sizeBytes of its batches
-     * @param largestTimestampMs of its batches, as far as they can be read; {@link #NO_TIME} if none has a time
+     * @param largestTimestampMs the time of its newest record that can be read; {@link #NO_TIME} if there is none
      * @param hasUnread whether there are batches that could not be read
      */
     record Candidate(long base, long sizeBytes, long largestTimestampMs, boolean hasUnread) {

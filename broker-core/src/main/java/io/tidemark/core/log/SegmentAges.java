@@ -4,6 +4,7 @@ import io.tidemark.core.config.CompactionConfig;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.runtime.Randomness;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,8 @@ final class SegmentAges {
     private final Randomness randomness;
     private @Nullable Segment drawnFor;
     private long draw;
+    private @Nullable Segment datedFor;
+    private long firstDatedMs;
 
     SegmentAges(Randomness randomness) {
         this.randomness = randomness;
@@ -33,6 +36,21 @@ final class SegmentAges {
             draw = randomness.nextLong();
         }
         return ageMs - Math.floorMod(draw, jitterMs);
+    }
+
+    /**
+     * The timestamp from which the active segment ages, -1 while it has none. To be asked before each append: behind batches without a
+     * timestamp it is the largest one that the segment has when it first has any.
+     */
+    long firstTimestampMs(Segment active) throws IOException {
+        long firstMs = active.sizeBytes() == 0 ? -1 : active.firstTimestampMs();
+        if (firstMs >= 0) {
+            return firstMs;
+        }
+        long largestMs = active.largestTimestampMs();
+        firstDatedMs = datedFor == active && firstDatedMs >= 0 ? Math.min(firstDatedMs, largestMs) : largestMs;
+        datedFor = active;
+        return firstDatedMs;
     }
 
     private static long longestAgeMs(LogConfig config) {

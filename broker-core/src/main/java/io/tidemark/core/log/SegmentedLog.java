@@ -1,6 +1,7 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.runtime.Invariant;
 import io.tidemark.core.runtime.KafkaStorageException;
@@ -76,9 +77,10 @@ final class SegmentedLog implements Log {
         this.timeSearch = new LogTimeSearch(state);
         this.scrub = new LogScrub(state);
         LogRoller roller = new LogRoller(state, swap, deletion, snapshots, forcer);
-        this.appender = new LogAppender(state, roller, new SegmentAges(context.randomness()), context.rules());
+        SegmentAges ages = new SegmentAges(context.randomness());
+        this.appender = new LogAppender(state, roller, ages, context.rules());
         this.head = new LogHead(
-                state, new LogHead.Parts(context.recoveryPoints(), roller, swap, deletion, epochWriter, forcer));
+                state, new LogHead.Parts(context.recoveryPoints(), roller, swap, deletion, epochWriter, forcer, ages));
         this.cleaning = new LogCleaning(context, state, new LogCleaning.Parts(swap, snapshots, forcer, head));
         this.truncator = new LogTruncator(
                 state,
@@ -233,7 +235,12 @@ final class SegmentedLog implements Log {
 
     @Override
     public RetentionResult applyRetention(long nowMs) {
-        return head.applyRetention(nowMs);
+        return applyRetention(LogTime.at(nowMs));
+    }
+
+    @Override
+    public RetentionResult applyRetention(LogTime now) {
+        return head.applyRetention(now);
     }
 
     @Override

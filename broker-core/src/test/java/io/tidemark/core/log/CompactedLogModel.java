@@ -6,6 +6,7 @@ import io.tidemark.core.config.CleanerConfig;
 import io.tidemark.core.config.CleanupPolicy;
 import io.tidemark.core.config.CompactionConfig;
 import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.log.segment.LogClock;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.record.Codec;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -35,12 +37,15 @@ final class CompactedLogModel implements ModelRun.Model {
     private static final int PRODUCERS = 2;
     private static final int MAX_DATED_BACK_MS = 20_000;
     private static final int MAX_CLEANER_STEPS = 60;
+    private static final List<Long> ODD_MS = List.of(-1L, 0L, 4_102_444_800_000L, Long.MAX_VALUE);
 
     private final LogRig rig;
     private final CleanerRig cleaner;
     private final CompactionConfig compaction;
     private final NavigableMap<Long, Entry> records = new TreeMap<>();
 
+    /** From when each record ages: its timestamp, or its append if that is missing or in the future. */
+    private final IdentityHashMap<Entry, Long> timesMs = new IdentityHashMap<>();
     /** The batches, by the offset behind each. */
     private final NavigableMap<Long, Sent> batches = new TreeMap<>();
 
@@ -127,14 +132,18 @@ final class CompactedLogModel implements ModelRun.Model {
         long offset = log.end().offset();
         int count = 1 + random.nextInt(5);
         StringBuilder trace = new StringBuilder("append");
+        Long oddMs = random.oneIn(6) ? random.pick(ODD_MS) : null;
         for (int i = 0; i < count; i++) {
             Entry entry = new Entry(
                     "key " + random.nextInt(KEYS),
                     random.oneIn(5) ? "" : "value " + values++,
-                    cleaner.clock().wallMs() - random.nextInt(MAX_DATED_BACK_MS));
+                    oddMs != null ? oddMs : cleaner.clock().wallMs() - random.nextInt(MAX_DATED_BACK_MS));
             ByteBuffer value = entry.isTombstone() ? null : bytes(entry.value());
             builder.tryAppend(entry.timestampMs(), bytes(entry.key()), value, List.of());
             records.put(offset + i, entry);
+            boolean isUsable = entry.timestampMs() >= 0
+                    && entry.timestampMs() <= cleaner.clock().wallMs();
+            timesMs.put(entry, isUsable ? entry.timestampMs() : cleaner.clock().wallMs());
             trace.append(' ').append(offset + i).append('=').append(entry.key());
         }
         ProducerStamp producer = producer(random);
@@ -210,7 +219,7 @@ final class CompactedLogModel implements ModelRun.Model {
     private String retain(SeededRandomness random) {
         long limitBytes = random.nextInt(3_000);
         log.reconfigure(rig.config.with(rig.config.retention().withLimits(-1, limitBytes)));
-        RetentionResult result = log.applyRetention(0);
+        RetentionResult result = log.applyRetention(new LogClock(cleaner.clock()).now());
         long end = compaction.policy().deletes() ? committed : start;
         assertThat(log.startOffset()).isBetween(start, Math.max(start, end));
         raiseStart(log.startOffset());
@@ -309,7 +318,7 @@ final class CompactedLogModel implements ModelRun.Model {
     }
 
     private boolean isOlderThan(Entry entry, Duration age) {
-        return entry.timestampMs() + age.toMillis() <= cleaner.clock().wallMs();
+        return timesMs.get(entry) + age.toMillis() <= cleaner.clock().wallMs();
     }
 
     private NavigableMap<Long, Entry> read() {

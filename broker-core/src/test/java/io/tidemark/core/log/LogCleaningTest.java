@@ -104,7 +104,7 @@ final class LogCleaningTest {
         LogConfig config = CleanerRig.compacted(ONE_BATCH);
         rig.logs.config = config.with(config.compaction().withDeleteRetention(d));
         SegmentedLog log = rig.logs.leader();
-        rig.clock().shiftWall(Duration.ofDays(1));
+        rig.clock().advance(Duration.ofDays(1));
         long beyondMs = d.plusSeconds(10).toMillis();
         CleanerRig.write(
                 log,
@@ -159,7 +159,7 @@ final class LogCleaningTest {
         assertThat(CleanerRig.records(rig.logs.log())).containsExactly("0:k", "1:x=1");
 
         // when
-        rig.clock().shiftWall(Duration.ofDays(1));
+        rig.clock().advance(Duration.ofDays(1));
         rig.tick();
 
         // then

@@ -53,7 +53,7 @@ final class LogRollTest {
     }
 
     /** Scenario 8: also between the batches of one append. */
-    // Fails if: LogAppender.firstTimestampMs asks an empty segment
+    // Fails if: LogAppender.write does not take the time of a batch for an empty segment
     @Test
     void shouldRollBetweenTheBatchesOfOneAppend() throws Exception {
         // given
@@ -72,7 +72,7 @@ final class LogRollTest {
         assertThat(bases()).containsExactly(0L, 1L);
     }
 
-    /** Scenario 8: no record of the past, and no clock, ends a segment. */
+    /** Scenario 8: an append ends no segment for a record of the past, nor by the clock. */
     // Fails if: RollPolicy.isTooLate takes the distance without its sign
     @Test
     void shouldNotRollForOldRecordsNorForTimeThatPasses() throws Exception {
@@ -112,18 +112,59 @@ final class LogRollTest {
         assertThat(bases()).containsExactly(0L, 2L);
     }
 
-    /** Scenario 8: a segment whose first record has no timestamp does not age. */
-    // Fails if: RollPolicy.isTooLate leaves out firstTimestampMs() >= 0
+    /** Scenario 8: a segment whose first record has no timestamp ages from the first that has one. */
+    // Fails if: SegmentAges.firstTimestampMs answers with the time of the first batch alone
     @Test
-    void shouldNotRollASegmentThatBeginsWithoutATime() throws Exception {
+    void shouldRollASegmentThatBeginsWithoutATime() throws Exception {
         // given
         Log log = rig.leader();
 
         // when
-        appendAt(log, -1, START_MS, START_MS + 5 * HOUR_MS);
+        appendAt(log, -1, START_MS, -1, START_MS + HOUR_MS, START_MS + HOUR_MS + 1);
 
         // then
-        assertThat(bases()).containsExactly(0L);
+        assertThat(bases()).containsExactly(0L, 4L);
+
+        // when: the same in one append
+        log.truncateTo(0);
+        append(log, 0, Batches.join(Batches.timed(-1), Batches.timed(START_MS), Batches.timed(START_MS + HOUR_MS + 1)));
+
+        // then
+        assertThat(bases()).containsExactly(0L, 2L);
+    }
+
+    @Test
+    void shouldNotRollForEachBatchOfTimestampsThatLeapAhead() throws Exception {
+        Log log = rig.leader();
+
+        for (int i = 0; i < 200; i++) {
+            appendAt(log, i * 2 * HOUR_MS);
+        }
+
+        assertThat(bases()).hasSize(9);
+    }
+
+    @Test
+    void shouldRollForEachBatchOfALogThatIsReallyThatSlow() throws Exception {
+        Log log = rig.leader();
+
+        for (int i = 0; i < 20; i++) {
+            rig.scheduler.advance(Duration.ofMillis(HOUR_MS + 1));
+            appendAt(log, rig.scheduler.clock().wallMs());
+        }
+
+        assertThat(bases()).hasSize(20);
+    }
+
+    @Test
+    void shouldRollOnceForTimestampsThatJumpBackAndForth() throws Exception {
+        Log log = rig.leader();
+
+        for (int i = 0; i < 20; i++) {
+            appendAt(log, -1, 0, START_MS + i);
+        }
+
+        assertThat(bases()).containsExactly(0L, 2L);
     }
 
     /** Scenario 8: the time of the first record is known after a restart, and after a truncation. */

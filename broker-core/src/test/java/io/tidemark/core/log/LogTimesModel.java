@@ -11,11 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The times of the records of a {@link LogModel}, which rise by and large, beside look-ups by time in the log. */
+/** The times of the records of a {@link LogModel}, which rise by and large and are sometimes odd, beside look-ups by time in the log. */
 final class LogTimesModel {
     private static final int MAX_STEP_MS = 30;
     private static final int MAX_BACK_MS = 200;
     private static final int MAX_BESIDE_MS = 3;
+    private static final List<Long> ODD_MS = List.of(-1L, 0L, 4_102_444_800_000L, Long.MAX_VALUE - 1);
 
     private final Map<Written, List<Long>> timesMs = new HashMap<>();
     private long nowMs;
@@ -23,6 +24,9 @@ final class LogTimesModel {
     /** The time of the next record, in milliseconds. */
     long next(SeededRandomness random) {
         nowMs += random.nextInt(MAX_STEP_MS);
+        if (random.oneIn(40)) {
+            return random.pick(ODD_MS);
+        }
         return Math.max(0, random.oneIn(3) ? nowMs - random.nextInt(MAX_BACK_MS) : nowMs);
     }
 

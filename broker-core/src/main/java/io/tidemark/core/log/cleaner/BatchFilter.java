@@ -1,5 +1,6 @@
 package io.tidemark.core.log.cleaner;
 
+import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.record.BatchCompactor;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
@@ -29,9 +30,9 @@ final class BatchFilter {
      * Where and when.
      *
      * @param endOffset up to which the map knows every key's last offset
-     * @param nowMs wall clock
+     * @param now a horizon is set by the steady clock, so that a wall clock which is behind for a while does not shorten it
      */
-    record Bounds(long endOffset, long nowMs) {}
+    record Bounds(long endOffset, LogTime now) {}
 
     /** What becomes of a batch. */
     enum Fate {
@@ -102,7 +103,7 @@ final class BatchFilter {
             return true;
         }
         OptionalLong horizonMs = batch.deleteHorizonMs();
-        return record.value() != null || horizonMs.isEmpty() || bounds.nowMs() < horizonMs.getAsLong();
+        return record.value() != null || horizonMs.isEmpty() || bounds.now().wallMs() < horizonMs.getAsLong();
     }
 
     private boolean isProducersLast(RecordBatch batch) {
@@ -123,6 +124,7 @@ final class BatchFilter {
         }
         long retentionMs =
                 source.snapshot().config().compaction().deleteRetention().toMillis();
-        return retentionMs > Long.MAX_VALUE - bounds.nowMs() ? Long.MAX_VALUE : bounds.nowMs() + retentionMs;
+        long nowMs = bounds.now().steadyMs();
+        return retentionMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + retentionMs;
     }
 }

@@ -1,6 +1,8 @@
 package io.tidemark.core.log.cleaner;
 
 import io.tidemark.core.log.cleaner.CleanableLog.Snapshot;
+import io.tidemark.core.log.segment.LogClock;
+import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.TopicId;
@@ -32,6 +34,7 @@ final class CleanerBoard {
 
     private final Supplier<List<CleanerTarget>> targets;
     private final Clock clock;
+    private final LogClock logClock;
     private final Set<TopicPartition> inProgress = new TreeSet<>();
     private final Map<TopicPartition, Mark> aside = new TreeMap<>();
     private final Map<TopicPartition, Horizon> horizons = new TreeMap<>();
@@ -62,6 +65,7 @@ final class CleanerBoard {
     CleanerBoard(Supplier<List<CleanerTarget>> targets, Clock clock) {
         this.targets = targets;
         this.clock = clock;
+        this.logClock = new LogClock(clock);
         this.lastLookNs = clock.monotonicNs();
     }
 
@@ -70,8 +74,8 @@ final class CleanerBoard {
      * set right on the way, whether there is something to do or not.
      */
     Optional<CleanerWork> next(CleaningTools tools) {
-        long nowMs = clock.wallMs();
-        List<Seen> seen = look(nowMs);
+        LogTime now = logClock.now();
+        List<Seen> seen = look(now);
         maxDirtyRatio =
                 seen.stream().mapToDouble(log -> log.plan().dirtyRatio()).max().orElse(0);
         lastLookNs = clock.monotonicNs();
@@ -81,7 +85,7 @@ final class CleanerBoard {
                 CleanerPlanner.candidates(seen.stream().map(Seen::plan).toList())) {
             Seen chosen = byName.get(plan.partition());
             if (chosen != null && claim(plan.partition())) {
-                return Optional.of(new CleaningPass(chosen.target(), tools, knownHorizon(chosen.target()), nowMs));
+                return Optional.of(new CleaningPass(chosen.target(), tools, knownHorizon(chosen.target()), now));
             }
         }
         return unscanned(seen);
@@ -151,13 +155,13 @@ final class CleanerBoard {
         return lastLookNs;
     }
 
-    private List<Seen> look(long nowMs) {
+    private List<Seen> look(LogTime now) {
         List<CleanerTarget> all = targets.get();
         forgetChanged(all);
         List<Seen> seen = new ArrayList<>();
         for (CleanerTarget target : all) {
             boolean isCompacted = target.log().config().compaction().policy().compacts();
-            Seen found = isCompacted && isFree(target.log().partition()) ? lookAt(target, nowMs) : null;
+            Seen found = isCompacted && isFree(target.log().partition()) ? lookAt(target, now) : null;
             if (found != null) {
                 seen.add(found);
             }
@@ -165,7 +169,7 @@ final class CleanerBoard {
         return seen;
     }
 
-    private @Nullable Seen lookAt(CleanerTarget target, long nowMs) {
+    private @Nullable Seen lookAt(CleanerTarget target, LogTime now) {
         CleanableLog log = target.log();
         long truncations = log.truncations();
         try {
@@ -176,7 +180,8 @@ final class CleanerBoard {
                 return null;
             }
             CleaningPlan plan = CleanerPlanner.plan(
-                    LogLook.figures(log.partition(), snapshot.get(), checkpoint, knownHorizon(target)), nowMs);
+                    LogLook.figures(log.partition(), snapshot.get(), checkpoint, knownHorizon(target), now),
+                    now.wallMs());
             if (plan.forcedCheckpoint().isPresent()) {
                 reset(target, plan, stamp);
             }

@@ -4,6 +4,7 @@ import io.tidemark.core.log.cleaner.CleanableLog.Replaced;
 import io.tidemark.core.log.cleaner.CleanableLog.Replacement;
 import io.tidemark.core.log.cleaner.CleanableLog.Snapshot;
 import io.tidemark.core.log.cleaner.CleanableLog.Source;
+import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.runtime.Invariant;
 import java.io.IOException;
@@ -31,7 +32,7 @@ final class CleaningPass implements CleanerWork {
     private final CleanableLog log;
     private final CleaningTools tools;
     private final OptionalLong horizonMs;
-    private final long nowMs;
+    private final LogTime now;
     private final CleaningStats stats = new CleaningStats();
     private final Deque<Group> groups = new ArrayDeque<>();
     private long stamp;
@@ -60,14 +61,13 @@ final class CleaningPass implements CleanerWork {
      * A pass that has not begun.
      *
      * @param horizonMs when the first known tombstone of the log may go
-     * @param nowMs wall clock
      */
-    CleaningPass(CleanerTarget target, CleaningTools tools, OptionalLong horizonMs, long nowMs) {
+    CleaningPass(CleanerTarget target, CleaningTools tools, OptionalLong horizonMs, LogTime now) {
         this.target = target;
         this.log = target.log();
         this.tools = tools;
         this.horizonMs = horizonMs;
-        this.nowMs = nowMs;
+        this.now = now;
     }
 
     @Override
@@ -123,9 +123,9 @@ final class CleaningPass implements CleanerWork {
             return Outcome.ABORTED;
         }
         Snapshot snapshot = begun.get().snapshot();
-        LogFigures figures =
-                LogLook.figures(log.partition(), snapshot, target.checkpoint().offsetOf(log.partition()), horizonMs);
-        CleaningPlan made = CleanerPlanner.plan(figures, nowMs);
+        LogFigures figures = LogLook.figures(
+                log.partition(), snapshot, target.checkpoint().offsetOf(log.partition()), horizonMs, now);
+        CleaningPlan made = CleanerPlanner.plan(figures, now.wallMs());
         if (!made.isCandidate()) {
             return Outcome.ABORTED;
         }
@@ -176,7 +176,7 @@ final class CleaningPass implements CleanerWork {
             groups.add(new Group(cleanable.subList(from, to), all.get(to).base()));
             from = to;
         }
-        filter = new BatchFilter(begun(), tools.map(), new BatchFilter.Bounds(end, nowMs), stats);
+        filter = new BatchFilter(begun(), tools.map(), new BatchFilter.Bounds(end, now), stats);
     }
 
     private Outcome beginGroup() {

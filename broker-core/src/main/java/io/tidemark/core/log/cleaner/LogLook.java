@@ -2,10 +2,10 @@ package io.tidemark.core.log.cleaner;
 
 import io.tidemark.core.config.CompactionConfig;
 import io.tidemark.core.log.cleaner.CleanableLog.Snapshot;
+import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -18,11 +18,15 @@ final class LogLook {
 
     /** The figures; timestamps are looked up only where the settings make them matter. */
     static LogFigures figures(
-            TopicPartition partition, Snapshot snapshot, OptionalLong checkpoint, OptionalLong earliestHorizonMs)
+            TopicPartition partition,
+            Snapshot snapshot,
+            OptionalLong checkpoint,
+            OptionalLong earliestHorizonMs,
+            LogTime now)
             throws IOException {
         return new LogFigures(
                 partition,
-                figures(snapshot),
+                figures(snapshot, now),
                 snapshot.startOffset(),
                 snapshot.endOffset(),
                 snapshot.committedBound(),
@@ -45,16 +49,16 @@ final class LogLook {
         return snapshot.segments().subList(first, first + chosen.size());
     }
 
-    private static List<SegmentFigures> figures(Snapshot snapshot) throws IOException {
+    private static List<SegmentFigures> figures(Snapshot snapshot, LogTime now) throws IOException {
         CompactionConfig config = snapshot.config().compaction();
         boolean agesMatter = config.maxLag().compareTo(CompactionConfig.FOREVER) < 0;
-        boolean youthMatters = config.minLag().compareTo(Duration.ZERO) > 0;
+        long minLagMs = config.minLag().toMillis();
         List<SegmentFigures> figures = new ArrayList<>();
         int last = snapshot.segments().size() - 1;
         for (int i = 0; i <= last; i++) {
             Segment segment = snapshot.segments().get(i);
-            long first = agesMatter && i < last ? segment.firstTimestampMs() : NOT_ASKED;
-            long largest = youthMatters && i < last ? segment.largestTimestampMs() : NOT_ASKED;
+            long first = agesMatter && i < last ? segment.times().oldestMs(now) : NOT_ASKED;
+            long largest = minLagMs > 0 && i < last ? segment.times().newestMs(now, minLagMs) : NOT_ASKED;
             figures.add(new SegmentFigures(segment.base(), segment.sizeBytes(), first, largest));
         }
         return figures;

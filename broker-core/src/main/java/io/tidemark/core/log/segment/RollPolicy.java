@@ -34,9 +34,9 @@ public final class RollPolicy {
     public record Entries(int offsets, int times) {}
 
     /**
-     * The age of a segment goes by the time of records, not of any clock.
+     * The age of a segment by the time of its records.
      *
-     * @param firstTimestampMs largest timestamp of its first batch; negative if there is none, then it does not age
+     * @param firstTimestampMs largest timestamp of its first batch that has one; negative if none has
      * @param limitMs how much later a batch of it may be
      */
     public record Age(long firstTimestampMs, long limitMs) {}

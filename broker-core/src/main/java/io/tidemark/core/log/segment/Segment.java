@@ -33,6 +33,7 @@ public final class Segment {
     private final long startPosition;
     private final SegmentIndexes indexes;
     private final OnDemand<FileHandle> log;
+    private final SegmentTimes times;
     private volatile int sizeBytes;
     private volatile @Nullable FileHandle writer;
     private volatile List<BadStretch> bad = List.of();
@@ -45,6 +46,7 @@ public final class Segment {
         this.files = files;
         this.startPosition = startPosition;
         this.indexes = new SegmentIndexes(space, files);
+        this.times = new SegmentTimes(this, space.io());
         this.log = new OnDemand<>(space.descriptors(), () -> space.io().openForRead(files.log()));
     }
 
@@ -117,6 +119,7 @@ public final class Segment {
             throw new KafkaStorageException(files.log() + " has " + sizeBytes + " bytes, more than any segment");
         }
         segment.sizeBytes = (int) sizeBytes;
+        segment.times.onOpened();
         return segment;
     }
 
@@ -182,6 +185,11 @@ public final class Segment {
         return indexes.largest().timestampMs();
     }
 
+    /** The age of its records, whatever their timestamps are. */
+    public SegmentTimes times() {
+        return times;
+    }
+
     /** Whether it has batches that could not be read, whose timestamps {@link #largestTimestampMs()} does not count. */
     public boolean hasUnreadTimestamps() {
         return indexes.hasUnreadTimes();
@@ -197,7 +205,7 @@ public final class Segment {
         return known == null ? TimeIndex.Entry.NONE.timestampMs() : known;
     }
 
-    private static long timestampOfNext(BatchScan scan) throws IOException {
+    static long timestampOfNext(BatchScan scan) throws IOException {
         return scan.next() ? scan.header().ageTimestampMs() : TimeIndex.Entry.NONE.timestampMs();
     }
 
@@ -251,6 +259,7 @@ public final class Segment {
             if (position == 0) {
                 firstTimestampMs = batch.ageTimestampMs();
             }
+            times.onAppending(batch);
             indexes.add(batch, position, config);
             position += batch.sizeBytes();
         }
@@ -290,7 +299,10 @@ public final class Segment {
         writer().truncate(position);
         sizeBytes = position;
         bad = bad.stream().filter(stretch -> stretch.position() < position).toList();
-        firstTimestampMs = position == 0 ? null : firstTimestampMs;
+        if (position == 0) {
+            firstTimestampMs = null;
+            times.onEmptied();
+        }
         new IndexesAfterCut(this, indexes).resume(offset, largest);
     }
 
