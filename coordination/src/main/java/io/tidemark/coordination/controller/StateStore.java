@@ -103,7 +103,7 @@ final class StateStore {
 
     private void remember(ZkOp operation) {
         if (operation instanceof ZkOp.Delete) {
-            // A later topic of the same name must not inherit the unknown fields of this one.
+            // A later node of that path must not inherit them.
             carried.remove(operation.path());
         }
         if (operation instanceof ZkOp.Create) {
