@@ -40,8 +40,13 @@ public final class BatchValidator {
      *     ErrorCode#INVALID_TIMESTAMP}
      */
     public static BatchValidation validateProduced(ByteBuffer batches, ProducedLimits limits) {
+        return validateProduced(batches, limits, new DecompressionWork());
+    }
+
+    /** @param work counts what is decompressed; batches beyond its limit are {@link ErrorCode#MESSAGE_TOO_LARGE} */
+    public static BatchValidation validateProduced(ByteBuffer batches, ProducedLimits limits, DecompressionWork work) {
         return batches.hasRemaining()
-                ? validate(batches, batch -> producedFault(batch, limits))
+                ? validate(batches, batch -> producedFault(batch, limits, work))
                 : new BatchValidation(ErrorCode.INVALID_RECORD, "there is no batch", 0, 0, 0);
     }
 
@@ -96,7 +101,19 @@ public final class BatchValidator {
         return new Fault(ErrorCode.CORRUPT_MESSAGE, message == null ? "not a batch" : message);
     }
 
-    private static @Nullable Fault producedFault(RecordBatch batch, ProducedLimits limits) {
+    private static @Nullable Fault producedFault(RecordBatch batch, ProducedLimits limits, DecompressionWork work) {
+        if (batch.sizeBytes() > ProducedLimits.MAX_BATCH_BYTES) {
+            return new Fault(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the batch has " + batch.sizeBytes() + " bytes; the limit is " + ProducedLimits.MAX_BATCH_BYTES
+                            + ", whatever max.message.bytes is");
+        }
+        if (work.isAtLimit()) {
+            return new Fault(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "one partition's batches in a request decompress to more than " + DecompressionWork.MAX_BYTES
+                            + " bytes");
+        }
         if (batch.sizeBytes() > limits.maxBatchBytes()) {
             return new Fault(
                     ErrorCode.MESSAGE_TOO_LARGE,
@@ -113,7 +130,7 @@ public final class BatchValidator {
             problem = stampProblem(batch);
         }
         if (problem == null) {
-            problem = recordsProblem(batch, limits.keys(), limits.decode());
+            problem = recordsProblem(batch, limits.keys(), limits.decode(), work);
         }
         return problem == null ? timestampFault(batch, limits.maxTimestampMs()) : Fault.invalidIf(problem);
     }
@@ -161,10 +178,12 @@ public final class BatchValidator {
     }
 
     /** Walks the records; the time index and look-ups by time trust the header's largest timestamp, so it must be true. */
-    private static @Nullable String recordsProblem(RecordBatch batch, ProducedLimits.Keys keys, DecodeLimits limits) {
+    private static @Nullable String recordsProblem(
+            RecordBatch batch, ProducedLimits.Keys keys, DecodeLimits limits, DecompressionWork work) {
         try (RecordCursor cursor = new RecordCursor(batch, limits, RecordInput.Window.REUSE)) {
-            while (cursor.hasNext()) {
-                cursor.skipNext();
+            cursor.skipAll(work);
+            if (cursor.skippedHeaders() > limits.maxRecords()) {
+                return "the records have " + cursor.skippedHeaders() + " headers; the limit is " + limits.maxRecords();
             }
             if (keys == ProducedLimits.Keys.REQUIRED && cursor.firstWithoutKey() >= 0) {
                 return "record " + cursor.firstWithoutKey() + " has no key, and the topic is compacted";

@@ -9,6 +9,12 @@ package io.tidemark.record;
  * @param decode bounds what is decompressed, none of which is kept
  */
 public record ProducedLimits(int maxBatchBytes, long maxTimestampMs, Keys keys, DecodeLimits decode) {
+    /**
+     * The largest batch that is accepted, whatever {@code max.message.bytes} says. With the rest of a fetch response it fits the 64
+     * MiB that the first clients accept.
+     */
+    public static final int MAX_BATCH_BYTES = 63 << 20;
+
     /** Any timestamp is taken. */
     public static final long ANY_TIMESTAMP = Long.MAX_VALUE;
 

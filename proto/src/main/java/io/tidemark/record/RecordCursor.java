@@ -49,6 +49,7 @@ final class RecordCursor implements AutoCloseable {
     private long timestampMs;
     private long endOfRecord;
     private int firstWithoutKey = -1;
+    private long skippedHeaders;
     private long largestTimestampMs = Long.MIN_VALUE;
     private long smallestTimestampMs = Long.MAX_VALUE;
 
@@ -83,6 +84,24 @@ final class RecordCursor implements AutoCloseable {
     /** Number of the first record without a key among those that were skipped so far; -1 if all had one. */
     int firstWithoutKey() {
         return firstWithoutKey;
+    }
+
+    /** Headers of the records that were skipped so far. */
+    long skippedHeaders() {
+        return skippedHeaders;
+    }
+
+    /** Skips the remaining records, and counts what was decompressed, also when one of them is invalid. */
+    void skipAll(DecompressionWork work) {
+        try {
+            while (hasNext()) {
+                skipNext();
+            }
+        } finally {
+            if (batch.codec() != Codec.NONE) {
+                work.addBatch(input.decompressedBytes());
+            }
+        }
     }
 
     /** The next record; {@link #hasNext()} must hold. Only with {@link RecordInput.Window#KEEP}. */
@@ -151,6 +170,7 @@ final class RecordCursor implements AutoCloseable {
             noteTimestamp(glance.timestampDelta());
             noteOffset(glance.offsetDelta());
             noteKey(glance.hasKey());
+            skippedHeaders += glance.headers();
             finishIfLast();
         } else {
             begin();
@@ -170,6 +190,7 @@ final class RecordCursor implements AutoCloseable {
         for (int left = headerCount(); left > 0; left--) {
             input.skip(headerKeyBytes());
             skipField("header value");
+            skippedHeaders++;
         }
         end();
     }

@@ -19,6 +19,7 @@ final class RecordGlance {
     private int timestampDelta;
     private int offsetDelta;
     private boolean hasKey;
+    private int headers;
 
     RecordGlance(int maxRecordBytes) {
         this.maxRecordBytes = maxRecordBytes;
@@ -61,8 +62,13 @@ final class RecordGlance {
         return hasKey;
     }
 
+    int headers() {
+        return headers;
+    }
+
     private boolean skipHeaders(ByteBuffer bytes, int end) {
         int left = number(bytes);
+        headers = left;
         for (; left > 0; left--) {
             int keyBytes = number(bytes);
             if (keyBytes < 0 || !skip(keyBytes, end) || !skip(number(bytes), end)) {

@@ -53,6 +53,9 @@ final class RecordInput implements AutoCloseable {
             this.chunk = new byte[(int) Math.min(MAX_CHUNK_BYTES, guess)];
             this.window = readable(0, 0);
             this.stream = open(codec, bytes);
+            if (stream instanceof SnappyBlocks blocks) {
+                blocks.limitBlocksTo(maxBytes);
+            }
         }
     }
 
@@ -77,6 +80,11 @@ final class RecordInput implements AutoCloseable {
     /** Decompressed bytes read so far. */
     long consumedBytes() {
         return filled - window.remaining();
+    }
+
+    /** Bytes that were decompressed so far, read or not. */
+    long decompressedBytes() {
+        return filled;
     }
 
     /** Whether no byte is left; decompresses further to find out. */

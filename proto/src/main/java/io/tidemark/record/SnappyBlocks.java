@@ -26,6 +26,7 @@ final class SnappyBlocks extends InputStream {
     private byte[] block = new byte[0];
     private int next;
     private int end;
+    private long maxBlockBytes = Long.MAX_VALUE;
 
     SnappyBlocks(ByteBuffer source) throws IOException {
         this.source = source;
@@ -36,6 +37,11 @@ final class SnappyBlocks extends InputStream {
             }
             source.position(source.position() + SnappyCodec.headerSize());
         }
+    }
+
+    /** A block is decompressed whole, so a limit has to apply before its memory is allocated. */
+    void limitBlocksTo(long maxBytes) {
+        maxBlockBytes = maxBytes;
     }
 
     private static boolean startsWithMagic(ByteBuffer source) {
@@ -90,6 +96,9 @@ final class SnappyBlocks extends InputStream {
         int size = Snappy.uncompressedLength(compressed, 0, length);
         if (size < 0 || size > (long) MAX_RATIO * length) {
             throw new IOException("a snappy block of " + length + " bytes claims to hold " + size);
+        }
+        if (size > maxBlockBytes) {
+            throw new IOException("a snappy block decompresses to more than " + maxBlockBytes + " bytes");
         }
         block = withCapacity(block, size);
         return Snappy.uncompress(compressed, 0, length, block, 0);

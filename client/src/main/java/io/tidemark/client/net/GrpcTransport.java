@@ -36,7 +36,11 @@ public final class GrpcTransport implements ClientTransport {
      * @param maxMessageBytes largest message either way
      */
     public record Settings(Duration callTimeout, int maxMessageBytes) {
-        public static final Settings DEFAULT = new Settings(Duration.ofSeconds(5), 64 << 20);
+        /**
+         * Any response is accepted. A fetch bounds its own response, except that the first batch is returned whole: with a limit
+         * here, a larger batch that a broker has stored would block its partition for ever.
+         */
+        public static final Settings DEFAULT = new Settings(Duration.ofSeconds(5), Integer.MAX_VALUE);
     }
 
     /** In plaintext. */

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicCreationRequested;
+import io.tidemark.core.config.BatchSizeLimit;
 import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
@@ -146,7 +147,9 @@ final class TopicChange {
         SortedMap<String, String> configs = new TreeMap<>(topic.configs());
         configs.keySet().removeAll(request.unset());
         configs.putAll(request.set());
-        Optional<String> refusal = absent(topic, request.unset()).or(() -> TopicRules.refusal(configs));
+        Optional<String> refusal = absent(topic, request.unset())
+                .or(() -> TopicRules.refusal(configs))
+                .or(() -> BatchSizeLimit.refusal(request.set()));
         if (refusal.isPresent()) {
             draft.refuse(request.token(), ErrorCode.INVALID_CONFIG, refusal.get());
             return;
@@ -224,6 +227,7 @@ final class TopicChange {
         return Assignment.objection(wanted.assignment(), wanted.replicationFactor(), brokers)
                 .flatMap(reason -> refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, reason))
                 .or(() -> TopicRules.refusal(wanted.configs())
+                        .or(() -> BatchSizeLimit.refusal(wanted.configs()))
                         .flatMap(reason -> refused(ErrorCode.INVALID_CONFIG, reason)));
     }
 

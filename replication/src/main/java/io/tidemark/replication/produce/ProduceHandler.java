@@ -10,6 +10,7 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.BatchValidation;
 import io.tidemark.record.BatchValidator;
+import io.tidemark.record.DecompressionWork;
 import io.tidemark.record.ProducedLimits;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.partition.LeaderAppend;
@@ -104,13 +105,20 @@ public final class ProduceHandler {
     private List<Written> append(Produce.Request request) {
         Set<TopicPartition> repeated = repeated(request.parts());
         List<Written> written = new ArrayList<>(request.parts().size());
+        DecompressionWork work = new DecompressionWork();
         for (Produce.Part part : request.parts()) {
             if (replicas.storageFailures().isTripped()) {
                 written.add(refused(part, ErrorCode.KAFKA_STORAGE_ERROR, "this broker's storage has failed"));
             } else if (repeated.contains(part.partition())) {
                 written.add(refused(part, ErrorCode.INVALID_REQUEST, "the request names the partition twice"));
+            } else if (work.isAtLimit()) {
+                written.add(refused(
+                        part,
+                        ErrorCode.THROTTLED,
+                        "the request decompresses to more than " + DecompressionWork.MAX_BYTES
+                                + " bytes; send this partition again"));
             } else {
-                written.add(append(part, request.acks()));
+                written.add(append(part, request.acks(), work));
             }
         }
         return written;
@@ -127,7 +135,7 @@ public final class ProduceHandler {
         return repeated;
     }
 
-    private Written append(Produce.Part part, Acks acks) {
+    private Written append(Produce.Part part, Acks acks, DecompressionWork requestWork) {
         Optional<Partition> found = replicas.partition(part.partition());
         if (found.isEmpty()) {
             return refused(part, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "this broker has no such partition");
@@ -137,7 +145,11 @@ public final class ProduceHandler {
         }
         LogConfig topic = topics.apply(part.partition());
         TimestampRule timestamps = new TimestampRule(topic.messages(), clock.wallMs());
-        BatchValidation validation = BatchValidator.validateProduced(part.batches(), timestamps.limits(keys(topic)));
+        // Counted apart, so that a part is never refused for good because of the parts before it.
+        DecompressionWork work = new DecompressionWork();
+        BatchValidation validation =
+                BatchValidator.validateProduced(part.batches(), timestamps.limits(keys(topic)), work);
+        requestWork.add(work);
         if (!validation.isValid()) {
             return refused(part, validation.error(), "topic " + part.partition().topic() + ": " + validation.message());
         }

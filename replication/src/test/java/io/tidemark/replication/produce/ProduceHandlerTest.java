@@ -184,6 +184,30 @@ final class ProduceHandlerTest {
         assertThat(log1.end().offset()).isEqualTo(3);
     }
 
+    /** Fails if: the work of a request's parts is not added up, or that of a part's batches. */
+    @Test
+    void shouldStopDecompressingARequestAtItsLimit() {
+        // given
+        lead(P0, log0, 1, 1);
+        lead(P1, log1, 1, 1);
+        RecordBatchBuilder builder = new RecordBatchBuilder(Codec.ZSTD, 16 << 20, 16 << 20);
+        builder.tryAppend(1, null, ByteBuffer.allocate(8 << 20), List.of());
+        ByteBuffer dense = builder.build(ProducerStamp.NONE);
+        ByteBuffer many = ByteBuffer.allocate(1_000 * dense.remaining());
+        while (many.hasRemaining()) {
+            many.put(dense.duplicate());
+        }
+
+        // when
+        produce(Acks.ALL, part(P0, many.flip()), part(P1, batch("a")));
+        produce(Acks.ALL, part(P1, batch("a")));
+
+        // then
+        assertThat(errors()).containsExactly(ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.THROTTLED, ErrorCode.NONE);
+        assertThat(log0.end().offset()).isZero();
+        assertThat(log1.end().offset()).isEqualTo(1);
+    }
+
     /** I13: refused before anything is written. */
     @Test
     void shouldRefuseAcksAllBeforeTheAppendWhenTooFewAreInSync() {

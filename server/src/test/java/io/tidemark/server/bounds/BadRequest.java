@@ -91,7 +91,7 @@ enum BadRequest {
             BadProduces.batch(random -> Batches.attributes(8 << random.nextInt(13)))),
     BOMB(
             "Produce",
-            "records of more than 256 MiB when decompressed",
+            "records of more than 63 MiB when decompressed",
             "INVALID_RECORD",
             2,
             BadProduces.batch(random -> Batches.bomb())),

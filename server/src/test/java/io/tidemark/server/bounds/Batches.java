@@ -39,7 +39,7 @@ final class Batches {
         {0, 3}, {15, 3}, {-3, 3}, {2, -3}, {2, 6}, {2, 0}, {-3, -2}, {5, 6}, {1, 2}
     };
 
-    /** More than a batch may hold when it is decompressed, 256 MiB, in less than the largest message. */
+    /** More than a batch may hold when it is decompressed, 63 MiB, in less than the largest message. */
     private static final class Bomb {
         private static final int MEBIBYTES = 300;
         private static final ByteString BYTES = make();
