@@ -195,9 +195,9 @@ final class LogAppender {
                 new RollPolicy.Age(firstTimestampMs, ages.limitMs(active, config)));
     }
 
-    private static boolean mustRoll(RollPolicy.Active active, RecordBatch batch, LogConfig config) {
+    private boolean mustRoll(RollPolicy.Active active, RecordBatch batch, LogConfig config) {
         RollPolicy.Next next = new RollPolicy.Next(batch.lastOffset(), batch.sizeBytes(), batch.maxTimestampMs());
-        return RollPolicy.decide(active, next, config) != RollPolicy.Reason.NONE;
+        return state.limits.mustRoll(active, next, config);
     }
 
     private static LogEnd endOf(Segment active, long offset, int epoch) {

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param flusher of the log directory; asked after appends, as {@link FlushTrigger} decides
  * @param unlinking of the log directory
  * @param waitingEpochWrites of all logs of the broker
+ * @param limits of all logs of the broker
  * @param rules that are kept
  */
 record LogContext(
@@ -36,4 +37,5 @@ record LogContext(
         LogFlusher flusher,
         Unlinking unlinking,
         AtomicInteger waitingEpochWrites,
+        LogLimits limits,
         SafetyRules rules) {}

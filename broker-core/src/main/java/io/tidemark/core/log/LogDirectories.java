@@ -49,6 +49,7 @@ public final class LogDirectories implements LogRegistry {
     private final AtomicInteger waitingEpochWrites = new AtomicInteger();
     private final ResourceCache descriptors;
     private final ResourceCache mappings;
+    private final LogLimits limits;
     private final List<LogDirectory> directories;
     private final ConcurrentSkipListMap<TopicPartition, SegmentedLog> logs = new ConcurrentSkipListMap<>();
     private final Cancellable recording;
@@ -63,6 +64,7 @@ public final class LogDirectories implements LogRegistry {
      * @param maxIdleFiles log files that stay open beside the active segments', over all logs
      * @param maxMappings index files that stay mapped, over all logs
      * @param rules that are kept: all of them in a broker
+     * @param heapBytes of the broker, from which the {@link LogLimits} follow
      */
     public record Settings(
             List<Path> paths,
@@ -70,7 +72,8 @@ public final class LogDirectories implements LogRegistry {
             Duration recordingPeriod,
             int maxIdleFiles,
             int maxMappings,
-            SafetyRules rules) {
+            SafetyRules rules,
+            long heapBytes) {
         private static final Duration DEFAULT_RECORDING_PERIOD = Duration.ofSeconds(60);
         private static final int DEFAULT_MAX_IDLE_FILES = 1_000;
         private static final int DEFAULT_MAX_MAPPINGS = 4_000;
@@ -83,6 +86,17 @@ public final class LogDirectories implements LogRegistry {
             }
         }
 
+        /** For the default heap. */
+        public Settings(
+                List<Path> paths,
+                LogConfig defaults,
+                Duration recordingPeriod,
+                int maxIdleFiles,
+                int maxMappings,
+                SafetyRules rules) {
+            this(paths, defaults, recordingPeriod, maxIdleFiles, maxMappings, rules, LogLimits.DEFAULT_HEAP_BYTES);
+        }
+
         /** With every safety rule. */
         public Settings(
                 List<Path> paths, LogConfig defaults, Duration recordingPeriod, int maxIdleFiles, int maxMappings) {
@@ -91,7 +105,12 @@ public final class LogDirectories implements LogRegistry {
 
         /** The same under other rules. */
         public Settings withRules(SafetyRules kept) {
-            return new Settings(paths, defaults, recordingPeriod, maxIdleFiles, maxMappings, kept);
+            return new Settings(paths, defaults, recordingPeriod, maxIdleFiles, maxMappings, kept, heapBytes);
+        }
+
+        /** The same for another heap. */
+        public Settings withHeap(long bytes) {
+            return new Settings(paths, defaults, recordingPeriod, maxIdleFiles, maxMappings, rules, bytes);
         }
 
         /** Everything but the directories as operators expect it. */
@@ -180,6 +199,7 @@ public final class LogDirectories implements LogRegistry {
         this.directories = takeAll(io, settings.paths());
         this.descriptors = new ResourceCache(settings.maxIdleFiles());
         this.mappings = new ResourceCache(settings.maxMappings());
+        this.limits = LogLimits.forHeap(settings.heapBytes());
         this.recording = scheduler.scheduleEvery(settings.recordingPeriod(), this::recordAll);
     }
 
@@ -191,6 +211,11 @@ public final class LogDirectories implements LogRegistry {
     @Override
     public List<Log> logs() {
         return List.copyOf(logs.values());
+    }
+
+    /** What these logs share, and how much of it is used. */
+    public LogLimits limits() {
+        return limits;
     }
 
     /** All loaded logs as the cleaner sees them, ordered by partition. */
@@ -376,6 +401,7 @@ public final class LogDirectories implements LogRegistry {
                 flushers.of(directory.path()),
                 directory.unlinking(),
                 waitingEpochWrites,
+                limits,
                 settings.rules());
     }
 

@@ -111,7 +111,7 @@ final class LogLoader {
         }
         context.recoveryPoints().afterLoad(context.partition(), view.end().offset());
         snapshots.deleteAbove(view.end().offset());
-        ProducerStates producers = new ProducerStates();
+        ProducerStates producers = new ProducerStates(context.limits().producers());
         new ProducerRebuild(snapshots).run(view, producers);
         return new SegmentedLog(context, view, producers, view.epochs(), snapshots, gaps);
     }

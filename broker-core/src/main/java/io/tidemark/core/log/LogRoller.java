@@ -31,8 +31,7 @@ final class LogRoller {
     Segments roll(Segments segments, long base, LogEnd end) throws IOException {
         Segment active = segments.active();
         if (active.sizeBytes() == 0 && active.base() == base) {
-            if (snapshots.writeUnlessThere(
-                    new ProducerSnapshot(end.offset(), end.lastEpoch(), 0, state.producers.all()))) {
+            if (snapshots.writeUnlessThere(state.producers.snapshot(end, 0))) {
                 forcer.onRolled();
             }
             return segments;
@@ -41,8 +40,7 @@ final class LogRoller {
         Segment next = Segment.create(state.space, base, end.position());
         Segment preceding = active.sizeBytes() > 0 ? active : segments.before(active.base());
         int precedingBytes = preceding == null ? 0 : preceding.sizeBytes();
-        snapshots.write(
-                base, new ProducerSnapshot(end.offset(), end.lastEpoch(), precedingBytes, state.producers.all()));
+        snapshots.write(base, state.producers.snapshot(end, precedingBytes));
         if (active.sizeBytes() == 0) {
             deletion.discard(List.of(active));
         } else {

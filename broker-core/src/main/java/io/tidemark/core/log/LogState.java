@@ -29,6 +29,7 @@ final class LogState {
     final SegmentSpace space;
     final Scheduler scheduler;
     final ProducerStates producers;
+    final SegmentLimits limits;
     final GapBound gaps;
     final LogHealth health;
     final EndWitness witness;
@@ -54,6 +55,8 @@ final class LogState {
         this.config = context.config();
         this.producers = producers;
         this.view = view;
+        this.limits = new SegmentLimits(context.limits());
+        limits.update(view.segments());
         this.committedBound = view.startOffset();
         this.firstFreshOffset = view.end().offset();
         for (Segment segment : view.segments().all()) {
@@ -103,6 +106,7 @@ final class LogState {
     void publish(LogView next) {
         requireLocked();
         view = next;
+        limits.update(next.segments());
     }
 
     /** As {@link #publish}, of a view with another end: nobody sees an end that the next process would not miss. */
@@ -161,6 +165,8 @@ final class LogState {
         requireLocked();
         closed = true;
         gaps.close();
+        producers.clear();
+        limits.release();
     }
 
     /** Neither fenced nor closed. */

@@ -49,7 +49,7 @@ final class ProducerRebuild {
         for (long name : snapshots.offsets().descendingSet()) {
             Optional<ProducerSnapshot> snapshot = snapshots.read(name);
             if (snapshot.isPresent() && belongsTo(view, snapshot.get())) {
-                snapshot.get().producers().forEach(producers::put);
+                producers.restore(snapshot.get());
                 return snapshot.get().endOffset();
             }
         }

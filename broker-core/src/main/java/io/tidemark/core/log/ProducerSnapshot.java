@@ -18,21 +18,32 @@ import java.util.zip.CRC32C;
  * 18 count      int32  producers, silent longest first, each:
  *                      producerId int64, epoch int16, hadMore int8, batches int8, then per batch, oldest first:
  *                      firstSequence int32, lastSequence int32, firstOffset int64, lastOffset int64
+ *    evicted           up to the CRC, ranges of evicted producer ids: first int64, last int64. Older brokers ignore them
  *    crc        int32  CRC-32C of everything before
  * </pre>
  *
  * <p>{@code lastEpoch} ties it to a history: the same offset and epoch in another place of the log's life is the same
  * content, any other combination is a snapshot of batches that were truncated since.
  */
-record ProducerSnapshot(long endOffset, int lastEpoch, int precedingBytes, Collection<ProducerState> producers) {
+record ProducerSnapshot(
+        long endOffset,
+        int lastEpoch,
+        int precedingBytes,
+        Collection<ProducerState> producers,
+        EvictedProducers evicted) {
     private static final short VERSION = 1;
     private static final int HEADER_BYTES = 22;
     private static final int PRODUCER_BYTES = 12;
     private static final int BATCH_BYTES = 24;
     private static final int CRC_BYTES = 4;
 
+    /** Of a log that has evicted no producer. */
+    ProducerSnapshot(long endOffset, int lastEpoch, int precedingBytes, Collection<ProducerState> producers) {
+        this(endOffset, lastEpoch, precedingBytes, producers, new EvictedProducers());
+    }
+
     byte[] encode() {
-        int sizeBytes = HEADER_BYTES + CRC_BYTES;
+        int sizeBytes = HEADER_BYTES + evicted.sizeBytes() + CRC_BYTES;
         for (ProducerState producer : producers) {
             sizeBytes += PRODUCER_BYTES + producer.window().size() * BATCH_BYTES;
         }
@@ -48,6 +59,7 @@ record ProducerSnapshot(long endOffset, int lastEpoch, int precedingBytes, Colle
                 bytes.putLong(batch.firstOffset()).putLong(batch.lastOffset());
             }
         }
+        evicted.writeTo(bytes);
         bytes.putInt(crcOf(bytes.array(), bytes.position()));
         return bytes.array();
     }
@@ -67,7 +79,8 @@ record ProducerSnapshot(long endOffset, int lastEpoch, int precedingBytes, Colle
         for (int i = 0; i < count; i++) {
             producers.add(decodeProducer(bytes));
         }
-        return Optional.of(new ProducerSnapshot(endOffset, lastEpoch, precedingBytes, producers));
+        EvictedProducers evicted = EvictedProducers.readFrom(bytes.limit(crcAt));
+        return Optional.of(new ProducerSnapshot(endOffset, lastEpoch, precedingBytes, producers, evicted));
     }
 
     private static ProducerState decodeProducer(ByteBuffer bytes) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * (DESIGN section 5). Guarded by the log's lock.
  *
  * <p>It is a function of the batches in the log, so that leader and followers agree, and a new leader recognises what was
- * written through the old one. Bounded: beyond {@value #MAX_PRODUCERS} producers the one that was silent longest is
- * forgotten.
+ * written through the old one. Bounded: at {@value #MAX_PRODUCERS} producers, or at the broker's {@link SharedLimit}, a new one evicts the one
+ * that was silent longest. An evicted producer is UNKNOWN_PRODUCER_ID even at sequence 0, because that batch may be a retry.
  *
  * <p>A producer's batch is taken if
  *
@@ -49,6 +49,8 @@ final class ProducerStates {
     static final int MAX_PRODUCERS = 10_000;
 
     private final LinkedHashMap<Long, ProducerState> byId = new LinkedHashMap<>();
+    private final EvictedProducers evicted = new EvictedProducers();
+    private final SharedLimit.Share share;
 
     /** What to do with batches. */
     sealed interface Verdict {
@@ -66,6 +68,15 @@ final class ProducerStates {
 
     /** Epoch and last sequence of a producer, counting batches of the same append. */
     private record Tail(short epoch, int lastSequence) {}
+
+    /** Of a log that shares its limit with no other. */
+    ProducerStates() {
+        this(LogLimits.forHeap(LogLimits.DEFAULT_HEAP_BYTES).producers());
+    }
+
+    ProducerStates(SharedLimit limit) {
+        this.share = limit.newShare();
+    }
 
     int size() {
         return byId.size();
@@ -110,6 +121,12 @@ final class ProducerStates {
             return checkAgainst(batch, staged);
         }
         ProducerState known = byId.get(batch.producerId());
+        if (known == null && evicted.contains(batch.producerId())) {
+            return new Verdict.Refused(
+                    ErrorCode.UNKNOWN_PRODUCER_ID,
+                    "producer " + batch.producerId()
+                            + " was evicted at the broker's limit of producer states; take a new id");
+        }
         if (known == null) {
             return batch.baseSequence() == 0
                     ? Verdict.Take.ALL
@@ -147,19 +164,34 @@ final class ProducerStates {
         ProducerState state = byId.remove(batch.producerId());
         if (state == null) {
             state = new ProducerState(batch.producerId(), batch.producerEpoch());
+            put(state);
+        } else {
+            byId.put(state.producerId(), state);
         }
         state.add(batch);
-        put(state);
     }
 
-    /** Puts the state behind all others. */
+    /** Adds the state of a producer that has none, behind all others. */
     void put(ProducerState state) {
-        byId.put(state.producerId(), state);
-        if (byId.size() > MAX_PRODUCERS) {
+        if (!share.mayGrowFrom(byId.size())) {
             Iterator<Long> oldest = byId.keySet().iterator();
-            oldest.next();
+            evicted.add(oldest.next());
             oldest.remove();
+            share.hit();
         }
+        byId.put(state.producerId(), state);
+        share.set(byId.size());
+    }
+
+    /** Takes over a snapshot, after {@link #clear}. */
+    void restore(ProducerSnapshot snapshot) {
+        evicted.setTo(snapshot.evicted());
+        snapshot.producers().forEach(this::put);
+    }
+
+    /** A snapshot that is to be written before the states change again. */
+    ProducerSnapshot snapshot(LogEnd end, int precedingBytes) {
+        return new ProducerSnapshot(end.offset(), end.lastEpoch(), precedingBytes, byId.values(), evicted);
     }
 
     /**
@@ -179,6 +211,7 @@ final class ProducerStates {
             gone.add(state.producerId());
         }
         gone.forEach(byId::remove);
+        share.set(byId.size());
         return true;
     }
 
@@ -191,11 +224,18 @@ final class ProducerStates {
     int expire(long nowMs, Duration limit) {
         int before = byId.size();
         byId.values().removeIf(state -> state.hasBeenSilent(nowMs, limit.toMillis()));
+        share.set(byId.size());
+        if (before > 0 && byId.isEmpty()) {
+            // The evicted producers were silent for longer than any of these.
+            evicted.clear();
+        }
         return before - byId.size();
     }
 
     void clear() {
         byId.clear();
+        evicted.clear();
+        share.set(0);
     }
 
     /** Silent longest first. */

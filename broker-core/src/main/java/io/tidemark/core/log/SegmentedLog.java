@@ -331,7 +331,7 @@ final class SegmentedLog implements Log {
             LogView view = state.view();
             LogEnd end = view.end();
             Invariant.check(end.equals(forcedEnd()), "nothing is appended while the log is closed");
-            snapshots.writeUnlessThere(new ProducerSnapshot(end.offset(), end.lastEpoch(), 0, state.producers.all()));
+            snapshots.writeUnlessThere(state.producers.snapshot(end, 0));
             snapshots.prune(end.offset());
             view.segments().active().forceIndex();
             state.markClosed();

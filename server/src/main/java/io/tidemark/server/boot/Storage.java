@@ -208,7 +208,8 @@ final class Storage {
                     new LogDirectories.World(
                             files, foundation.logScheduler(), foundation.randomness(), flushers, creators(), bootId),
                     LogDirectories.Settings.of(
-                            paths, config.log(), config.storage().offsetCheckpointInterval()),
+                                    paths, config.log(), config.storage().offsetCheckpointInterval())
+                            .withHeap(Runtime.getRuntime().maxMemory()),
                     loading,
                     (partition, done, total) -> {
                         if (done % PROGRESS_EVERY == 0 || done == total) {
