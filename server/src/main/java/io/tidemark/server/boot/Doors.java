@@ -18,6 +18,7 @@ import io.tidemark.server.rpc.AclService;
 import io.tidemark.server.rpc.AdminRoute;
 import io.tidemark.server.rpc.AdminService;
 import io.tidemark.server.rpc.BrokerCommandService;
+import io.tidemark.server.rpc.ClientLimits;
 import io.tidemark.server.rpc.ControllerService;
 import io.tidemark.server.rpc.FetchService;
 import io.tidemark.server.rpc.FileComparisons;
@@ -54,6 +55,7 @@ final class Doors {
 
     private final PlainAccess plainAccess;
     private final PlainService plain;
+    private final ClientLimits limits;
     private final Health health;
     private final GrpcListeners listeners;
     private final HttpEndpoint http;
@@ -86,6 +88,8 @@ final class Doors {
                 new InFlightBytes(config.requests().clientBudgetBytes()),
                 meters(foundation),
                 foundation.storageFailures()::isTripped);
+        limits = new ClientLimits(
+                ClientLimits.Sizes.ofThisProcess(), clients.streams(), foundation.registry(), foundation.clock());
         timeSearches = timeSearches(foundation, inside);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = foundation.loops().open("describe-replicas");
@@ -134,7 +138,7 @@ final class Doors {
                                 inside.producerIds()::allocate,
                                 clients),
                         new FetchService(
-                                inside.topics().fetches(replicas.fetches()::fetch),
+                                inside.topics().fetches(limits.fetches(replicas.fetches()::fetch)),
                                 OffsetsPort.of(replicas.local()),
                                 timeSearches,
                                 config.requests().fetchMaxBytes(),
@@ -156,7 +160,8 @@ final class Doors {
                         new AclService(inside.acls(), inside.security()::policy, clients),
                         plain),
                 clients,
-                inside.security().clientGuard());
+                inside.security().clientGuard(),
+                Optional.of(limits));
     }
 
     private static GrpcListeners.Services forPeers(Inside inside) {
@@ -187,7 +192,7 @@ final class Doors {
     private PlainService plainService(Foundation foundation, StreamContext clients) {
         PlainService service = new PlainService(
                 plainAccess.publishes(),
-                plainAccess.subscriptions(),
+                limits.subscriptions(plainAccess.subscriptions()),
                 new StreamContext(clients.streams(), new InFlightBytes(PLAIN_BUDGET_BYTES), clients.meters()),
                 foundation.scheduler());
         service.meter(foundation.registry());

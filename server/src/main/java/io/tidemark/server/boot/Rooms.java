@@ -10,6 +10,7 @@ import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.controller.ControllerLoop;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
+import io.tidemark.core.config.BatchSizeLimit;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogScrubber;
@@ -24,6 +25,7 @@ import io.tidemark.server.http.PageSource;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.TopicSettings;
+import io.tidemark.server.metrics.LimitMeters;
 import io.tidemark.server.peer.GrpcBrokerCommands;
 import io.tidemark.server.peer.GrpcControllerChannel;
 import io.tidemark.server.peer.GrpcLeaderChannels;
@@ -136,6 +138,9 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         directories.claim(clusterId);
         foundation.storageHalt().guard(directories.epochFiles());
         logs = directories.load();
+        LimitMeters.register(foundation.registry(), logs.limits());
+        BatchSizeLimit.refusal("message.max.bytes", config.log().messages().maxBytes())
+                .ifPresent(why -> LOG.warn("{}; larger batches are refused", why));
     }
 
     /** Halts with the status of a storage failure if what was acknowledged cannot be made durable. */

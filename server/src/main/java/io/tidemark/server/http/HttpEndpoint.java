@@ -35,12 +35,20 @@ public final class HttpEndpoint implements AutoCloseable {
 
     private static final String ANSWER_SECONDS = "30";
 
+    /** Each takes a descriptor, which the logs need. Those beyond are closed at once. */
+    private static final String MAX_CONNECTIONS = "64";
+
+    /** Connections that are kept alive between requests leave room for new ones. */
+    private static final String MAX_IDLE_CONNECTIONS = "16";
+
     static {
         // The JDK's server reads its limits from the environment alone, when it is first used; it has none by itself,
         // and
         // two requests that are half sent would hold all threads for ever.
         limit("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
         limit("sun.net.httpserver.maxRspTime", ANSWER_SECONDS);
+        limit("jdk.httpserver.maxConnections", MAX_CONNECTIONS);
+        limit("sun.net.httpserver.maxIdleConnections", MAX_IDLE_CONNECTIONS);
     }
 
     private final HttpServer server;
@@ -71,9 +79,9 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     /** An operator's own word counts. */
-    private static void limit(String property, String seconds) {
+    private static void limit(String property, String value) {
         if (System.getProperty(property) == null) {
-            System.setProperty(property, seconds);
+            System.setProperty(property, value);
         }
     }
 

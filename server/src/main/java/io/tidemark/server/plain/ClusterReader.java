@@ -113,6 +113,11 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
         }
 
         @Override
+        public long heldBytes() {
+            return stream.heldBytes();
+        }
+
+        @Override
         public void close() {
             stream.close();
         }

@@ -137,6 +137,7 @@ final class AnswerStream<T extends MessageLite> implements OpenStream {
     private void enqueue(T message) {
         if (!ended) {
             queuedBytes.addAndGet(message.getSerializedSize());
+            context.streams().unsentBytes().addAndGet(message.getSerializedSize());
             outbound.add(message);
             drain();
         }
@@ -166,10 +167,18 @@ final class AnswerStream<T extends MessageLite> implements OpenStream {
             } else if (context.storageFailed().getAsBoolean()) {
                 failure.compareAndSet(null, storageFailed());
             } else {
-                writeOne(outbound.remove());
+                writeOne(dequeue());
             }
         }
-        outbound.clear();
+        while (!outbound.isEmpty()) {
+            dequeue();
+        }
+    }
+
+    private T dequeue() {
+        T message = outbound.remove();
+        context.streams().unsentBytes().addAndGet(-message.getSerializedSize());
+        return message;
     }
 
     private Ending storageFailed() {

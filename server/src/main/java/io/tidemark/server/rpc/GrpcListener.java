@@ -37,6 +37,7 @@ final class GrpcListener {
      * @param threads that move bytes and run handlers
      * @param maxMessageBytes of one received message
      * @param guard empty for plaintext
+     * @param limits of what callers use; empty for peers
      */
     record Spec(
             String name,
@@ -44,7 +45,8 @@ final class GrpcListener {
             int threads,
             int maxMessageBytes,
             int windowBytes,
-            Optional<ListenerGuard> guard) {}
+            Optional<ListenerGuard> guard,
+            Optional<ClientLimits> limits) {}
 
     private GrpcListener(Spec spec, List<BindableService> services) {
         this.spec = spec;
@@ -114,7 +116,6 @@ final class GrpcListener {
                         spec.address().host(), spec.address().port()))
                 .bossEventLoopGroup(boss.group())
                 .workerEventLoopGroup(workers.group())
-                .channelType(NettyLoops.listening())
                 .directExecutor()
                 .flowControlWindow(spec.windowBytes())
                 .maxInboundMessageSize(spec.maxMessageBytes())
@@ -124,15 +125,23 @@ final class GrpcListener {
                 .keepAliveTime(ListenerSettings.KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(ListenerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .addTransportFilter(connections);
+        spec.limits()
+                .ifPresentOrElse(limits -> limits.limit(builder), () -> builder.channelType(NettyLoops.listening()));
         spec.guard().ifPresentOrElse(guard -> guard.secure(builder), () -> builder.intercept(Authentication.NONE));
         for (BindableService service : services) {
             ServerServiceDefinition bound = service.bindService();
-            builder.addService(UnreadableMessages.refusedBy(
-                    spec.guard().map(guard -> guard.restrict(bound)).orElse(bound)));
+            builder.addService(
+                    limited(spec.guard().map(guard -> guard.restrict(bound)).orElse(bound)));
         }
-        return builder.addService(ProtoReflectionServiceV1.newInstance())
-                .addService(olderReflection())
+        return builder.addService(limited(ProtoReflectionServiceV1.newInstance().bindService()))
+                .addService(limited(olderReflection().bindService()))
                 .build();
+    }
+
+    private ServerServiceDefinition limited(ServerServiceDefinition service) {
+        return spec.limits()
+                .map(limits -> limits.limit(service))
+                .orElseGet(() -> UnreadableMessages.refusedBy(service));
     }
 
     /** Tools of some age, Debian's among them, know reflection under its first name only. */

@@ -25,8 +25,18 @@ public final class GrpcListeners {
      *
      * @param context that the services were given
      * @param guard empty for plaintext
+     * @param limits of what callers use; empty for peers
      */
-    public record Services(List<BindableService> services, StreamContext context, Optional<ListenerGuard> guard) {
+    public record Services(
+            List<BindableService> services,
+            StreamContext context,
+            Optional<ListenerGuard> guard,
+            Optional<ClientLimits> limits) {
+        /** Without limits. */
+        public Services(List<BindableService> services, StreamContext context, Optional<ListenerGuard> guard) {
+            this(services, context, guard, Optional.empty());
+        }
+
         /** In plaintext. */
         public Services(List<BindableService> services, StreamContext context) {
             this(services, context, Optional.empty());
@@ -54,7 +64,8 @@ public final class GrpcListeners {
                         settings.peerThreads(),
                         settings.limits().peerMaxBytes(),
                         settings.flowControlWindowBytes(),
-                        peers.guard()),
+                        peers.guard(),
+                        peers.limits()),
                 withHealth(peers, health));
         GrpcListener clientListener;
         try {
@@ -65,7 +76,8 @@ public final class GrpcListeners {
                             settings.clientThreads(),
                             settings.limits().clientMaxBytes(),
                             settings.flowControlWindowBytes(),
-                            clients.guard()),
+                            clients.guard(),
+                            clients.limits()),
                     withHealth(clients, health));
         } catch (IOException e) {
             peerListener.stop(peers.context().streams(), Duration.ZERO);

@@ -13,6 +13,7 @@ import io.tidemark.wire.v1.MetadataRequest;
 import io.tidemark.wire.v1.MetadataResponse;
 import io.tidemark.wire.v1.PartitionMetadata;
 import io.tidemark.wire.v1.TopicMetadata;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /** What clients are told of the cluster. */
@@ -31,7 +32,8 @@ final class MetadataMapper {
                     .forEach(topic -> response.addTopics(toWire(topic)));
             return response;
         }
-        for (String name : request.getTopicsList()) {
+        // Each once: a large topic that is named many times would fill the heap.
+        for (String name : new LinkedHashSet<>(request.getTopicsList())) {
             TopicState topic = view.topics().get(name);
             if (caller.refusal(Access.Operation.DESCRIBE, name).isPresent()) {
                 response.addTopics(TopicMetadata.newBuilder()

@@ -32,6 +32,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
     static final int MAX_OPEN_RECORDS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(PublishStream.class);
+    private static final int OBJECT_BYTES = 100;
     private static final Duration ROOM_PAUSE = Duration.ofMillis(10);
     private static final Cancellable UNDER_WAY = () -> {};
 
@@ -105,7 +106,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
         long number;
         Open record;
         try {
-            record = new Open(PlainMapper.publication(wire, acks(wire)), wire.getSerializedSize());
+            record = new Open(PlainMapper.publication(wire, acks(wire)), heapBytes(wire));
         } catch (MalformedRequestException e) {
             fail(Plain.Failure.write(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), wire.getTopic()));
             return;
@@ -120,6 +121,11 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
         }
         context.budget().charge(record.sizeBytes);
         publish(number, record);
+    }
+
+    /** The objects of a small record take more than its bytes. */
+    private static long heapBytes(PublishRequest wire) {
+        return wire.getSerializedSize() + OBJECT_BYTES * (1L + wire.getHeadersCount());
     }
 
     /** The first message's counts for all. */

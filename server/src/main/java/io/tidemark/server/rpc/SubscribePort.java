@@ -20,6 +20,11 @@ public interface SubscribePort {
         /** Allows one delivery of at most {@code bytes}; replaces a demand that is not used up. Nothing is fetched without. */
         void demand(long bytes);
 
+        /** Bytes of batches that were fetched and are not all delivered. */
+        default long heldBytes() {
+            return 0;
+        }
+
         /** Releases everything; nothing is called any more. Idempotent. */
         void close();
     }

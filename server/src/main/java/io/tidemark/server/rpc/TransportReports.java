@@ -2,12 +2,14 @@ package io.tidemark.server.rpc;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /**
  * What gRPC's transport reports by itself, through the JDK's logging: a message over the limit, with a stack. That is the
- * caller's fault and the caller is told, with RESOURCE_EXHAUSTED (KNOWN_BUGS 41); here it gets one line.
+ * caller's fault and the caller is told, with RESOURCE_EXHAUSTED (KNOWN_BUGS 41); here it gets one line. Any client can cause
+ * such reports, so at most one a second is logged.
  */
 final class TransportReports {
     private static final org.slf4j.Logger LOG = org.slf4j.LoggerFactory.getLogger(TransportReports.class);
@@ -15,11 +17,23 @@ final class TransportReports {
     /** Held on to: the JDK forgets a logger, and what was set in it, when nobody else does. */
     private static final Logger TRANSPORT = Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerStream");
 
+    private static final Logger STREAMS = Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+    private static final Logger CONNECTIONS =
+            Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");
+    private static final AtomicLong LAST_SECOND = new AtomicLong();
+
     private TransportReports() {}
 
     /** Lets through what somebody should look at. Idempotent. */
     static void keepToNews() {
-        TRANSPORT.setFilter(TransportReports::isNews);
+        TRANSPORT.setFilter(report -> isFirstOfItsSecond(report) && isNews(report));
+        STREAMS.setFilter(TransportReports::isFirstOfItsSecond);
+        CONNECTIONS.setFilter(TransportReports::isFirstOfItsSecond);
+    }
+
+    private static boolean isFirstOfItsSecond(LogRecord report) {
+        long second = report.getInstant().getEpochSecond();
+        return LAST_SECOND.getAndSet(second) != second;
     }
 
     private static boolean isNews(LogRecord report) {

@@ -23,10 +23,10 @@ import java.io.InputStream;
 final class UnreadableMessages implements ServerInterceptor {
     UnreadableMessages() {}
 
-    /** The service, guarded. */
-    static ServerServiceDefinition refusedBy(ServerServiceDefinition service) {
-        return ServerInterceptors.intercept(
-                ServerInterceptors.useMarshalledMessages(service, new AsTheyCome()), new UnreadableMessages());
+    /** The service, guarded; {@code inner} see its messages as streams, and may throw a status to end the call. */
+    static ServerServiceDefinition refusedBy(ServerServiceDefinition service, ServerInterceptor... inner) {
+        ServerServiceDefinition streams = ServerInterceptors.useMarshalledMessages(service, new AsTheyCome());
+        return ServerInterceptors.intercept(ServerInterceptors.intercept(streams, inner), new UnreadableMessages());
     }
 
     /**
@@ -114,6 +114,7 @@ final class UnreadableMessages implements ServerInterceptor {
             String rpc = call.getMethodDescriptor().getBareMethodName();
             StatusRuntimeException told = found.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
                             || found.getStatus().getCode() == Status.Code.PERMISSION_DENIED
+                            || found.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
                     ? found
                     : Errors.failed(
                             String.valueOf(rpc),

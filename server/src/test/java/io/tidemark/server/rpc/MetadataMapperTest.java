@@ -96,6 +96,15 @@ final class MetadataMapperTest {
     }
 
     @Test
+    void shouldDescribeATopicOnceHoweverOftenItIsNamed() {
+        MetadataRequest request =
+                MetadataRequest.newBuilder().addTopics("a").addTopics("a").build();
+
+        assertThat(MetadataMapper.toWire(view(), request, Caller.ANONYMOUS).getTopicsCount())
+                .isEqualTo(1);
+    }
+
+    @Test
     void shouldSayOfEachNamedTopicWhetherItExists() {
         // when
         MetadataResponse response = answer(

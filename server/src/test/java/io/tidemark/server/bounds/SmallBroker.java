@@ -1,0 +1,103 @@
+package io.tidemark.server.bounds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.coordination.zookeeper.EmbeddedZooKeeper;
+import io.tidemark.coordination.zookeeper.EmbeddedZooKeeperConfig;
+import io.tidemark.server.boot.Main;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A broker in a process of its own, with little memory and few descriptors. It ends when it runs out of heap, as a real one does. */
+final class SmallBroker implements AutoCloseable {
+    static final int DESCRIPTORS = 512;
+
+    final int clientPort = freePort();
+    final int httpPort = freePort();
+
+    private final Thread.UncaughtExceptionHandler handlerBefore = Thread.getDefaultUncaughtExceptionHandler();
+    private final EmbeddedZooKeeper zooKeeper;
+    private final Process process;
+    private final Path output;
+
+    SmallBroker(Path directory) throws Exception {
+        zooKeeper = EmbeddedZooKeeper.start(EmbeddedZooKeeperConfig.onLoopback(directory.resolve("zk"), 0), () -> {});
+        output = directory.resolve("broker.out");
+        Path config = Files.write(
+                directory.resolve("server.properties"),
+                List.of(
+                        "broker.id=1",
+                        "log.dirs=" + directory.resolve("log"),
+                        "zookeeper.connect=127.0.0.1:" + zooKeeper.port(),
+                        "listeners=client://127.0.0.1:" + clientPort,
+                        "peer.listeners=peer://127.0.0.1:0",
+                        "http.listeners=http://127.0.0.1:" + httpPort,
+                        "log.cleaner.backoff.ms=100"));
+        String flags =
+                "-Xmx512m -XX:MaxDirectMemorySize=256m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:+ExitOnOutOfMemoryError";
+        ProcessBuilder builder = new ProcessBuilder(
+                "sh",
+                "-c",
+                "ulimit -n " + DESCRIPTORS + " && exec \"$0\" " + flags + " \"$@\"",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Main.class.getName(),
+                "--config",
+                config.toString());
+        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        process = builder.redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+    }
+
+    private static int freePort() {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Throws unless the page is served with status 200. */
+    String page(String path) throws IOException {
+        try (InputStream body = URI.create("http://127.0.0.1:" + httpPort + path)
+                .toURL()
+                .openConnection(Proxy.NO_PROXY)
+                .getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** The value of one of the series of a limit. */
+    long metric(String name, String resource) throws IOException {
+        String series = name + "{resource=\"" + resource + "\"} ";
+        return (long) page("/metrics")
+                .lines()
+                .filter(line -> line.startsWith(series))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    void assertUnharmed() throws IOException {
+        assertThat(Files.readAllLines(output).stream()
+                        .filter(line -> line.matches(".*(MemoryError|Too many open files|SEVERE| ERROR ).*")))
+                .isEmpty();
+        assertThat(process.isAlive()).isTrue();
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+        zooKeeper.close();
+        Thread.setDefaultUncaughtExceptionHandler(handlerBefore);
+    }
+}

@@ -1,0 +1,245 @@
+package io.tidemark.server.bounds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.model.Endpoint;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.server.rpc.ClientLimits;
+import io.tidemark.server.rpc.FetchPort;
+import io.tidemark.server.rpc.FetchService;
+import io.tidemark.server.rpc.GrpcListeners;
+import io.tidemark.server.rpc.Health;
+import io.tidemark.server.rpc.InFlightBytes;
+import io.tidemark.server.rpc.ListenerSettings;
+import io.tidemark.server.rpc.MessageLimits;
+import io.tidemark.server.rpc.OpenStreams;
+import io.tidemark.server.rpc.RequestMeters;
+import io.tidemark.server.rpc.StreamContext;
+import io.tidemark.wire.v1.FetchRequest;
+import io.tidemark.wire.v1.FetchResponse;
+import io.tidemark.wire.v1.FetchServiceGrpc;
+import io.tidemark.wire.v1.ListOffsetsPartition;
+import io.tidemark.wire.v1.ListOffsetsRequest;
+import io.tidemark.wire.v1.PlainServiceGrpc;
+import io.tidemark.wire.v1.PublishRequest;
+import io.tidemark.wire.v1.PublishStreamResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A listener with tiny limits and a clock that the test moves. Every fetch has a megabyte to return. */
+final class TinyLimitsIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Endpoint ANY_PORT = new Endpoint("127.0.0.1", 0);
+    private static final int CALLS = 8;
+
+    private final ManualClock clock = new ManualClock();
+    private final MeterRegistry registry = new SimpleMeterRegistry();
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final List<Runnable> waiting = new CopyOnWriteArrayList<>();
+    private GrpcListeners listeners;
+
+    @BeforeEach
+    void start() throws IOException {
+        StreamContext clients = context();
+        ClientLimits limits = new ClientLimits(
+                new ClientLimits.Sizes(10, CALLS, 1 << 20, 8 << 20, 64 << 10, 3 << 20, 1),
+                clients.streams(),
+                registry,
+                clock);
+        FetchPort megabytes = (request, answer) -> {
+            TopicPartition partition = request.entries().get(0).partition();
+            Runnable respond = () -> answer.accept(List.of(new ConsumerFetch.Result(
+                    partition, ErrorCode.NONE, "", 1, 0, ByteBuffer.allocate(1 << 20), null, -1, -1)));
+            if (request.maxWaitMs() > 0) {
+                waiting.add(respond);
+            } else {
+                respond.run();
+            }
+            return () -> {};
+        };
+        FetchService fetches = new FetchService(
+                limits.fetches(megabytes),
+                (partition, which, epoch) -> new OffsetLookup.Found(12, 3),
+                (questions, isWanted, answer) -> {},
+                4 << 20,
+                clients);
+        listeners = GrpcListeners.start(
+                ListenerSettings.of(ANY_PORT, ANY_PORT, MessageLimits.fitting(1, 1)),
+                new GrpcListeners.Services(
+                        List.of(fetches, new SlowPublishes()), clients, Optional.empty(), Optional.of(limits)),
+                new GrpcListeners.Services(List.of(), context()),
+                new Health(),
+                registry);
+    }
+
+    /** Asks for records until it gets one for the topic "full". */
+    private static final class SlowPublishes extends PlainServiceGrpc.PlainServiceImplBase {
+        @Override
+        public StreamObserver<PublishRequest> publishStream(StreamObserver<PublishStreamResponse> response) {
+            ServerCallStreamObserver<PublishStreamResponse> call =
+                    (ServerCallStreamObserver<PublishStreamResponse>) response;
+            call.disableAutoRequest();
+            call.request(1);
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(PublishRequest record) {
+                    if (!record.getTopic().equals("full")) {
+                        call.request(1);
+                    }
+                }
+
+                @Override
+                public void onError(Throwable cause) {}
+
+                @Override
+                public void onCompleted() {}
+            };
+        }
+    }
+
+    private StreamContext context() {
+        return new StreamContext(new OpenStreams(), InFlightBytes.unlimited(), new RequestMeters(registry, clock));
+    }
+
+    @AfterEach
+    void shouldHoldNothingWhenTheClientsHaveGone() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        try {
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(registry.get("tidemark.limit.used").gauges())
+                                    .allMatch(gauge -> gauge.value() == 0));
+        } finally {
+            listeners.stopClients(Duration.ZERO);
+            listeners.stopPeers(Duration.ZERO);
+        }
+    }
+
+    private ManagedChannel connect() {
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", listeners.clientPort())
+                .usePlaintext()
+                .proxyDetector(address -> null)
+                .flowControlWindow(64 << 10)
+                .build();
+        channels.add(channel);
+        return channel;
+    }
+
+    private double used(String resource) {
+        return registry.get("tidemark.limit.used")
+                .tag("resource", resource)
+                .gauge()
+                .value();
+    }
+
+    private static Call<?, ?> ended(Call<?, ?> call) {
+        await().atMost(PATIENCE).until(() -> !call.ending().isEmpty());
+        return call;
+    }
+
+    private static Call<?, ?> listOffsets(ManagedChannel channel, int topicLength) {
+        return ended(new Call<>(channel, FetchServiceGrpc.getListOffsetsMethod())
+                .read()
+                .send(ListOffsetsRequest.newBuilder()
+                        .addPartitions(ListOffsetsPartition.newBuilder().setTopic("t".repeat(topicLength)))
+                        .build()));
+    }
+
+    private static String fetch(ManagedChannel channel) throws Exception {
+        try (Victim victim = new Victim(channel)) {
+            return victim.fetch(Requests.fetch("t", 1, 0).toBuilder()).get();
+        }
+    }
+
+    @Test
+    void shouldRefuseCallsBeyondTheLimitUntilOneEnds() {
+        ManagedChannel channel = connect();
+        List<Call<FetchRequest, FetchResponse>> open = Stream.generate(
+                        () -> new Call<>(channel, FetchServiceGrpc.getFetchMethod()))
+                .limit(CALLS)
+                .toList();
+        await().atMost(PATIENCE).until(() -> used("calls") == CALLS);
+
+        assertThat(listOffsets(channel, 1).wasRefusedAt("calls")).isTrue();
+        open.get(0).cancel();
+        assertThat(listOffsets(channel, 1).ending()).startsWith("OK");
+    }
+
+    @Test
+    void shouldRefuseLargeUnaryRequestsAndAlwaysAdmitSmallOnes() {
+        ManagedChannel channel = connect();
+        new Call<>(channel, FetchServiceGrpc.getFetchMethod()).send(Requests.fetch("t".repeat(63_500), 1, 1));
+        await().atMost(PATIENCE).until(() -> waiting.size() == 1);
+
+        assertThat(listOffsets(channel, 10_000).wasRefusedAt("request_bytes")).isTrue();
+        assertThat(listOffsets(channel, 2 << 20).ending()).contains("exceeds maximum size 1048576");
+        assertThat(listOffsets(channel, 1).ending()).startsWith("OK");
+    }
+
+    @Test
+    void shouldCountTheRecordThatAPublishStreamKeepsWhileItHasNoRoom() {
+        ManagedChannel channel = connect();
+        PublishRequest taken = PublishRequest.newBuilder()
+                .setValue(ByteString.copyFrom(new byte[40_000]))
+                .build();
+        PublishRequest kept = taken.toBuilder().setTopic("full").build();
+
+        Call<?, ?> first = new Call<>(channel, PlainServiceGrpc.getPublishStreamMethod())
+                .read()
+                .send(taken)
+                .send(taken)
+                .send(kept);
+        double keptBytes = 1_024 + kept.getSerializedSize();
+        await().atMost(PATIENCE).until(() -> used("request_bytes") == keptBytes);
+        Call<?, ?> second = new Call<>(channel, PlainServiceGrpc.getPublishStreamMethod())
+                .read()
+                .send(kept);
+
+        assertThat(ended(second).wasRefusedAt("request_bytes")).isTrue();
+        assertThat(first.ending()).isEmpty();
+    }
+
+    @Test
+    void shouldCountQueuedResponsesAndCloseAStalledConnectionForTheOthers() throws Exception {
+        // given: ten long polls of a client that does not read end together
+        Call<FetchRequest, FetchResponse> stalled = new Call<>(connect(), FetchServiceGrpc.getFetchMethod());
+        Collections.nCopies(10, Requests.fetch("t", 1, 1)).forEach(stalled::send);
+        await().atMost(PATIENCE).until(() -> waiting.size() == 10);
+        waiting.forEach(Runnable::run);
+        ManagedChannel other = connect();
+
+        // then
+        assertThat(used("response_bytes")).isBetween(3.0 * (1 << 20), 4.0 * (1 << 20));
+        assertThat(fetch(other)).isEqualTo("THROTTLED");
+        assertThat(listOffsets(other, 40_000).wasRefusedAt("response_bytes")).isTrue();
+
+        // when
+        clock.advance(Duration.ofSeconds(10));
+
+        // then
+        await().atMost(PATIENCE).until(() -> fetch(other).equals("NONE"));
+        assertThat(ended(stalled.read()).ending()).startsWith("UNAVAILABLE");
+    }
+}
