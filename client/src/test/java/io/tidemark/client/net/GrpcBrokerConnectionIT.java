@@ -65,7 +65,7 @@ final class GrpcBrokerConnectionIT {
         }
     }
 
-    /** Answers each fetch with more than the client takes. */
+    /** Answers each fetch with more than the client takes, or with as much as it asks for if that is more. */
     private static final class Fetches extends FetchServiceGrpc.FetchServiceImplBase {
         @Override
         public StreamObserver<FetchRequest> fetch(StreamObserver<FetchResponse> answers) {
@@ -75,7 +75,8 @@ final class GrpcBrokerConnectionIT {
                     answers.onNext(FetchResponse.newBuilder()
                             .setCorrelationId(request.getCorrelationId())
                             .addResults(FetchPartitionResult.newBuilder()
-                                    .setBatches(ByteString.copyFrom(new byte[CLIENT_LIMIT_BYTES + 1])))
+                                    .setBatches(ByteString.copyFrom(
+                                            new byte[Math.max(CLIENT_LIMIT_BYTES + 1, request.getMaxBytes())])))
                             .build());
                 }
             };
@@ -190,6 +191,20 @@ final class GrpcBrokerConnectionIT {
         // then
         assertThat(failure(fetched).error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
         lane.close();
+    }
+
+    /** Brokers no longer accept such a batch, but may have stored one. */
+    @Test
+    void shouldReadABatchOfSeventyMegabytesByDefault() throws Exception {
+        try (GrpcTransport usual = new GrpcTransport(GrpcTransport.Settings.DEFAULT)) {
+            BrokerConnection reader = usual.connect(new Endpoint("127.0.0.1", server.getPort()));
+
+            CompletableFuture<Reply<List<Wire.FetchResult>>> fetched =
+                    call(answer -> reader.openFetches().fetch(new Wire.FetchCall(0, 1, 70_000_000, List.of()), answer));
+
+            assertThat(fetched.get(20, TimeUnit.SECONDS)).isInstanceOf(Reply.Value.class);
+            reader.close();
+        }
     }
 
     private static CompletableFuture<Reply<String>> create(BrokerConnection at) {
