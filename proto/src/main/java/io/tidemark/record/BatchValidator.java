@@ -40,8 +40,13 @@ public final class BatchValidator {
      *     ErrorCode#INVALID_TIMESTAMP}
      */
     public static BatchValidation validateProduced(ByteBuffer batches, ProducedLimits limits) {
+        return validateProduced(batches, limits, new DecompressionWork());
+    }
+
+    /** @param work counts what is decompressed; batches beyond its limit are {@link ErrorCode#MESSAGE_TOO_LARGE} */
+    public static BatchValidation validateProduced(ByteBuffer batches, ProducedLimits limits, DecompressionWork work) {
         return batches.hasRemaining()
-                ? validate(batches, batch -> producedFault(batch, limits))
+                ? validate(batches, batch -> producedFault(batch, limits, work))
                 : new BatchValidation(ErrorCode.INVALID_RECORD, "there is no batch", 0, 0, 0);
     }
 
@@ -96,7 +101,19 @@ public final class BatchValidator {
         return new Fault(ErrorCode.CORRUPT_MESSAGE, message == null ? "not a batch" : message);
     }
 
-    private static @Nullable Fault producedFault(RecordBatch batch, ProducedLimits limits) {
+    private static @Nullable Fault producedFault(RecordBatch batch, ProducedLimits limits, DecompressionWork work) {
+        if (batch.sizeBytes() > ProducedLimits.MAX_BATCH_BYTES) {
+            return new Fault(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the batch has " + batch.sizeBytes() + " bytes; the limit is " + ProducedLimits.MAX_BATCH_BYTES
+                            + ", whatever max.message.bytes is");
+        }
+        if (work.isAtLimit()) {
+            return new Fault(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "one partition's batches in a request decompress to more than " + DecompressionWork.MAX_BYTES
+                            + " bytes");
+        }
         if (batch.sizeBytes() > limits.maxBatchBytes()) {
             return new Fault(
                     ErrorCode.MESSAGE_TOO_LARGE,
@@ -112,12 +129,13 @@ public final class BatchValidator {
         if (problem == null) {
             problem = stampProblem(batch);
         }
-        return problem == null ? recordsFault(batch, limits) : Fault.invalidIf(problem);
+        return problem == null ? recordsFault(batch, limits, work) : Fault.invalidIf(problem);
     }
 
-    private static @Nullable Fault recordsFault(RecordBatch batch, ProducedLimits limits) {
+    private static @Nullable Fault recordsFault(RecordBatch batch, ProducedLimits limits, DecompressionWork work) {
         try (RecordCursor cursor = new RecordCursor(batch, limits.decode(), RecordInput.Window.REUSE)) {
-            String problem = recordsProblem(batch, cursor, limits.keys());
+            cursor.skipAll(work);
+            String problem = recordsProblem(batch, cursor, limits);
             if (problem != null) {
                 return Fault.invalidIf(problem);
             }
@@ -176,12 +194,13 @@ public final class BatchValidator {
                         + batch.baseSequence() + " must be all -1 or all at least 0";
     }
 
-    /** Walks the records; the time index and look-ups by time trust the header's largest timestamp, so it must be true. */
-    private static @Nullable String recordsProblem(RecordBatch batch, RecordCursor cursor, ProducedLimits.Keys keys) {
-        while (cursor.hasNext()) {
-            cursor.skipNext();
+    /** After the cursor has passed all records. The time index and look-ups by time trust the header's largest timestamp, so it must be true. */
+    private static @Nullable String recordsProblem(RecordBatch batch, RecordCursor cursor, ProducedLimits limits) {
+        int maxHeaders = limits.decode().maxRecords();
+        if (cursor.skippedHeaders() > maxHeaders) {
+            return "the records have " + cursor.skippedHeaders() + " headers; the limit is " + maxHeaders;
         }
-        if (keys == ProducedLimits.Keys.REQUIRED && cursor.firstWithoutKey() >= 0) {
+        if (limits.keys() == ProducedLimits.Keys.REQUIRED && cursor.firstWithoutKey() >= 0) {
             return "record " + cursor.firstWithoutKey() + " has no key, and the topic is compacted";
         }
         if (cursor.smallestTimestampMs() < RecordBatchBuilder.NO_TIMESTAMP) {

@@ -197,10 +197,7 @@ final class LogAppender {
 
     private boolean mustRoll(RollPolicy.Active active, RecordBatch batch, LogConfig config) {
         RollPolicy.Next next = new RollPolicy.Next(batch.lastOffset(), batch.sizeBytes(), batch.maxTimestampMs());
-        RollPolicy.Reason reason = RollPolicy.decide(active, next, config);
-        return reason == RollPolicy.Reason.TIME
-                ? brake.admitsRoll(active.age().limitMs())
-                : reason != RollPolicy.Reason.NONE;
+        return state.limits.mustRoll(active, next, config, brake);
     }
 
     private static LogEnd endOf(Segment active, long offset, int epoch) {

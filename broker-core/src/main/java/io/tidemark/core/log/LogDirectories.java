@@ -52,6 +52,7 @@ public final class LogDirectories implements LogRegistry {
     private final AtomicInteger waitingEpochWrites = new AtomicInteger();
     private final ResourceCache descriptors;
     private final ResourceCache mappings;
+    private final LogLimits limits;
     private final List<LogDirectory> directories;
     private final ConcurrentSkipListMap<TopicPartition, SegmentedLog> logs = new ConcurrentSkipListMap<>();
 
@@ -73,6 +74,7 @@ public final class LogDirectories implements LogRegistry {
      * @param rules that are kept: all of them in a broker
      * @param maxActiveFiles active segments whose file stays open; the others open theirs for each write
      * @param maxLogs no log is created beyond so many; those that exist are all loaded
+     * @param heapBytes of the broker, from which the {@link LogLimits} follow
      */
     public record Settings(
             List<Path> paths,
@@ -82,7 +84,8 @@ public final class LogDirectories implements LogRegistry {
             int maxMappings,
             SafetyRules rules,
             int maxActiveFiles,
-            int maxLogs) {
+            int maxLogs,
+            long heapBytes) {
         private static final Duration DEFAULT_RECORDING_PERIOD = Duration.ofSeconds(60);
         private static final int DEFAULT_MAX_IDLE_FILES = 1_000;
         private static final int DEFAULT_MAX_MAPPINGS = 4_000;
@@ -95,7 +98,7 @@ public final class LogDirectories implements LogRegistry {
             }
         }
 
-        /** With any number of logs. */
+        /** With any number of logs, and the default heap. */
         public Settings(
                 List<Path> paths,
                 LogConfig defaults,
@@ -111,7 +114,8 @@ public final class LogDirectories implements LogRegistry {
                     maxMappings,
                     rules,
                     Integer.MAX_VALUE,
-                    Integer.MAX_VALUE);
+                    Integer.MAX_VALUE,
+                    LogLimits.DEFAULT_HEAP_BYTES);
         }
 
         /** With every safety rule. */
@@ -123,7 +127,21 @@ public final class LogDirectories implements LogRegistry {
         /** The same under other rules. */
         public Settings withRules(SafetyRules kept) {
             return new Settings(
-                    paths, defaults, recordingPeriod, maxIdleFiles, maxMappings, kept, maxActiveFiles, maxLogs);
+                    paths,
+                    defaults,
+                    recordingPeriod,
+                    maxIdleFiles,
+                    maxMappings,
+                    kept,
+                    maxActiveFiles,
+                    maxLogs,
+                    heapBytes);
+        }
+
+        /** The same for another heap. */
+        public Settings withHeap(long bytes) {
+            return new Settings(
+                    paths, defaults, recordingPeriod, maxIdleFiles, maxMappings, rules, maxActiveFiles, maxLogs, bytes);
         }
 
         /** Everything but the directories as operators expect it. */
@@ -216,6 +234,7 @@ public final class LogDirectories implements LogRegistry {
         this.directories = takeAll(io, settings.paths());
         this.descriptors = new ResourceCache(settings.maxIdleFiles(), settings.maxActiveFiles());
         this.mappings = new ResourceCache(settings.maxMappings());
+        this.limits = LogLimits.forHeap(settings.heapBytes());
         this.recording = scheduler.scheduleEvery(settings.recordingPeriod(), this::recordAll);
     }
 
@@ -227,6 +246,11 @@ public final class LogDirectories implements LogRegistry {
     @Override
     public List<Log> logs() {
         return List.copyOf(logs.values());
+    }
+
+    /** What these logs share, and how much of it is used. */
+    public LogLimits limits() {
+        return limits;
     }
 
     /** All loaded logs as the cleaner sees them, ordered by partition. */
@@ -481,6 +505,7 @@ public final class LogDirectories implements LogRegistry {
                 flushers.of(directory.path()),
                 directory.unlinking(),
                 waitingEpochWrites,
+                limits,
                 settings.rules());
     }
 

@@ -25,8 +25,7 @@ public final class LogHousekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogHousekeeping.class);
 
     private final LogRegistry logs;
-    private final Clock clock;
-    private final LogClock logClock;
+    private final LogClock clock;
     private final HousekeepingMetrics metrics;
     private final Consumer<TopicPartition> startMoved;
     private final Cancellable task;
@@ -46,9 +45,19 @@ public final class LogHousekeeping implements AutoCloseable {
             Consumer<TopicPartition> startMoved,
             Scheduler scheduler,
             Duration interval) {
+        this(logs, new LogClock(clock), metrics, startMoved, scheduler, interval);
+    }
+
+    /** With the clock of a predecessor: a new one would believe a step of the wall clock that the old one ignored. */
+    public LogHousekeeping(
+            LogRegistry logs,
+            LogClock clock,
+            HousekeepingMetrics metrics,
+            Consumer<TopicPartition> startMoved,
+            Scheduler scheduler,
+            Duration interval) {
         this.logs = logs;
         this.clock = clock;
-        this.logClock = new LogClock(clock);
         this.metrics = metrics;
         this.startMoved = startMoved;
         this.task = scheduler.scheduleEvery(interval, this::tendAll);
@@ -73,7 +82,7 @@ public final class LogHousekeeping implements AutoCloseable {
     private void tend(Log log) {
         try {
             shorten(log);
-            metrics.expired(log.expireProducers(clock.monotonicNs() / 1_000_000));
+            metrics.expired(log.expireProducers(clock.now().monotonicMs()));
         } catch (KafkaStorageException | InvariantBrokenException e) {
             throw e;
         } catch (LogClosedException e) {
@@ -85,7 +94,7 @@ public final class LogHousekeeping implements AutoCloseable {
     }
 
     private void shorten(Log log) {
-        RetentionResult result = log.applyRetention(logClock.now());
+        RetentionResult result = log.applyRetention(clock.now());
         if (result.isNothing()) {
             return;
         }

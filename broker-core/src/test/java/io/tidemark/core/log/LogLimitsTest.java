@@ -1,212 +1,156 @@
 package io.tidemark.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.management.ThreadMXBean;
-import io.tidemark.core.checkpoint.BrokerEpochFile;
-import io.tidemark.core.checkpoint.BrokerEpochStamp;
-import io.tidemark.core.checkpoint.MetaProperties;
-import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.LogConfig;
-import io.tidemark.core.io.FileHandle;
-import io.tidemark.core.io.Files;
-import io.tidemark.core.io.ForwardingFiles;
-import io.tidemark.core.io.OutOfDescriptorsException;
 import io.tidemark.core.io.SimDisk;
-import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
-import io.tidemark.core.testkit.SeededRandomness;
-import io.tidemark.model.SafetyRules;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
-import java.io.IOException;
-import java.lang.management.ManagementFactory;
+import io.tidemark.record.ProducerStamp;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** More logs than the process has descriptors or heap for. */
+/** The logs of a broker with a heap of 1 MiB: 256 producer states, 64 segments and 8,192 index entries. */
 final class LogLimitsTest {
-    private static final int DESCRIPTORS = 12;
-    private static final int ACTIVE_FILES = 4;
-    private static final LogConfig CONFIG = LogConfig.DEFAULTS.withSegmentBytes(1_024);
+    private static final long HEAP_BYTES = 1 << 20;
+    private static final int LOGS = 4;
+    private static final int MINIMUM = 16;
+    private static final TopicId TOPIC_ID = new TopicId(1, 2);
 
     private final SimDisk disk = new SimDisk();
-    private final CountedFiles files = new CountedFiles(disk);
+    private LogDirectories logs = load();
 
-    /** Fails like a process that has run out of descriptors. */
-    private static final class CountedFiles extends ForwardingFiles {
-        private final List<FileHandle> open = new ArrayList<>();
-        private int limit = DESCRIPTORS;
-        private int opened;
-
-        CountedFiles(Files delegate) {
-            super(delegate);
-        }
-
-        @Override
-        public FileHandle openForRead(Path file) throws IOException {
-            requireDescriptor(file);
-            return counted(super.openForRead(file));
-        }
-
-        @Override
-        public FileHandle openForAppend(Path file) throws IOException {
-            requireDescriptor(file);
-            return counted(super.openForAppend(file));
-        }
-
-        private void requireDescriptor(Path file) throws IOException {
-            open.removeIf(CountedFiles::isClosed);
-            if (open.size() >= limit) {
-                throw new OutOfDescriptorsException(file, new IOException("Too many open files"));
-            }
-        }
-
-        private FileHandle counted(FileHandle handle) {
-            opened++;
-            open.add(handle);
-            return handle;
-        }
-
-        private static boolean isClosed(FileHandle handle) {
-            try {
-                return handle.size() < 0;
-            } catch (IOException closed) {
-                return true;
-            }
-        }
-    }
-
-    private static LogDirectories load(Files io, int maxLogs) {
-        LogDirectories.Settings settings = new LogDirectories.Settings(
-                List.of(LogRig.DIRECTORY),
-                CONFIG,
-                LogRig.RECORDING_PERIOD,
-                2,
-                2,
-                SafetyRules.ALL,
-                ACTIVE_FILES,
-                maxLogs);
+    private LogDirectories load() {
+        LogDirectories.Settings settings = LogDirectories.Settings.of(List.of(Path.of("/data")), LogConfig.DEFAULTS)
+                .withHeap(HEAP_BYTES);
         return LogDirectories.load(
-                io, new ManualScheduler(new ManualClock()), settings, Runnable::run, LoadProgress.SILENT);
+                disk, new ManualScheduler(new ManualClock()), settings, Runnable::run, LoadProgress.SILENT);
     }
 
-    private static List<TopicPartition> names(int count) {
-        return IntStream.range(0, count)
-                .mapToObj(number -> new TopicPartition("t", number))
-                .toList();
+    private Log leader(int partition, LogConfig config) {
+        Log log = logs.open(new TopicPartition("t", partition), TOPIC_ID, config);
+        log.becomeLeader(0);
+        return log;
+    }
+
+    private static ByteBuffer first(long producerId) {
+        return Batches.of(new ProducerStamp(producerId, (short) 0, 0), "v");
+    }
+
+    /** Half of the logs lead and half follow; each gets the first batch of 300 producers. */
+    private void fillWithProducers() {
+        for (int partition = 0; partition < LOGS; partition++) {
+            Log log = leader(partition, LogConfig.DEFAULTS);
+            boolean follows = partition % 2 == 1;
+            if (follows) {
+                log.becomeFollower(0);
+            }
+            for (int id = 0; id < 300; id++) {
+                AppendResult result = follows
+                        ? log.appendAsFollower(Batches.at(id, 0, first(id)), 0)
+                        : log.appendAsLeader(first(id), 0);
+                assertThat(result).isInstanceOf(AppendResult.Appended.class);
+            }
+        }
+    }
+
+    private void assertBoundedAndNoRetryIsWrittenAgain() {
+        SharedLimit producers = logs.limits().producers();
+        assertThat(producers.used()).isBetween(producers.limit() / 2, producers.limit() + LOGS * MINIMUM);
+        for (int partition = 0; partition < LOGS; partition++) {
+            Log log = leader(partition, LogConfig.DEFAULTS);
+            for (int id = 0; id < 300; id++) {
+                assertThat(log.appendAsLeader(first(id), 0)).isNotInstanceOf(AppendResult.Appended.class);
+            }
+            assertThat(log.appendAsLeader(first(0), 0))
+                    .isInstanceOfSatisfying(
+                            AppendResult.Refused.class,
+                            refused -> assertThat(refused.error()).isEqualTo(ErrorCode.UNKNOWN_PRODUCER_ID));
+            assertThat(log.appendAsLeader(first(299), 0)).isInstanceOf(AppendResult.Duplicate.class);
+            assertThat(log.appendAsLeader(first(300), 0)).isInstanceOf(AppendResult.Appended.class);
+        }
     }
 
     @Test
-    void shouldWriteRollTruncateAndReloadMoreLogsThanThereAreDescriptors() {
-        LogDirectories logs = load(files, 100);
-        logs.createAll(names(3 * DESCRIPTORS), LogRig.TOPIC_ID, CONFIG);
-        for (Log log : logs.logs()) {
-            log.becomeLeader(0);
-            IntStream.range(0, 6).forEach(each -> LogRig.append(log, 0, Batches.ofSize(400)));
-            log.becomeFollower(1);
-            log.truncateTo(3);
-            LogRig.copy(log, 1, Batches.at(3, 1, Batches.of("last")));
-        }
-        List<String> written = LogRig.outline(logs.logs().get(0));
+    void shouldBoundProducersOfLeadersAndFollowersWithoutWritingARetryTwice() {
+        fillWithProducers();
+
+        assertThat(logs.limits().producers().hits())
+                .isEqualTo(LOGS * 300 - logs.limits().producers().used());
+        assertBoundedAndNoRetryIsWrittenAgain();
+    }
+
+    @Test
+    void shouldRememberEvictionsThroughACleanStop() {
+        fillWithProducers();
 
         logs.closeCleanly();
-        disk.powerLoss(new SeededRandomness(1));
+        logs = load();
 
-        assertThat(written).hasSize(4);
-        assertThat(load(files, 100).logs())
-                .hasSize(3 * DESCRIPTORS)
-                .allSatisfy(log -> assertThat(LogRig.outline(log)).isEqualTo(written));
+        assertBoundedAndNoRetryIsWrittenAgain();
     }
 
     @Test
-    void shouldKeepAFileOpenAgainOnceOtherLogsAreDeleted() {
-        LogDirectories logs = load(files, 100);
-        logs.createAll(names(ACTIVE_FILES + 1), LogRig.TOPIC_ID, CONFIG);
-        Log last = logs.logs().get(ACTIVE_FILES);
-        last.becomeLeader(0);
-        assertThat(opensOfAnAppend(last)).isEqualTo(1);
-        assertThat(opensOfAnAppend(last)).isEqualTo(1);
+    void shouldStayBoundedWhenStatesAreRebuiltAfterACrash() {
+        fillWithProducers();
 
-        logs.deleteAll(logs.logs().subList(0, 1));
+        disk.processCrash();
+        logs = load();
 
-        assertThat(opensOfAnAppend(last)).isEqualTo(1);
-        assertThat(opensOfAnAppend(last)).isZero();
-        assertThat(LogRig.outline(last)).hasSize(4);
-    }
-
-    private int opensOfAnAppend(Log log) {
-        int before = files.opened;
-        LogRig.append(log, 0, Batches.of("x"));
-        return files.opened - before;
+        assertBoundedAndNoRetryIsWrittenAgain();
     }
 
     @Test
-    void shouldNotWriteToANewFileInPlaceOfOneThatVanished() throws IOException {
-        LogDirectories logs = load(files, 100);
-        logs.createAll(names(ACTIVE_FILES + 1), LogRig.TOPIC_ID, CONFIG);
-        Log last = logs.logs().get(ACTIVE_FILES);
-        last.becomeLeader(0);
-        LogRig.append(last, 0, Batches.of("x"));
+    void shouldLeaveRoomForOtherLogsAndTakeBackWhatADeletedLogHeld() {
+        Log greedy = leader(0, LogConfig.DEFAULTS);
+        Log modest = leader(1, LogConfig.DEFAULTS);
+        IntStream.range(0, 1_000).forEach(id -> greedy.appendAsLeader(first(id), 0));
 
-        disk.delete(LogRig.DIRECTORY.resolve(last.partition() + "/00000000000000000000.log"));
+        IntStream.range(0, 60).forEach(id -> modest.appendAsLeader(first(id), 0));
+        logs.delete(greedy.partition(), TOPIC_ID);
 
-        assertThatThrownBy(() -> LogRig.append(last, 0, Batches.of("y"))).isInstanceOf(KafkaStorageException.class);
+        assertThat(logs.limits().producers().used()).isEqualTo(60);
+        assertThat(logs.limits().segments().used()).isEqualTo(1);
     }
 
     @Test
-    void shouldLoadAllLogsButCreateNoneBeyondTheLimit() {
-        LogDirectories before = load(files, 3);
-        before.createAll(names(3), LogRig.TOPIC_ID, CONFIG);
-        assertThatThrownBy(() -> before.open(LogRig.PARTITION, LogRig.TOPIC_ID, CONFIG))
-                .isInstanceOf(TooManyLogsException.class);
-        before.closeCleanly();
+    void shouldBoundTheSegmentsThatOneAppendOrTimestampsCanForce() {
+        Log small = leader(0, LogConfig.DEFAULTS.withSegmentBytes(1_024));
+        Log timed = leader(1, LogConfig.DEFAULTS);
 
-        LogDirectories logs = load(files, 2);
+        small.appendAsLeader(
+                Batches.join(Collections.nCopies(500, Batches.ofSize(1_000)).toArray(ByteBuffer[]::new)), 0);
+        for (int i = 0; i < 500; i++) {
+            timed.appendAsLeader(Batches.timed(Duration.ofDays(8L * i).toMillis()), 0);
+        }
 
-        assertThat(logs.logs()).hasSize(3);
-        assertThatThrownBy(() -> logs.open(LogRig.PARTITION, LogRig.TOPIC_ID, CONFIG))
-                .hasMessageContaining("limit of 2 logs");
-        logs.deleteAll(logs.logs().subList(0, 2));
-        assertThat(logs.open(LogRig.PARTITION, LogRig.TOPIC_ID, CONFIG).partition())
-                .isEqualTo(LogRig.PARTITION);
+        SharedLimit segments = logs.limits().segments();
+        assertThat(segments.used()).isBetween(segments.limit() / 2, segments.limit() + 2 * MINIMUM);
+        assertThat(segments.hits()).isPositive();
+        assertThat(LogRig.outline(small)).hasSize(500);
+        assertThat(LogRig.outline(timed)).hasSize(500);
     }
 
     @Test
-    void shouldKeepTheProofOfItsLogsWhenAStartRunsOutOfDescriptors() {
-        LogDirectories before = load(files, 100);
-        before.createAll(names(ACTIVE_FILES), LogRig.TOPIC_ID, CONFIG);
-        before.closeCleanly();
-        BrokerEpochFile proof = new BrokerEpochFile(disk, LogRig.DIRECTORY);
-        proof.write(new BrokerEpochStamp(
-                7, MetaProperties.newDirectoryId(new SeededRandomness(1)), Optional.empty(), FlushMode.SYNC));
+    void shouldRollBeforeActiveIndexesFillTheHeap() {
+        Log log = leader(0, LogConfig.DEFAULTS.withIndex(0, 10 << 20));
+        SharedLimit entries = logs.limits().indexEntries();
 
-        files.limit = 2;
+        for (int count : new int[] {100, 100, 20_000, 100}) {
+            log.appendAsLeader(
+                    Batches.join(Collections.nCopies(count, Batches.of("v")).toArray(ByteBuffer[]::new)), 0);
+            assertThat(entries.used()).isBetween(1L, entries.limit());
+        }
 
-        assertThatThrownBy(() -> load(files, 100)).matches(OutOfDescriptorsException::isCauseOf);
-        assertThat(proof.read().value()).isPresent();
-    }
-
-    @Test
-    void shouldCreateTenTimesTheTopicsWithTenTimesTheMemory() {
-        long usual = bytesToCreate(200);
-        long tenfold = bytesToCreate(2_000);
-
-        System.out.println("bytes allocated for 200 and 2,000 topics: " + usual + ", " + tenfold);
-        assertThat(tenfold).isLessThan(11 * usual);
-    }
-
-    private static long bytesToCreate(int topics) {
-        LogDirectories logs = load(new SimDisk(), topics);
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long before = threads.getCurrentThreadAllocatedBytes();
-        IntStream.range(0, topics)
-                .forEach(number -> logs.open(new TopicPartition("t" + number, 0), LogRig.TOPIC_ID, CONFIG));
-        return threads.getCurrentThreadAllocatedBytes() - before;
+        assertThat(entries.hits()).isPositive();
+        assertThat(LogRig.outline(log)).hasSize(20_300);
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicCreationRequested;
+import io.tidemark.core.config.BatchSizeLimit;
 import io.tidemark.core.config.StoredSettings;
 import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;
@@ -170,7 +171,9 @@ final class TopicChange {
         SortedMap<String, String> checked = new TreeMap<>(configs);
         checked.entrySet().removeIf(each -> !StoredSettings.isTopicSetting(each.getKey(), each.getValue()));
         checked.putAll(request.set());
-        Optional<String> refusal = absent(topic, request.unset()).or(() -> TopicRules.refusal(checked));
+        Optional<String> refusal = absent(topic, request.unset())
+                .or(() -> TopicRules.refusal(checked))
+                .or(() -> BatchSizeLimit.refusal(request.set()));
         if (refusal.isPresent()) {
             draft.refuse(request.token(), ErrorCode.INVALID_CONFIG, refusal.get());
             return;
@@ -257,6 +260,7 @@ final class TopicChange {
         return Assignment.objection(wanted.assignment(), wanted.replicationFactor(), brokers)
                 .flatMap(reason -> refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, reason))
                 .or(() -> TopicRules.refusal(wanted.configs())
+                        .or(() -> BatchSizeLimit.refusal(wanted.configs()))
                         .flatMap(reason -> refused(ErrorCode.INVALID_CONFIG, reason)));
     }
 

@@ -28,7 +28,7 @@ final class TimestampRule {
                 messages.maxBytes(),
                 messages.latestTimestampMs(nowMs),
                 keys,
-                DecodeLimits.DEFAULT,
+                DecodeLimits.PRODUCED,
                 messages.earliestTimestampMs(nowMs));
     }
 

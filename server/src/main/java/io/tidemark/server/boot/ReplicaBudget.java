@@ -63,7 +63,8 @@ record ReplicaBudget(int maxReplicas, int maxLogs, int activeFiles, int idleFile
                 mappings,
                 settings.rules(),
                 activeFiles,
-                maxLogs);
+                maxLogs,
+                settings.heapBytes());
     }
 
     private static int within(long value, int least, int most) {

@@ -6,6 +6,7 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.log.LogHousekeeping;
 import io.tidemark.core.log.LogRegistry;
 import io.tidemark.core.log.LogRetention;
+import io.tidemark.core.log.segment.LogClock;
 import io.tidemark.core.metrics.HousekeepingMetrics;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.replication.space.DiskLevel;
@@ -62,13 +63,9 @@ final class SpaceRoom {
         this.flag = flag;
         this.loop = foundation.loops().open("disk-space");
         HousekeepingMetrics metrics = new HousekeepingMetrics(foundation.registry(), LogRetention.Reason.labels());
+        LogClock clock = new LogClock(foundation.clock());
         this.housekeepingEvery = interval -> new LogHousekeeping(
-                logs,
-                foundation.clock(),
-                metrics,
-                replicas.local().signals()::startMoved,
-                foundation.logScheduler(),
-                interval);
+                logs, clock, metrics, replicas.local().signals()::startMoved, foundation.logScheduler(), interval);
         this.housekeeping = housekeepingEvery.apply(config.maintenance().retentionCheckInterval());
     }
 

@@ -215,7 +215,8 @@ final class Storage {
                     new LogDirectories.World(
                             files, foundation.logScheduler(), foundation.randomness(), flushers, creators(), bootId),
                     budget.bound(LogDirectories.Settings.of(
-                            paths, config.log(), config.storage().offsetCheckpointInterval())),
+                                    paths, config.log(), config.storage().offsetCheckpointInterval())
+                            .withHeap(Runtime.getRuntime().maxMemory())),
                     loading,
                     (partition, done, total) -> {
                         if (done % PROGRESS_EVERY == 0 || done == total) {
