@@ -129,6 +129,7 @@ final class RecordStreamTopicTest {
 
     @Test
     void shouldReadAnAddedPartitionFromItsBeginning() {
+        loop.advance(Duration.ofSeconds(1));
         brokers.addPartition();
         brokers.append(1, 2, 10);
 
