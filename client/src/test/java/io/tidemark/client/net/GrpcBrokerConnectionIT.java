@@ -75,6 +75,7 @@ final class GrpcBrokerConnectionIT {
                     answers.onNext(FetchResponse.newBuilder()
                             .setCorrelationId(request.getCorrelationId())
                             .addResults(FetchPartitionResult.newBuilder()
+                                    .setTopic(PARTITION.topic())
                                     .setBatches(ByteString.copyFrom(
                                             new byte[Math.max(CLIENT_LIMIT_BYTES + 1, request.getMaxBytes())])))
                             .build());

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients ask one small broker for more than it has. Each is refused, and the broker goes on serving and keeps nothing of it. */
@@ -175,16 +176,21 @@ final class SmallBrokerIT {
     }
 
     @Test
+    @Timeout(60)
     void shouldKeepDescriptorsForItsLogs() throws Exception {
         List<Socket> sockets = new ArrayList<>();
         try {
             for (int port : List.of(broker.clientPort, broker.httpPort)) {
                 for (int i = 0; i < SmallBroker.DESCRIPTORS; i++) {
-                    sockets.add(new Socket(InetAddress.getLoopbackAddress(), port));
+                    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+                    sockets.add(socket);
+                    if (i >= SmallBroker.DESCRIPTORS / 4) {
+                        // Closed at once. A broker that waited for the handshake's timeout each time would exceed the
+                        // test's.
+                        socket.setSoTimeout((int) PATIENCE.toMillis());
+                        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+                    }
                 }
-                Socket last = sockets.get(sockets.size() - 1);
-                last.setSoTimeout(4_000);
-                assertThat(last.getInputStream().read()).isEqualTo(-1);
             }
 
             write("rolling", 1_000);
