@@ -22,6 +22,15 @@ tests:
       - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: []}
       - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkBrokerMissing",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: TidemarkBrokerUnresponsive
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_unresponsive_brokers', values: 0x59 1x99}
+      - {series: 'tidemark_stalled', values: 0x159}
+    promql_expr_test:
+      - {eval_time: 60m, expr: 'count(ALERTS{alertname="TidemarkBrokerUnresponsive",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkBrokerUnresponsive",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkControllerCount
     interval: 1m
     input_series:

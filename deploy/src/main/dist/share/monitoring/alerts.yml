@@ -19,6 +19,14 @@ groups:
           summary: "Only {{ $value }} of the known brokers are registered."
           runbook_url: docs/runbooks.md#tidemarkbrokermissing
 
+      - alert: TidemarkBrokerUnresponsive
+        expr: max by (cluster) (tidemark_unresponsive_brokers) > 0 or max by (cluster) (tidemark_stalled) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "A broker is registered but cannot serve."
+          runbook_url: docs/runbooks.md#tidemarkbrokerunresponsive
+
       - alert: TidemarkControllerCount
         expr: sum by (cluster) (tidemark_controller_active) != 1
         for: 1m

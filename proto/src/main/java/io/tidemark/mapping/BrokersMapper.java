@@ -55,6 +55,7 @@ public final class BrokersMapper {
                     .setBrokerEpoch(broker.brokerEpoch())
                     .setProcessNonce(broker.processNonce())
                     .setReplicas(broker.replicas())
+                    .setUnresponsive(broker.unresponsive())
                     .setOutOfSync(broker.outOfSync())
                     .setLeaders(broker.leaders());
             wire.getNodeBuilder()
@@ -179,6 +180,7 @@ public final class BrokersMapper {
                 wire.getReplicas(),
                 wire.getOutOfSync(),
                 wire.getLeaders(),
-                wire.getPinnedList().stream().map(AdminMapper::fromWire).toList());
+                wire.getPinnedList().stream().map(AdminMapper::fromWire).toList(),
+                wire.getUnresponsive());
     }
 }

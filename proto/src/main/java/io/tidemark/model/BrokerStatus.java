@@ -10,6 +10,7 @@ import java.util.List;
  * @param outOfSync those of them that are not in the in-sync set, without those that a reassignment is adding
  * @param leaders partitions that it leads
  * @param pinned those of them that no broker without a drain could take over now; the first {@value #MAX_PINNED}
+ * @param unresponsive why it cannot serve though it is registered, as a phrase that follows "broker N"; empty if it can
  */
 public record BrokerStatus(
         int id,
@@ -22,7 +23,8 @@ public record BrokerStatus(
         int replicas,
         int outOfSync,
         int leaders,
-        List<TopicPartition> pinned) {
+        List<TopicPartition> pinned,
+        String unresponsive) {
     /** Bounds the size of an answer. */
     public static final int MAX_PINNED = 100;
 
@@ -35,6 +37,22 @@ public record BrokerStatus(
         UNREGISTERED,
         DOWN,
         REMOVED
+    }
+
+    /** Of a broker that is not known to be unresponsive. */
+    public BrokerStatus(
+            int id,
+            State state,
+            boolean drained,
+            Endpoint client,
+            String rack,
+            long brokerEpoch,
+            long processNonce,
+            int replicas,
+            int outOfSync,
+            int leaders,
+            List<TopicPartition> pinned) {
+        this(id, state, drained, client, rack, brokerEpoch, processNonce, replicas, outOfSync, leaders, pinned, "");
     }
 
     public BrokerStatus {

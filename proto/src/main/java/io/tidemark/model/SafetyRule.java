@@ -151,6 +151,12 @@ public enum SafetyRule {
      */
     DOUBT_ENDS_TERM("I9", "write whose reply was lost taken for a conflict"),
 
+    /**
+     * A leader that is registered but cannot serve is replaced. Without it nothing is lost, but its partitions take no write for as
+     * long as its process lives.
+     */
+    UNRESPONSIVE_LEADER_REPLACED("I24", "leader that cannot serve stays"),
+
     /** A log is deleted by a command that names it. Without it a broker deletes the logs that a push does not name. */
     ABSENCE_DELETES_NOTHING("I1", "absence deletes data");
 

@@ -64,6 +64,10 @@ public final class BrokerConfig {
         checkAdvertised(errors, BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_ADVERTISED_LISTENERS);
         checkPorts(errors);
         checkFaults(errors);
+        if (!unresponsiveTimeout().isZero() && unresponsiveTimeout().toMillis() < 600) {
+            errors.add("broker.unresponsive.timeout.ms must be 0 or at least 600, not "
+                    + unresponsiveTimeout().toMillis());
+        }
         if (errors.isEmpty()) {
             checkSecurity(errors);
         }
@@ -168,6 +172,11 @@ public final class BrokerConfig {
     /** Whether ended processes are noticed before their sessions end ({@code controller.fast.detection}). */
     public boolean fastDetection() {
         return config.value(BrokerKeys.CONTROLLER_FAST_DETECTION);
+    }
+
+    /** How long a registered broker may be unreachable or stalled; zero for any time ({@code broker.unresponsive.timeout.ms}). */
+    public Duration unresponsiveTimeout() {
+        return config.value(BrokerKeys.BROKER_UNRESPONSIVE_TIMEOUT);
     }
 
     /** How often leadership goes back to first replicas; empty for never ({@code auto.leader.rebalance.enable}). */

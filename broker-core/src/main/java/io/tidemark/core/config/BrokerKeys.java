@@ -47,6 +47,11 @@ final class BrokerKeys {
             .doc(
                     "Whether a broker whose process has ended is noticed at once, or by the end of its ZooKeeper session.");
 
+    static final ConfigKey<Duration> BROKER_UNRESPONSIVE_TIMEOUT = ConfigKey.millis("broker.unresponsive.timeout.ms", 0)
+            .withDefault("6000")
+            .doc(
+                    "How long a registered broker may be unreachable or stalled before it is reported; its leaderships move within twice this time. 0 turns this off; else at least 600.");
+
     static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE = ConfigKey.bool("auto.leader.rebalance.enable")
             .withDefault("true")
             .doc("Whether leadership goes back to first replicas now and then; the broker that is controller decides.");
@@ -278,6 +283,7 @@ final class BrokerKeys {
             SecurityKeys.ACL_ENABLE,
             SecurityKeys.SUPER_USERS,
             CONTROLLER_FAST_DETECTION,
+            BROKER_UNRESPONSIVE_TIMEOUT,
             AUTO_LEADER_REBALANCE,
             LEADER_IMBALANCE_CHECK_INTERVAL,
             LISTENERS,

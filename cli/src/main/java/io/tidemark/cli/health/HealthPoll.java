@@ -5,7 +5,9 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.ClusterHealth;
 import io.tidemark.client.admin.ClusterHealth.Statement;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.model.BrokerStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -33,13 +35,17 @@ final class HealthPoll {
                         id,
                         admin.describeClusterAt(broker.client())
                                 .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)));
-        CompletableFuture<Boolean> controllerAnswers = admin.describeBrokers()
+        CompletableFuture<List<BrokerStatus>> described = admin.describeBrokers();
+        CompletableFuture<Boolean> controllerAnswers = described
                 .handle((brokers, failure) -> failure == null || isRefusal(failure))
                 .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS);
         SortedMap<Integer, Statement> statements = new TreeMap<>();
         asked.forEach((id, answer) -> statements.put(id, statement(answer, patience)));
         ClusterHealth health = ClusterHealth.of(any.brokers(), statements);
-        return controllerAnswers.join() ? health : health.withSilentController();
+        return controllerAnswers.join()
+                ? health.withUnresponsive(
+                        described.exceptionally(refusal -> List.of()).join())
+                : health.withSilentController();
     }
 
     /** A caller who may not ask learns nothing against the controller. */

@@ -31,7 +31,7 @@ public final class PartitionCommand {
     /** Moves leadership. */
     @Command(
             name = "transfer-leader",
-            description = "Make an in-sync replica the leader.",
+            description = "Make an in-sync or eligible replica the leader.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark partition transfer-leader orders/0 2",

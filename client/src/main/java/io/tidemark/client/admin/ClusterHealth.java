@@ -1,6 +1,7 @@
 package io.tidemark.client.admin;
 
 import io.tidemark.client.net.Metadata;
+import io.tidemark.model.BrokerStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,6 +51,8 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         UNDER_MIN_ISR,
         BROKER_MISSING,
         BROKER_SILENT,
+        /** Registered, but unable to serve: stalled, or out of reach of the other brokers. */
+        BROKER_UNRESPONSIVE,
         UNDER_REPLICATED,
         /** Transient after every change; for longer it means that a broker hears nothing of the controller. */
         DISAGREEMENT
@@ -70,6 +73,19 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
                 0,
                 new Problem(
                         Kind.NO_CONTROLLER, "", "no controller answers, so no leader can be elected; check ZooKeeper"));
+        return new ClusterHealth(members, all);
+    }
+
+    /** This, with a problem for each broker that the controller finds unresponsive. */
+    public ClusterHealth withUnresponsive(List<BrokerStatus> brokers) {
+        List<Problem> all = new ArrayList<>(problems);
+        for (BrokerStatus broker : brokers) {
+            if (!broker.unresponsive().isEmpty()) {
+                String id = Integer.toString(broker.id());
+                all.add(new Problem(Kind.BROKER_UNRESPONSIVE, id, "broker " + id + " " + broker.unresponsive()));
+            }
+        }
+        all.sort((one, other) -> one.kind().compareTo(other.kind()));
         return new ClusterHealth(members, all);
     }
 

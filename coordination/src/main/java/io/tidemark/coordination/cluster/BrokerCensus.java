@@ -63,7 +63,10 @@ final class BrokerCensus {
                 tally.replicas,
                 tally.outOfSync,
                 tally.leaders,
-                tally.pinned);
+                tally.pinned,
+                view.isUnresponsive(brokerId)
+                        ? view.impairment(brokerId).orElseThrow().reason()
+                        : "");
     }
 
     private void count(PartitionState partition) {

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.coordination.cluster.ClusterState.Phase;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +86,18 @@ final class BrokerChange {
         if (isAbout(draft.questions.now().get(elapsed.brokerId()), elapsed.brokerEpoch(), Question.Phase.GRACE)) {
             lose(draft, elapsed.brokerId(), "it has been without a session for too long");
             goOn(draft);
+        }
+    }
+
+    /** Repeated while a broker is unresponsive, since a replica that can take over from it may appear at any time. */
+    void onImpairments(ClusterDraft draft, ClusterEvent.BrokersImpaired impaired) {
+        if (!draft.rules().keeps(SafetyRule.UNRESPONSIVE_LEADER_REPLACED)) {
+            return;
+        }
+        draft.impairments.change().clear();
+        draft.impairments.change().putAll(impaired.impairments());
+        if (draft.phase() == Phase.RUNNING) {
+            settlement.settle(draft, new TreeSet<>());
         }
     }
 

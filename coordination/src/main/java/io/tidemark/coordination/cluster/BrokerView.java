@@ -2,6 +2,7 @@ package io.tidemark.coordination.cluster;
 
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Member;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *                      keeps its places   is elected, admitted   listed and pushed to
  *   registered         yes                yes                    yes
  *   drained            in in-sync sets    leads as a last resort yes
+ *   impaired           see Demotion       leads as a last resort yes
  *   in question        yes                no                     yes
  *   shutting down      what nobody else   no                     yes
  *                      can take
@@ -53,6 +55,31 @@ record BrokerView(ClusterState.Brokers brokers, SortedSet<Integer> restarted) {
     /** Whether the broker is to lead only where nobody else can, and to get no new replicas. */
     boolean isDrained(int brokerId) {
         return brokers.stored().policy().drained().contains(brokerId);
+    }
+
+    /** What is wrong with the broker's registered process, if anything. */
+    Optional<Impairment> impairment(int brokerId) {
+        Impairment impairment = brokers.impairments().get(brokerId);
+        if (impairment == null) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(brokers.registrations().get(brokerId))
+                .filter(registration -> registration.processNonce() == impairment.processNonce())
+                .map(registration -> impairment);
+    }
+
+    /** Whether the broker is registered and confirmed to be unable to serve. */
+    boolean isUnresponsive(int brokerId) {
+        return isAt(brokerId, Impairment.Level.UNRESPONSIVE);
+    }
+
+    /** Whether the broker is neither unresponsive nor suspected of it. */
+    boolean responds(int brokerId) {
+        return !isUnresponsive(brokerId) && !isAt(brokerId, Impairment.Level.SUSPECT);
+    }
+
+    private boolean isAt(int brokerId, Impairment.Level level) {
+        return impairment(brokerId).filter(found -> found.level() == level).isPresent();
     }
 
     /** Ids of the brokers that ever registered and were not removed; a copy. */

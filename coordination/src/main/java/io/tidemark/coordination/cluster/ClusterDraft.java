@@ -28,6 +28,7 @@ final class ClusterDraft {
     final CopyOnWrite<Integer, Incarnation> incarnations;
     final CopyOnWrite<Integer, Question> questions;
     final CopyOnWrite<Integer, Departure> departures;
+    final CopyOnWrite<Integer, Impairment> impairments;
     final CopyOnWrite<String, Topic> topics;
     final CopyOnWrite<String, Deletion> deletions;
     final CopyOnWrite<String, Reassignment> reassignments;
@@ -68,6 +69,7 @@ final class ClusterDraft {
         incarnations = new CopyOnWrite<>(base.incarnations());
         questions = new CopyOnWrite<>(base.questions());
         departures = new CopyOnWrite<>(base.departures());
+        impairments = new CopyOnWrite<>(base.impairments());
         topics = new CopyOnWrite<>(base.topics());
         deletions = new CopyOnWrite<>(base.deletions());
         reassignments = new CopyOnWrite<>(base.reassignments());
@@ -119,7 +121,13 @@ final class ClusterDraft {
 
     BrokerView view(SortedSet<Integer> restarted) {
         return new BrokerView(
-                new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now(), stored),
+                new Brokers(
+                        registrations.now(),
+                        incarnations.now(),
+                        questions.now(),
+                        departures.now(),
+                        impairments.now(),
+                        stored),
                 restarted);
     }
 
@@ -284,7 +292,13 @@ final class ClusterDraft {
         all.addAll(replies);
         ClusterState next = new ClusterState(
                 base.controllerEpoch(),
-                new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now(), stored),
+                new Brokers(
+                        registrations.now(),
+                        incarnations.now(),
+                        questions.now(),
+                        departures.now(),
+                        impairments.now(),
+                        stored),
                 new Catalog(topics.now(), deletions.now(), reassignments.now(), producerIds),
                 new Progress(phase, nextRound, recoveries.now()));
         return new Decision(next, writes, all, notices);

@@ -59,6 +59,13 @@ public sealed interface ClusterEvent {
     /** A broker that is alive without a node had one session timeout to register again. */
     record GraceElapsed(int brokerId, long brokerEpoch) implements ClusterEvent {}
 
+    /** All registered brokers that cannot serve, or lately could not, by id. */
+    record BrokersImpaired(SortedMap<Integer, Impairment> impairments) implements ClusterEvent {
+        public BrokersImpaired {
+            impairments = Collections.unmodifiableSortedMap(new TreeMap<>(impairments));
+        }
+    }
+
     /** A broker said that its disk failed and that it halts. */
     record BrokerStorageFailed(int brokerId, long brokerEpoch) implements ClusterEvent {}
 

@@ -65,6 +65,8 @@ public final class ClusterMachine {
             brokers.onIdentified(draft, answer);
         } else if (event instanceof ClusterEvent.GraceElapsed elapsed) {
             brokers.onGraceElapsed(draft, elapsed);
+        } else if (event instanceof ClusterEvent.BrokersImpaired impaired) {
+            brokers.onImpairments(draft, impaired);
         } else if (event instanceof ClusterEvent.BrokerStorageFailed failed) {
             brokers.onStorageFailed(draft, failed);
         } else if (event instanceof ClusterEvent.BrokerDied died) {

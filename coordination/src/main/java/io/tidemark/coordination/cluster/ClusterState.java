@@ -31,12 +31,14 @@ public final class ClusterState {
             SortedMap<Integer, Incarnation> incarnations,
             SortedMap<Integer, Question> questions,
             SortedMap<Integer, Departure> departures,
+            SortedMap<Integer, Impairment> impairments,
             VersionedPolicy stored) {
         Brokers {
             registrations = frozen(registrations);
             incarnations = frozen(incarnations);
             questions = frozen(questions);
             departures = frozen(departures);
+            impairments = frozen(impairments);
         }
     }
 
@@ -97,7 +99,8 @@ public final class ClusterState {
         deleting.forEach(each -> deletions.put(each.name(), Deletion.resumed(each)));
         return new ClusterState(
                 controllerEpoch,
-                new Brokers(new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>(), VersionedPolicy.NONE),
+                new Brokers(
+                        new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), VersionedPolicy.NONE),
                 new Catalog(byName, deletions, new TreeMap<>(), producerIds),
                 new Progress(Phase.LOADED, 1, new TreeMap<>()));
     }
@@ -153,6 +156,10 @@ public final class ClusterState {
         return brokers.departures();
     }
 
+    SortedMap<Integer, Impairment> impairments() {
+        return brokers.impairments();
+    }
+
     /** What operators have decided about brokers. */
     public BrokerPolicy policy() {
         return brokers.stored().policy();
@@ -162,7 +169,7 @@ public final class ClusterState {
     public ClusterState withPolicy(VersionedPolicy stored) {
         return new ClusterState(
                 controllerEpoch,
-                new Brokers(registrations(), incarnations(), questions(), departures(), stored),
+                new Brokers(registrations(), incarnations(), questions(), departures(), impairments(), stored),
                 catalog,
                 progress);
     }

@@ -86,7 +86,8 @@ final class IsrChange {
             draft.notice(Notice.Kind.PROPOSAL_REFUSED, current.partition() + ": " + objection.get());
             return current;
         }
-        return draft.changes().members(current, entries(draft, current, wanted));
+        return draft.changes()
+                .members(current, Demotion.admitted(draft.view(), current, entries(draft, current, wanted)));
     }
 
     /** What speaks against the members, or nothing. */
@@ -107,6 +108,9 @@ final class IsrChange {
             if (added && !(view.isLive(brokerId) && isSeen)) {
                 return Optional.of("broker " + brokerId + " is not live under epoch " + member.brokerEpoch());
             }
+        }
+        if (Demotion.evictsSuccessor(view, current, ids)) {
+            return Optional.of("the leader does not respond, so its followers are not at fault");
         }
         return ids.contains(current.leader()) ? Optional.empty() : Optional.of("the leader is not named");
     }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Who leads a partition whose leader is gone, from what is on record (DESIGN section 6). In this order, each in the order
- * of the assignment, drained brokers last:
+ * of the assignment, drained and impaired brokers last:
  *
  * <ol>
  *   <li>a live valid member of the ISR;
@@ -58,7 +58,7 @@ final class LeaderElection {
         }
         if (unclean == Unclean.ALLOWED && isHopeless(isr, eligible)) {
             Optional<Integer> any =
-                    partition.replicas().stream().filter(view::isLive).min(drainedLast(partition));
+                    partition.replicas().stream().filter(view::isLive).min(byPreference(partition));
             if (any.isPresent()) {
                 return new Outcome(Kind.UNCLEAN, any.get(), List.of(view.entry(any.get())));
             }
@@ -66,25 +66,29 @@ final class LeaderElection {
         return new Outcome(Kind.NOBODY, PartitionState.NO_LEADER, isr);
     }
 
-    /** The first member in the order of assignment that may lead because of its entry; drained brokers come last. */
+    /** The first member in the order of assignment that may lead because of its entry; drained and impaired brokers come last. */
     Optional<Member> preferred(PartitionState partition, List<Member> members) {
         return partition.replicas().stream()
                 .flatMap(replica -> members.stream().filter(member -> member.brokerId() == replica))
                 .filter(view::isElectable)
-                .min(Comparator.comparing(Member::brokerId, drainedLast(partition)));
+                .min(Comparator.comparing(Member::brokerId, byPreference(partition)));
     }
 
-    /** Who would take over if the leader were drained: another member that may lead and is not drained itself. */
+    /** Who would take over if the leader were drained: another member that may lead and is neither drained nor impaired. */
     Optional<Member> relief(PartitionState partition, List<Member> isr) {
         return preferred(
                 partition,
                 isr.stream()
                         .filter(member -> member.brokerId() != partition.leader() && !view.isDrained(member.brokerId()))
+                        .filter(member -> view.impairment(member.brokerId()).isEmpty())
                         .toList());
     }
 
-    private Comparator<Integer> drainedLast(PartitionState partition) {
-        return Comparator.<Integer, Boolean>comparing(view::isDrained).thenComparingInt(partition.replicas()::indexOf);
+    private Comparator<Integer> byPreference(PartitionState partition) {
+        return Comparator.<Integer, Boolean>comparing(view::isUnresponsive)
+                .thenComparing(id -> view.impairment(id).isPresent())
+                .thenComparing(view::isDrained)
+                .thenComparingInt(partition.replicas()::indexOf);
     }
 
     private boolean isHopeless(List<Member> isr, List<Member> eligible) {

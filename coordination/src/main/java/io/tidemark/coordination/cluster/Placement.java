@@ -19,6 +19,7 @@ import java.util.function.Predicate;
  *   <li>When all members go at once the one stays that can lead now, else the one whose entry is valid, else any; among
  *       equals the leader, else the first assigned.
  *   <li>The leader changes only when it is lost, or shuts down or is drained and another can lead.
+ *   <li>After that, brokers that cannot serve are demoted ({@link Demotion}).
  * </ul>
  */
 final class Placement {
@@ -41,7 +42,7 @@ final class Placement {
     record Outcome(PartitionState state, Optional<LeaderElection.Kind> election) {}
 
     Outcome settle(PartitionState partition, LeaderElection.Unclean unclean) {
-        Outcome outcome = place(partition, unclean);
+        Outcome outcome = Demotion.apply(view, changes, place(partition, unclean));
         return rules.keeps(SafetyRule.VOID_STAYS_ON_RECORD)
                 ? outcome
                 : new Outcome(withoutVoid(outcome.state()), outcome.election());

@@ -4,12 +4,14 @@ import io.tidemark.coordination.cluster.ClusterEvent.LeaderTransferRequested;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
  * Leaders that change because somebody wants it: an operator names one, or the schedule gives each partition back to the
  * first replica of its assignment. Only a live valid member of the ISR that is not drained is taken; the ISR stays.
+ * An operator may also name an eligible replica, which becomes the only member of the ISR, or a broker in its hold-down.
  */
 final class PreferredLeaders {
     private PreferredLeaders() {}
@@ -23,19 +25,36 @@ final class PreferredLeaders {
             draft.reply(request.token(), new Answer.LeaderTransferred(current.leaderEpoch()));
         } else if (draft.view().isDrained(request.toBroker())) {
             draft.refuse(request.token(), ErrorCode.INELIGIBLE_REPLICA, "broker " + request.toBroker() + " is drained");
-        } else if (mayLead(draft.view(), current, request.toBroker())) {
-            PartitionState moved = draft.changes().leader(current, request.toBroker(), current.isr());
-            if (request.effect() == ClusterEvent.Effect.APPLIED) {
-                draft.put(moved);
-            }
-            draft.reply(request.token(), new Answer.LeaderTransferred(moved.leaderEpoch()));
+        } else if (draft.view().isUnresponsive(request.toBroker())) {
+            draft.refuse(
+                    request.token(), ErrorCode.INELIGIBLE_REPLICA, "broker " + request.toBroker() + " is unresponsive");
         } else {
+            transfer(draft, current, request);
+        }
+    }
+
+    /** An eligible replica has every committed record, also while the old leader runs: see {@link Demotion}. */
+    private static void transfer(ClusterDraft draft, PartitionState current, LeaderTransferRequested request) {
+        int target = request.toBroker();
+        Optional<List<Member>> isr = electable(draft.view(), current.isr(), target)
+                .map(member -> current.isr())
+                .or(() -> electable(draft.view(), current.eligible(), target).map(List::of));
+        if (isr.isEmpty()) {
             draft.refuse(
                     request.token(),
                     ErrorCode.INELIGIBLE_REPLICA,
-                    "broker " + request.toBroker() + " is not a live member of the in-sync set " + current.isrIds()
-                            + " of " + request.partition());
+                    "broker " + target + " is not a live member of the in-sync set " + current.isrIds() + " of "
+                            + request.partition() + ", nor a live eligible replica");
+            return;
         }
+        PartitionState moved = draft.changes().leader(current, target, isr.get());
+        if (request.effect() == ClusterEvent.Effect.APPLIED) {
+            draft.put(moved);
+            if (!current.inIsr(target)) {
+                Settlement.report(draft, moved, LeaderElection.Kind.ELIGIBLE);
+            }
+        }
+        draft.reply(request.token(), new Answer.LeaderTransferred(moved.leaderEpoch()));
     }
 
     /** Gives every partition that has a leader and does not move to the first replica, where that may lead. */
@@ -58,10 +77,16 @@ final class PreferredLeaders {
         });
     }
 
+    /** Whether a preferred election may choose the broker. */
     static boolean mayLead(BrokerView view, PartitionState partition, int brokerId) {
-        Optional<Member> entry = partition.isr().stream()
-                .filter(member -> member.brokerId() == brokerId)
+        return electable(view, partition.isr(), brokerId).isPresent()
+                && !view.isDrained(brokerId)
+                && view.impairment(brokerId).isEmpty();
+    }
+
+    private static Optional<Member> electable(BrokerView view, List<Member> members, int brokerId) {
+        return members.stream()
+                .filter(member -> member.brokerId() == brokerId && view.isElectable(member))
                 .findFirst();
-        return entry.isPresent() && view.isElectable(entry.get()) && !view.isDrained(brokerId);
     }
 }

@@ -9,6 +9,7 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -61,6 +62,13 @@ final class RequestedElections {
         }
         if (partition.movement().isUnderWay()) {
             return unchanged(partition, Outcome.IMPOSSIBLE, "it is being reassigned");
+        }
+        Optional<Impairment> impairment = view.impairment(preferred);
+        if (impairment.isPresent()) {
+            return unchanged(
+                    partition,
+                    Outcome.IMPOSSIBLE,
+                    "broker " + preferred + " " + impairment.get().reason());
         }
         return PreferredLeaders.mayLead(view, partition, preferred)
                 ? new ElectionResult(partition.partition(), Outcome.ELECTED, preferred, "")

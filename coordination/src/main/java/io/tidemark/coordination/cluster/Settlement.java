@@ -36,7 +36,7 @@ final class Settlement {
                 : LeaderElection.Unclean.FORBIDDEN;
     }
 
-    private static void report(ClusterDraft draft, PartitionState elected, LeaderElection.Kind kind) {
+    static void report(ClusterDraft draft, PartitionState elected, LeaderElection.Kind kind) {
         String text = elected.partition() + ": broker " + elected.leader() + " leads in epoch " + elected.leaderEpoch();
         if (kind == LeaderElection.Kind.ELIGIBLE) {
             draft.notice(Notice.Kind.ELIGIBLE_ELECTION, text);

@@ -68,6 +68,9 @@ final class StopCheck {
                     id,
                     "broker " + id + " is " + other.state().name().toLowerCase(Locale.ROOT));
         }
+        if (!other.unresponsive().isEmpty()) {
+            return obstacle(Kind.BROKER_DOWN, id, "broker " + id + " " + other.unresponsive());
+        }
         if (other.drained()) {
             return obstacle(Kind.BROKER_DRAINED, id, "broker " + id + " is drained");
         }

@@ -124,7 +124,7 @@ final class ControllerElection {
         return phase == Phase.WATCHING ? watched : null;
     }
 
-    /** That controller's process is proven to have ended: takes its office, unless somebody else has. */
+    /** That controller's process has ended, or cannot serve: takes its office, unless somebody else has. */
     void takeOver(Controller ended) {
         if (ended.equals(watched())) {
             dead = ended;

@@ -5,6 +5,7 @@ import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.ClusterMachine;
 import io.tidemark.coordination.cluster.ClusterSettings;
 import io.tidemark.coordination.cluster.ClusterState;
+import io.tidemark.coordination.cluster.Impairment;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.model.BrokerRegistration;
@@ -14,7 +15,9 @@ import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +47,9 @@ public final class ControllerLoop implements ControllerElection.Listener {
     /** Set on the loop; what it has committed may be read by any thread. */
     private volatile @Nullable Term term;
 
-    private @Nullable BrokerWatch brokers;
+    private @Nullable HealthMonitor monitor;
+    private SortedMap<Integer, Impairment> impairments = new TreeMap<>();
+    private @Nullable BrokerWatch<BrokerRegistration> brokers;
     private @Nullable DeadBrokers deadBrokers;
     private Cancellable reload = () -> {};
     private long lastToken;
@@ -86,6 +91,34 @@ public final class ControllerLoop implements ControllerElection.Listener {
         ports.loop().execute(election::start);
     }
 
+    /** Looks out for brokers that are registered but cannot serve, from now until {@link #stop}. Called at most once. */
+    public void monitorHealth(HealthMonitor.Setup setup) {
+        ports.loop().execute(() -> {
+            monitor = new HealthMonitor(ports, setup, this);
+            monitor.start();
+        });
+    }
+
+    /** The monitor's verdict of one round; on the loop. */
+    void impairmentsAre(SortedMap<Integer, Impairment> latest) {
+        boolean matters = !latest.equals(impairments)
+                || latest.values().stream().anyMatch(each -> each.level() == Impairment.Level.UNRESPONSIVE);
+        impairments = latest;
+        Term current = term;
+        if (current != null && matters) {
+            current.handle(new ClusterEvent.BrokersImpaired(latest));
+        }
+    }
+
+    /** Takes over from another broker that is the controller and unfit for it; on the loop. That one's thread may be stuck, so it is not asked. */
+    void replaceControllerIf(IntPredicate unfit) {
+        Controller other = election.watched();
+        if (other != null && unfit.test(other.brokerId())) {
+            LOG.warn("the controller, broker {}, is unresponsive or cut off: taking over", other.brokerId());
+            election.takeOver(other);
+        }
+    }
+
     /** Prepares for a first term, which is slow in a process that has had none ({@link Rehearsal}). Nothing in office. */
     public void rehearse() {
         ports.loop().execute(() -> {
@@ -98,6 +131,9 @@ public final class ControllerLoop implements ControllerElection.Listener {
     /** Leaves office and stands no more. */
     public void stop() {
         ports.loop().execute(() -> {
+            if (monitor != null) {
+                monitor.stop();
+            }
             election.stop();
             endTerm();
         });
@@ -222,7 +258,11 @@ public final class ControllerLoop implements ControllerElection.Listener {
         FailureDetection detection = ports.detection();
         deadBrokers = detection == null ? null : new DeadBrokers(ports, detection, mandate, begun, pace);
         listener.tookOffice(mandate.controllerEpoch());
-        BrokerWatch watch = new BrokerWatch(ports.session(), registrations -> brokersChanged(begun, registrations));
+        if (!impairments.isEmpty()) {
+            begun.handle(new ClusterEvent.BrokersImpaired(impairments));
+        }
+        BrokerWatch<BrokerRegistration> watch = BrokerWatch.ofRegistrations(
+                ports.session(), Runnable::run, registrations -> brokersChanged(begun, registrations));
         brokers = watch;
         watch.start();
     }
@@ -243,7 +283,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     private void endTerm() {
         office++;
         reload.cancel();
-        BrokerWatch watch = brokers;
+        BrokerWatch<BrokerRegistration> watch = brokers;
         if (watch != null) {
             watch.close();
             brokers = null;

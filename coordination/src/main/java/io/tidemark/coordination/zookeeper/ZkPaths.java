@@ -12,6 +12,7 @@ import java.util.OptionalInt;
  * /cluster/id                            the cluster's identity             first broker
  * /brokers/ids/&lt;id&gt;                      registration, ephemeral            that broker
  * /brokers/incarnations/&lt;id&gt;             incarnation                        controller
+ * /brokers/health/&lt;id&gt;                   unresponsive brokers, ephemeral    that broker
  * /controller                            who is controller, ephemeral       that broker
  * /controller_epoch                      guards every controller write      controller
  * /topics/&lt;topic&gt;                        id, partitions as first placed     controller
@@ -30,6 +31,7 @@ public final class ZkPaths {
     public static final String BROKERS = "/brokers";
     public static final String BROKER_IDS = "/brokers/ids";
     public static final String BROKER_INCARNATIONS = "/brokers/incarnations";
+    public static final String BROKER_HEALTH = "/brokers/health";
     public static final String CONTROLLER = "/controller";
     public static final String CONTROLLER_EPOCH = "/controller_epoch";
     public static final String TOPICS = "/topics";
@@ -50,6 +52,11 @@ public final class ZkPaths {
     /** Registration of a broker. */
     public static String broker(int brokerId) {
         return BROKER_IDS + "/" + brokerId;
+    }
+
+    /** What a broker has observed about unresponsive brokers. */
+    public static String healthReport(int brokerId) {
+        return BROKER_HEALTH + "/" + brokerId;
     }
 
     /** Recorded incarnation of a broker. */

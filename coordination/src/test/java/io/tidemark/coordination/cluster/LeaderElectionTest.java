@@ -101,7 +101,8 @@ final class LeaderElectionTest {
             }
         }
         return new BrokerView(
-                new ClusterState.Brokers(registrations, incarnations, questions, departures, VersionedPolicy.NONE),
+                new ClusterState.Brokers(
+                        registrations, incarnations, questions, departures, new TreeMap<>(), VersionedPolicy.NONE),
                 new TreeSet<>());
     }
 

@@ -22,6 +22,7 @@ final class FollowerProgress {
     private boolean joining;
     private boolean asksToJoin;
     private boolean refused;
+    private int refusalsInARow;
     private long refusedNs;
 
     private long brokerEpoch = UNSEEN_EPOCH;
@@ -92,6 +93,7 @@ final class FollowerProgress {
     /** Takes over its place in a state; a member that is new gets the whole lag time to prove itself. */
     void place(boolean isAssigned, boolean isMember, long nowNs) {
         if (isMember && !confirmed) {
+            refusalsInARow = 0;
             clockRuns = true;
             caughtUpNs = nowNs;
         }
@@ -109,6 +111,7 @@ final class FollowerProgress {
     /** The controller did not let it join: nobody waits for it until it fetches again, after a pause. */
     void onRefused(long nowNs) {
         refused = true;
+        refusalsInARow++;
         refusedNs = nowNs;
         joining = false;
         asksToJoin = false;
@@ -141,6 +144,7 @@ final class FollowerProgress {
         proved = null;
         logStart = UNTOLD_START;
         refused = false;
+        refusalsInARow = 0;
         joining = false;
         asksToJoin = false;
         leaderEndAtLastFetch = Long.MAX_VALUE;
@@ -181,7 +185,7 @@ final class FollowerProgress {
 
     /** Whether a fetch at this time counts as a wish to join; during the pause after a refusal it does not. */
     private boolean mayAsk(long nowNs) {
-        boolean pauses = refused && nowNs - refusedNs < IsrRules.REFUSAL_PAUSE_NS;
+        boolean pauses = refused && nowNs - refusedNs < IsrRules.refusalPauseNs(refusalsInARow);
         return assigned && !confirmed && !pauses;
     }
 }

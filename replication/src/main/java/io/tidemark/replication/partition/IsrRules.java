@@ -5,7 +5,14 @@ final class IsrRules {
     /** How long a leader waits before it proposes a replica again that the controller refused. */
     static final long REFUSAL_PAUSE_NS = 1_000_000_000L;
 
+    private static final int MAX_PAUSE_DOUBLINGS = 3;
+
     private IsrRules() {}
+
+    /** The pause after so many refusals in a row. Each costs a write, and an unresponsive broker that still fetches is refused for long. */
+    static long refusalPauseNs(int refusals) {
+        return REFUSAL_PAUSE_NS << Math.min(Math.max(0, refusals - 1), MAX_PAUSE_DOUBLINGS);
+    }
 
     /**
      * Whether a replica with that log end may join: it has everything committed, and everything up to the start of the

@@ -121,6 +121,22 @@ public final class Partition {
     }
 
     /**
+     * Stops leading in an epoch that is known to be over, until a push brings a later one. Never blocks.
+     *
+     * @return false if it does not lead in that epoch, or if its lock is taken
+     */
+    public boolean stepDown(int leaderEpoch) {
+        if (!lock.tryLock()) {
+            return false;
+        }
+        try {
+            return replica.stepDown(leaderEpoch);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
      * Writes a producer's batches, if this replica leads and, for acks=all, the min-ISR gate is open (I13).
      *
      * @param validatedBatches position to limit, writable; offsets and epoch are assigned in place

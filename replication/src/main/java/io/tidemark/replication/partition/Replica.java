@@ -48,6 +48,9 @@ final class Replica {
     private @Nullable LeaderRole leader;
     private @Nullable FollowerRole follower;
 
+    /** The last leader epoch in which this replica stepped down without a push. */
+    private int supersededEpoch = Integer.MIN_VALUE;
+
     /** The leader epoch in which this replica's fetches may have told a leader last how far its log goes. */
     private int endShownInEpoch = NO_EPOCH;
 
@@ -117,6 +120,17 @@ final class Replica {
             case STALE -> {}
         }
         return new Became(change, advance);
+    }
+
+    /** Ends the leadership of that epoch for good: a late push or response must not start it again without its proposal. */
+    boolean stepDown(int leaderEpoch) {
+        if (leader == null || leader.leaderEpoch() != leaderEpoch) {
+            return false;
+        }
+        supersededEpoch = leaderEpoch;
+        // The next role fences the log. Its lock may be held by an append that waits for a hung disk.
+        endRole(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        return true;
     }
 
     /** Ends the role, and fences the log so that no append of it comes after. */
@@ -322,6 +336,9 @@ final class Replica {
     }
 
     private Change changeBy(PartitionState state) {
+        if (state.leaderEpoch() <= supersededEpoch) {
+            return Change.STALE;
+        }
         PartitionState before = known;
         Change change = RoleChange.decide(before, leader != null || follower != null, state, localBrokerId);
         boolean repeats = change == Change.STALE && before != null && RoleChange.isRepeated(before, state);

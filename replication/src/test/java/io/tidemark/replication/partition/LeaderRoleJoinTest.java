@@ -70,6 +70,21 @@ final class LeaderRoleJoinTest {
     }
 
     @Test
+    void shouldPauseLongerAfterEachRefusalInARow() {
+        Leader leader = leader(States.led(1, 5).replicas(1, 2).at(1, 1));
+        leader.fetch(TWO, 0);
+        int partitionEpoch = 1;
+
+        for (int seconds : new int[] {1, 2, 4, 8, 8}) {
+            leader.adopt(States.led(1, 5).replicas(1, 2).at(++partitionEpoch, 1));
+            leader.pass(Duration.ofSeconds(seconds).minusMillis(1));
+            assertThat(ids(leader.fetch(TWO, 0))).isEmpty();
+            leader.pass(Duration.ofMillis(1));
+            assertThat(ids(leader.fetch(TWO, 0))).containsExactly(1, 2);
+        }
+    }
+
+    @Test
     void shouldNotCountAFetchDuringThePauseAfterARefusal() {
         // given
         Leader leader = leader(States.led(1, 5).replicas(1, 2).at(1, 1));

@@ -66,6 +66,24 @@ final class PartitionLeaderTest {
     }
 
     @Test
+    void shouldNeverLeadAgainInAnEpochInWhichItSteppedDown() {
+        Partition partition = leader(States.led(1, 5).replicas(1, 2).at(1, 1));
+        assertThat(partition.stepDown(4)).isFalse();
+
+        assertThat(partition.stepDown(5)).isTrue();
+
+        assertThat(partition
+                        .become(States.led(1, 5).replicas(1, 2).at(2, 1), nowNs)
+                        .change())
+                .isEqualTo(Became.Change.STALE);
+        assertThat(error(append(partition, Acks.LEADER))).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(partition
+                        .become(States.led(2, 6).replicas(1, 2).at(3, 2), nowNs)
+                        .change())
+                .isEqualTo(Became.Change.FOLLOWER);
+    }
+
+    @Test
     void shouldTakeAcksAllOnlyWhileTheGateIsOpen() {
         // Fails if: Partition.appendAsLeader does not look at the gate
         // given I13: acks {0,1,all} x min ISR {1,2,3} x ISR size {1,2,3}

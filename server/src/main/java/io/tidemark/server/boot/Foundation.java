@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.StorageConfig;
 import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
@@ -21,7 +22,10 @@ import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.runtime.SystemRandomness;
+import io.tidemark.server.health.Vitals;
 import io.tidemark.server.rpc.LoopPasses;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -43,6 +47,8 @@ final class Foundation implements AutoCloseable {
     private final SystemScheduler scheduler;
     private final SystemScheduler logScheduler;
     private final SystemEventLoops loops;
+    private final Vitals vitals = new Vitals();
+    private final EventLoops watchedLoops;
     private final Files files;
     private final LoopPasses passes = new LoopPasses();
 
@@ -59,7 +65,19 @@ final class Foundation implements AutoCloseable {
         scheduler = new SystemScheduler("tidemark-scheduler", SCHEDULER_THREADS, failures);
         logScheduler = new SystemScheduler("tidemark-log-scheduler", SCHEDULER_THREADS, failures);
         loops = new SystemEventLoops(clock, failures, new LoopMetrics(registry));
-        files = new MeteredFiles(files(config.storage(), platform.disk()), new LogMetrics(registry), clock);
+        watchedLoops = vitals.watch(loops, vitalLoops(config));
+        Files watched = vitals.watch(
+                files(config.storage(), platform.disk()), config.storage().logDirectories());
+        files = new MeteredFiles(watched, new LogMetrics(registry), clock);
+    }
+
+    /** Beginnings of the names of loops without which this broker cannot serve. Requests wait for a flusher in sync mode only. */
+    private static List<String> vitalLoops(BrokerConfig config) {
+        List<String> names = new ArrayList<>(List.of("tidemark-agreement", "tidemark-commands", "cold-reads-"));
+        if (config.log().flush().mode() == FlushMode.SYNC) {
+            names.add("log-flusher-");
+        }
+        return names;
     }
 
     private static Files files(StorageConfig config, Files disk) {
@@ -117,7 +135,11 @@ final class Foundation implements AutoCloseable {
     }
 
     EventLoops loops() {
-        return loops;
+        return watchedLoops;
+    }
+
+    Vitals vitals() {
+        return vitals;
     }
 
     /** Of the listeners' loops, once they are open. */

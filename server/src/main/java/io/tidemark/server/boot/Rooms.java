@@ -69,6 +69,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     private final Standing standing = new Standing(health);
     private final InSyncCensus inSync;
     private final Observation observation;
+    private final Responsiveness responsiveness;
     private final long processNonce;
 
     private @Nullable Security security;
@@ -104,6 +105,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         this.halt = halt;
         this.foundation = new Foundation(config, platform, halt);
         this.observation = new Observation(config, foundation, metadata);
+        this.responsiveness = new Responsiveness(config, foundation, standing);
         this.inSync = new InSyncCensus(config.brokerId());
         this.processNonce = foundation.randomness().nextLong();
     }
@@ -338,12 +340,14 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                 .controller(self(), clusterId, wired.commands(), wired.news().detection(), this);
         wired.controller().set(controller);
         controller.start();
+        responsiveness.start(controller, wired.peers(), wired.replicas());
         opened(agreement).loop().schedule(BEFORE_REHEARSAL, controller::rehearse);
         config.leaderRebalanceInterval()
                 .ifPresent(each -> foundation.scheduler().scheduleEvery(each, controller::preferredElectionDue));
     }
 
     void stopController() {
+        responsiveness.stop();
         ControllerLoop controller = opened(wiring).controller().get();
         if (controller != null) {
             controller.stop();

@@ -5,6 +5,7 @@ import io.tidemark.server.rpc.Health;
 import io.tidemark.server.status.BrokerState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
 /**
@@ -18,9 +19,12 @@ final class Standing implements Readiness {
     private boolean told;
     private boolean inSync;
     private boolean stopping;
+    private Optional<String> stall = Optional.empty();
+    private Optional<String> unresponsive = Optional.empty();
 
     Standing(Health health) {
         this.health = health;
+        health.holds(Health.Condition.RESPONSIVE);
     }
 
     synchronized void registered() {
@@ -42,6 +46,18 @@ final class Standing implements Readiness {
         show();
     }
 
+    /** @param what makes no progress, according to the watchdog; empty if all is well */
+    synchronized void stalled(Optional<String> what) {
+        stall = what;
+        show();
+    }
+
+    /** @param reason for which the cluster has demoted this broker; empty if it has not */
+    synchronized void unresponsive(Optional<String> reason) {
+        unresponsive = reason;
+        show();
+    }
+
     synchronized void stopping() {
         stopping = true;
         health.stopping();
@@ -59,6 +75,8 @@ final class Standing implements Readiness {
         if (!told) {
             missing.add("not told the cluster's state by a controller yet");
         }
+        stall.ifPresent(missing::add);
+        unresponsive.ifPresent(reason -> missing.add("the broker " + reason));
         return missing;
     }
 
@@ -81,9 +99,12 @@ final class Standing implements Readiness {
         if (stopping) {
             return;
         }
-        show(Health.Condition.READY, registered && told);
+        boolean ready = missing().isEmpty();
+        show(Health.Condition.READY, ready);
+        // Peers ping this one, so it must not depend on their own verdict.
+        show(Health.Condition.RESPONSIVE, stall.isEmpty());
         // What it was told under an earlier registration may not hold any more.
-        show(Health.Condition.IN_SYNC, registered && told && inSync);
+        show(Health.Condition.IN_SYNC, ready && inSync);
         if (registered && told) {
             firstReady.countDown();
         }

@@ -206,7 +206,12 @@ final class Storage {
         try {
             return LogDirectories.load(
                     new LogDirectories.World(
-                            files, foundation.logScheduler(), foundation.randomness(), flushers, creators(), bootId),
+                            files,
+                            foundation.logScheduler(),
+                            foundation.randomness(),
+                            flushers,
+                            foundation.vitals().delegated(creators()),
+                            bootId),
                     LogDirectories.Settings.of(
                             paths, config.log(), config.storage().offsetCheckpointInterval()),
                     loading,

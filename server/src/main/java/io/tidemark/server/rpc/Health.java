@@ -23,7 +23,9 @@ public final class Health {
         /** Ready, and in the in-sync set of every partition that it holds. */
         IN_SYNC("tidemark.in-sync"),
         /** Every log directory is above its floor of free space. */
-        WRITABLE("tidemark.writable");
+        WRITABLE("tidemark.writable"),
+        /** No thread and no log directory is stalled. */
+        RESPONSIVE("tidemark.responsive");
 
         private final String service;
 

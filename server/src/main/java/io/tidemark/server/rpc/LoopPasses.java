@@ -22,6 +22,11 @@ public final class LoopPasses implements Executor {
         threads.group().forEach(loops::add);
     }
 
+    /** The listeners' loops. */
+    public List<Executor> loops() {
+        return List.copyOf(loops);
+    }
+
     /** The caller sees to it that the same work is not given twice in one pass. */
     @Override
     public void execute(Runnable work) {

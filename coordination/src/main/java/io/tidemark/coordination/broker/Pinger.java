@@ -1,0 +1,25 @@
+package io.tidemark.coordination.broker;
+
+import io.tidemark.model.BrokerRegistration;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** Sends a small real request to one of a broker's advertised addresses. Never blocks, never throws. */
+@FunctionalInterface
+public interface Pinger {
+    /** Which address. */
+    enum Port {
+        PEER,
+        CLIENT
+    }
+
+    /** What the broker responds. */
+    enum Pong {
+        OK,
+        /** Its watchdog has found a thread or a disk that makes no progress. */
+        STALLED
+    }
+
+    /** Calls {@code response} at most once, on any thread; not at all if the broker does not respond within {@code timeout}. */
+    void ping(BrokerRegistration broker, Port port, Duration timeout, Consumer<Pong> response);
+}

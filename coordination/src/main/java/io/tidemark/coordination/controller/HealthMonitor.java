@@ -1,0 +1,213 @@
+package io.tidemark.coordination.controller;
+
+import io.tidemark.coordination.broker.Pinger;
+import io.tidemark.coordination.broker.Pinger.Pong;
+import io.tidemark.coordination.broker.Pinger.Port;
+import io.tidemark.coordination.broker.StallWatchdog;
+import io.tidemark.coordination.cluster.Impairment;
+import io.tidemark.coordination.zookeeper.HealthReport;
+import io.tidemark.coordination.zookeeper.ZkOp;
+import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkSession;
+import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.Endpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds brokers that keep their ZooKeeper session but cannot serve. Runs in every broker, on the controller's loop.
+ *
+ * <p>In each round it pings every other registered broker, publishes its findings if they have changed, and evaluates the reports of
+ * all brokers ({@link HealthVerdict}). Reports travel through ZooKeeper because that is the channel that still works. A healthy
+ * cluster writes nothing.
+ */
+public final class HealthMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+
+    private final ControllerPorts ports;
+    private final ZkSession session;
+    private final Setup setup;
+    private final ControllerLoop controller;
+    private final Duration round;
+    private final HealthVerdict verdict = new HealthVerdict();
+    private final SupersededLeaders superseded;
+    private final SortedMap<Integer, PingHistory> histories = new TreeMap<>();
+
+    /** By broker id, the client address at which it last responded. */
+    private final SortedMap<Integer, Endpoint> reachedClients = new TreeMap<>();
+
+    private final List<BrokerWatch<?>> watches = new ArrayList<>();
+    private SortedMap<Integer, BrokerRegistration> brokers = new TreeMap<>();
+    private SortedMap<Integer, HealthReport> reports = new TreeMap<>();
+    private SortedMap<Integer, String> unresponsive = new TreeMap<>();
+    private boolean connected;
+    private boolean writing;
+    private boolean stopped;
+
+    /**
+     * What a monitor needs besides the controller's ports.
+     *
+     * @param timeout how long a broker may be silent before it is reported
+     * @param watchdog of this broker
+     * @param onUnresponsive is given the reasons by broker id whenever they change
+     */
+    public record Setup(
+            Duration timeout,
+            Pinger pinger,
+            StallWatchdog watchdog,
+            SupersededLeaders.Replicas replicas,
+            Consumer<SortedMap<Integer, String>> onUnresponsive) {}
+
+    HealthMonitor(ControllerPorts ports, Setup setup, ControllerLoop controller) {
+        this.ports = ports;
+        this.session = ports.session();
+        this.setup = setup;
+        this.controller = controller;
+        this.round = setup.timeout().dividedBy(PingHistory.SILENT_ROUNDS);
+        this.superseded = new SupersededLeaders(session, setup.replicas());
+    }
+
+    void start() {
+        session.onState(state -> {
+            connected = state == ZkSession.State.CONNECTED;
+            unwatch();
+            watch();
+        });
+        ports.loop().schedule(round, this::runRound);
+    }
+
+    void stop() {
+        stopped = true;
+        unwatch();
+    }
+
+    private void unwatch() {
+        watches.forEach(BrokerWatch::close);
+        watches.clear();
+    }
+
+    private void watch() {
+        if (!connected || stopped) {
+            return;
+        }
+        // The first broker that monitors creates the parent. Requests are ordered, so the watch below finds it.
+        session.create(ZkPaths.BROKER_HEALTH, "", CreateMode.PERSISTENT, created -> {});
+        // Registrations are read a round late, so that these reads do not compete with a failover.
+        watches.add(BrokerWatch.ofRegistrations(
+                session, read -> ports.loop().schedule(round, read), read -> brokers = read));
+        watches.add(new BrokerWatch<>(
+                session,
+                ZkPaths.BROKER_HEALTH,
+                (id, node) -> Optional.of(HealthReport.decode(node.data())),
+                Runnable::run,
+                read -> reports = read));
+        watches.forEach(BrokerWatch::start);
+    }
+
+    /** Each round schedules the next, so a pause of this process counts against nobody. */
+    private void runRound() {
+        if (stopped) {
+            return;
+        }
+        ports.loop().schedule(round, this::runRound);
+        HealthReport own = observe();
+        if (watches.stream().anyMatch(BrokerWatch::hasFailed)) {
+            unwatch();
+            watch();
+        } else if (connected) {
+            publish(own);
+            evaluate();
+        }
+    }
+
+    private HealthReport observe() {
+        histories.keySet().retainAll(brokers.keySet());
+        SortedMap<Integer, HealthReport.Finding> findings = new TreeMap<>();
+        for (BrokerRegistration broker : brokers.values()) {
+            PingHistory history = historyOf(broker);
+            boolean isSelf = broker.id() == ports.brokerId();
+            if (isSelf) {
+                history.onPong(Port.PEER, setup.watchdog().stall().isPresent() ? Pong.STALLED : Pong.OK);
+            }
+            history.endRound(broker.client().equals(reachedClients.get(broker.id())))
+                    .ifPresent(symptom ->
+                            findings.put(broker.id(), new HealthReport.Finding(broker.processNonce(), symptom)));
+            if (!isSelf) {
+                ping(broker, Port.PEER, history);
+                ping(broker, Port.CLIENT, history);
+            }
+        }
+        return new HealthReport(findings);
+    }
+
+    private PingHistory historyOf(BrokerRegistration broker) {
+        PingHistory history = histories.get(broker.id());
+        if (history == null || history.processNonce() != broker.processNonce()) {
+            history = new PingHistory(broker.processNonce());
+            histories.put(broker.id(), history);
+        }
+        return history;
+    }
+
+    private void ping(BrokerRegistration broker, Port port, PingHistory history) {
+        setup.pinger()
+                .ping(
+                        broker,
+                        port,
+                        setup.timeout().multipliedBy(2),
+                        pong -> ports.loop().execute(() -> {
+                            history.onPong(port, pong);
+                            if (port == Port.CLIENT) {
+                                reachedClients.put(broker.id(), broker.client());
+                            }
+                        }));
+    }
+
+    /** Replaces the node instead of setting it, so that one watch on the parent sees every change. The next round repeats a failed write. */
+    private void publish(HealthReport own) {
+        HealthReport stored = reports.get(ports.brokerId());
+        if (writing || own.equals(stored == null ? HealthReport.EMPTY : stored)) {
+            return;
+        }
+        String path = ZkPaths.healthReport(ports.brokerId());
+        List<ZkOp> operations = new ArrayList<>();
+        if (stored != null) {
+            operations.add(new ZkOp.Delete(path, ZkSession.ANY_VERSION));
+        }
+        if (!own.findings().isEmpty()) {
+            operations.add(new ZkOp.Create(path, own.encode(), CreateMode.EPHEMERAL));
+        }
+        LOG.info("broker {} reports on unresponsive brokers: {}", ports.brokerId(), own.findings());
+        writing = true;
+        session.multi(operations, result -> writing = false);
+    }
+
+    private void evaluate() {
+        SortedMap<Integer, Impairment> impairments = verdict.nextRound(brokers, reports);
+        SortedMap<Integer, String> reasons = new TreeMap<>();
+        impairments.forEach((id, impairment) -> {
+            if (impairment.level() == Impairment.Level.UNRESPONSIVE) {
+                reasons.put(id, impairment.reason());
+            }
+        });
+        if (!reasons.equals(unresponsive)) {
+            LOG.warn("unresponsive brokers are now: {}", reasons);
+            unresponsive = reasons;
+            setup.onUnresponsive().accept(Collections.unmodifiableSortedMap(reasons));
+        }
+        controller.impairmentsAre(impairments);
+        controller.replaceControllerIf(other -> verdict.shouldReplace(other, ports.brokerId()));
+        if (reasons.containsKey(ports.brokerId())) {
+            superseded.check();
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.tidemark.coordination.zookeeper;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.wire.store.v1.HealthReportNode;
+import io.tidemark.wire.store.v1.StoredFinding;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What one broker has observed about itself and its peers: the content of {@link ZkPaths#healthReport}.
+ *
+ * @param findings by broker id; a healthy broker has no entry
+ */
+public record HealthReport(SortedMap<Integer, Finding> findings) {
+    /** The report of a broker that has no node. */
+    public static final HealthReport EMPTY = new HealthReport(new TreeMap<>());
+
+    public HealthReport {
+        findings = Collections.unmodifiableSortedMap(new TreeMap<>(findings));
+    }
+
+    /** What is wrong with a broker, the most specific first. */
+    public enum Symptom {
+        /** Its watchdog says that a thread or a disk makes no progress. */
+        STALLED,
+        PEER_UNREACHABLE,
+        CLIENT_UNREACHABLE,
+        /** It responds again, and its hold-down has not ended. */
+        RECOVERING
+    }
+
+    /** @param processNonce of the observed process; a restart makes the finding obsolete */
+    public record Finding(long processNonce, Symptom symptom) {}
+
+    /** The symptom of that process, if it has one. */
+    public Optional<Symptom> about(BrokerRegistration broker) {
+        return Optional.ofNullable(findings.get(broker.id()))
+                .filter(finding -> finding.processNonce() == broker.processNonce())
+                .map(Finding::symptom);
+    }
+
+    /** The text of the node. */
+    public String encode() {
+        HealthReportNode.Builder node = HealthReportNode.newBuilder().setVersion(ZkMessages.VERSION);
+        findings.forEach((id, finding) -> node.putFindings(
+                id,
+                StoredFinding.newBuilder()
+                        .setProcessNonce(finding.processNonce())
+                        .setSymptom(finding.symptom().name())
+                        .build()));
+        return ZkJson.print(node.build(), ZkCodec.NOTHING_CARRIED);
+    }
+
+    /** Skips what this version cannot read, so that no broker is demoted because of it. */
+    public static HealthReport decode(String text) {
+        HealthReportNode.Builder node = HealthReportNode.newBuilder();
+        try {
+            ZkJson.read(text, node);
+        } catch (InvalidProtocolBufferException e) {
+            return EMPTY;
+        }
+        SortedMap<Integer, Finding> findings = new TreeMap<>();
+        node.getFindingsMap()
+                .forEach((id, stored) -> Stream.of(Symptom.values())
+                        .filter(symptom -> symptom.name().equals(stored.getSymptom()))
+                        .forEach(symptom -> findings.put(id, new Finding(stored.getProcessNonce(), symptom))));
+        return new HealthReport(findings);
+    }
+}

@@ -1,0 +1,109 @@
+package io.tidemark.server.peer;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthGrpc;
+import io.tidemark.coordination.broker.Pinger;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.Endpoint;
+import io.tidemark.server.rpc.Health;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Pings with {@code grpc.health.v1}, which both listeners of every version serve on their request threads. It has connections of its
+ * own, so a ping never queues behind replication traffic. Thread-safe.
+ */
+public final class GrpcPinger implements Pinger, AutoCloseable {
+    /** A firewall may keep established connections and drop new ones, so each is replaced after this many pings. */
+    private static final int PINGS_PER_CONNECTION = 30;
+
+    /** Any other status comes from the broker, and so is a response: an older version does not know the service. */
+    private static final Set<Status.Code> SILENCE =
+            EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED);
+
+    private final PeerConnections connections;
+    private final Map<Target, Connection> open = new LinkedHashMap<>();
+    private boolean closed;
+
+    private record Target(int brokerId, Port port) {}
+
+    private static final class Connection {
+        private final Endpoint address;
+        private final ManagedChannel channel;
+        private long pings;
+
+        Connection(Endpoint address, ManagedChannel channel) {
+            this.address = address;
+            this.channel = channel;
+        }
+    }
+
+    public GrpcPinger(PeerConnections connections) {
+        this.connections = connections;
+    }
+
+    @Override
+    public synchronized void ping(BrokerRegistration broker, Port port, Duration timeout, Consumer<Pong> response) {
+        if (closed) {
+            return;
+        }
+        ManagedChannel channel;
+        try {
+            channel = channel(new Target(broker.id(), port), port == Port.PEER ? broker.peer() : broker.client());
+        } catch (IllegalArgumentException e) {
+            // An address that gRPC rejects does not respond.
+            return;
+        }
+        check(channel, Health.Condition.RESPONSIVE.service(), timeout, responsive -> {
+            if (responsive) {
+                response.accept(Pong.OK);
+            } else {
+                // A broker that is stopping denies everything, even that it is alive.
+                check(channel, "", timeout, alive -> response.accept(alive ? Pong.STALLED : Pong.OK));
+            }
+        });
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        open.values().forEach(connection -> connection.channel.shutdownNow());
+    }
+
+    private ManagedChannel channel(Target target, Endpoint address) {
+        Connection connection = open.get(target);
+        if (connection == null || !connection.address.equals(address)) {
+            if (connection != null) {
+                connection.channel.shutdownNow();
+            }
+            connection = new Connection(address, connections.fresh(target.brokerId(), address));
+            open.put(target, connection);
+        }
+        if (++connection.pings % PINGS_PER_CONNECTION == 0) {
+            connection.channel.enterIdle();
+        }
+        // gRPC's own backoff would hide a broker that is back for up to two minutes.
+        connection.channel.resetConnectBackoff();
+        return connection.channel;
+    }
+
+    private static void check(ManagedChannel channel, String service, Duration timeout, Consumer<Boolean> serving) {
+        var unused = UnaryCall.send(
+                new UnaryCall.Target<>(
+                        channel, HealthGrpc.getCheckMethod(), timeout, UnaryCall.Unreachable.FAIL_AT_ONCE),
+                HealthCheckRequest.newBuilder().setService(service).build(),
+                response -> serving.accept(response.getStatus() != HealthCheckResponse.ServingStatus.NOT_SERVING),
+                status -> {
+                    if (!SILENCE.contains(status.getCode())) {
+                        serving.accept(true);
+                    }
+                });
+    }
+}
