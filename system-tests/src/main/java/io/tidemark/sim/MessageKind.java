@@ -33,6 +33,12 @@ public enum MessageKind {
     /** A broker asks another whether a third refuses connections. */
     PROBE_PEER(Way.CALL),
     PROBE_PEER_ANSWER(Way.ANSWER),
+    /** A broker asks whether another one responds on its peer listener. */
+    PING(Way.CALL),
+    PING_ANSWER(Way.ANSWER),
+    /** The same on its client listener. */
+    CLIENT_PING(Way.CALL),
+    CLIENT_PING_ANSWER(Way.ANSWER),
     /** The controller asks how far logs go; the question waits for a process to listen. */
     LOG_ENDS(Way.PATIENT_CALL),
     LOG_ENDS_ANSWER(Way.ANSWER),

@@ -11,6 +11,7 @@ import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.controller.ControllerLoop;
 import io.tidemark.coordination.controller.ControllerPorts;
 import io.tidemark.coordination.controller.FailureDetection;
+import io.tidemark.coordination.controller.HealthMonitor;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;
@@ -108,6 +109,11 @@ final class ProcessController implements RegistrationListener, ControllerLoop.Li
         } else {
             made.request(request, answer);
         }
+    }
+
+    /** After {@link #join}. */
+    void monitorHealth(HealthMonitor.Setup setup) {
+        Objects.requireNonNull(controller).monitorHealth(setup);
     }
 
     /** A stream from a controller ended. */

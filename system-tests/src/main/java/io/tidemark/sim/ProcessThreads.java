@@ -7,6 +7,7 @@ import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ public final class ProcessThreads implements Scheduler, EventLoops {
     private final SeededRandomness randomness;
     private final ProcessClock clock;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private final List<String> hung = new ArrayList<>();
+    private final List<Runnable> behindHung = new ArrayList<>();
     private State state = State.RUNNING;
     private boolean inTask;
     private long tasks;
@@ -97,6 +100,17 @@ public final class ProcessThreads implements Scheduler, EventLoops {
         }
     }
 
+    /** Loops whose name begins so run nothing until the returned task is run; the rest of the process goes on. */
+    Runnable hang(String prefix) {
+        hung.add(prefix);
+        return () -> {
+            hung.remove(prefix);
+            List<Runnable> parked = List.copyOf(behindHung);
+            behindHung.clear();
+            parked.forEach(Runnable::run);
+        };
+    }
+
     /** Whether what runs at this moment is a task of this process; what looks at it from outside is none. */
     boolean isInTask() {
         return inTask;
@@ -167,7 +181,7 @@ public final class ProcessThreads implements Scheduler, EventLoops {
 
     @Override
     public Loop open(String name) {
-        return new ProcessLoop(world.loops().open(name));
+        return new ProcessLoop(name, world.loops().open(name));
     }
 
     private Cancellable start(@Nullable ProcessLoop loop, Duration delay, long periodNs, Runnable task) {
@@ -242,10 +256,12 @@ public final class ProcessThreads implements Scheduler, EventLoops {
     }
 
     private final class ProcessLoop implements Loop {
+        private final String name;
         private final Loop loop;
         private boolean closed;
 
-        ProcessLoop(Loop loop) {
+        ProcessLoop(String name, Loop loop) {
+            this.name = name;
             this.loop = loop;
         }
 
@@ -255,6 +271,10 @@ public final class ProcessThreads implements Scheduler, EventLoops {
         }
 
         private void runHere(Runnable task) {
+            if (!hung.isEmpty() && hung.stream().anyMatch(name::startsWith)) {
+                behindHung.add(() -> execute(task));
+                return;
+            }
             switch (state) {
                 case RUNNING -> run(task);
                 case PAUSED -> waiting.add(() -> execute(task));

@@ -94,7 +94,8 @@ public final class SimCluster {
         return world;
     }
 
-    SimSettings settings() {
+    /** What its brokers are configured with. */
+    public SimSettings settings() {
         return settings;
     }
 

@@ -4,6 +4,7 @@ import io.tidemark.core.testkit.SeededRandomness;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * One direction between two hosts: keeps its order and delays each message by a random time, and does to it what its faults say.
@@ -22,6 +23,7 @@ final class SimLink {
     private final SimWorld world;
     private final int from;
     private final int to;
+    private final Predicate<MessageKind> blocked;
     private final SeededRandomness delays;
     private final SeededRandomness chances;
     private final Map<MessageKind, MessageGate> gates = new EnumMap<>(MessageKind.class);
@@ -29,7 +31,8 @@ final class SimLink {
     private boolean isWell = true;
     private long lastArrivalNs;
 
-    SimLink(SimWorld world, int from, int to) {
+    SimLink(SimWorld world, int from, int to, Predicate<MessageKind> blocked) {
+        this.blocked = blocked;
         this.world = world;
         this.from = from;
         this.to = to;
@@ -95,7 +98,7 @@ final class SimLink {
             long lateNs =
                     MIN_DELAY_US * NS_PER_US + chances.nextInt(faults.latestDuplicateMs() + 1) * NS_PER_US * US_PER_MS;
             later(lateNs, () -> {
-                if (!faults.cut()) {
+                if (!faults.cut() && !blocked.test(message.kind())) {
                     note(message, "copy arrives");
                     message.arriveAgain();
                 }
@@ -118,7 +121,7 @@ final class SimLink {
     }
 
     private void pass(Envelope message) {
-        if (faults.cut()) {
+        if (faults.cut() || blocked.test(message.kind())) {
             message.lost(Envelope.Loss.SILENT);
             return;
         }

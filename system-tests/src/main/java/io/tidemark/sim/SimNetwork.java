@@ -2,12 +2,14 @@ package io.tidemark.sim;
 
 import io.tidemark.coordination.broker.PeerProbe.Outcome;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ public final class SimNetwork {
     private final SimWorld world;
     private final SortedMap<Integer, SortedMap<Integer, SimLink>> links = new TreeMap<>();
     private final Set<Outstanding> outstanding = new LinkedHashSet<>();
+    private final List<Firewall> firewalls = new ArrayList<>();
+
+    private record Firewall(int host, Predicate<MessageKind> drops) {}
 
     /** Something that waits for another host: a call, or a stream with requests on it. */
     interface Outstanding {
@@ -84,6 +89,22 @@ public final class SimNetwork {
     /** What is sent passes again, in this direction; other faults stay. */
     public void heal(int from, int to) {
         faults(from, to, faults(from, to).withoutCut());
+    }
+
+    /** Silently drops those kinds of messages that other hosts send to this one, until the returned task is run. */
+    public Runnable block(int host, Predicate<MessageKind> kinds) {
+        Firewall firewall = new Firewall(host, kinds);
+        firewalls.add(firewall);
+        return () -> firewalls.remove(firewall);
+    }
+
+    private boolean isBlocked(int from, int to, MessageKind kind) {
+        for (Firewall firewall : firewalls) {
+            if (firewall.host() == to && from != to && firewall.drops().test(kind)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Nothing is wrong with any link any more. Gates stay. */
@@ -176,7 +197,7 @@ public final class SimNetwork {
         SortedMap<Integer, SimLink> byTarget = links.computeIfAbsent(from, source -> new TreeMap<>());
         SimLink known = byTarget.get(to);
         if (known == null) {
-            known = new SimLink(world, from, to);
+            known = new SimLink(world, from, to, kind -> isBlocked(from, to, kind));
             byTarget.put(to, known);
         }
         return known;

@@ -2,6 +2,7 @@ package io.tidemark.sim;
 
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
+import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
@@ -27,7 +28,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One process's ways to its peers and the controller, as messages. */
-final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommands, PeerProbe {
+final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommands, PeerProbe, Pinger {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration OPINION_TIMEOUT = Duration.ofMillis(500);
@@ -220,6 +221,15 @@ final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommand
                 route(MessageKind.PROBE_PEER, of.id(), OPINION_TIMEOUT),
                 reply -> broker.running().probe(about, reply),
                 answer);
+    }
+
+    @Override
+    public void ping(BrokerRegistration to, Port port, Duration timeout, Consumer<Pong> response) {
+        SimHost broker = host(to.id());
+        network.<Pong>call(
+                route(port == Port.PEER ? MessageKind.PING : MessageKind.CLIENT_PING, to.id(), timeout),
+                reply -> reply.accept(broker.running().health().pong()),
+                pong -> Optional.ofNullable(pong).ifPresent(response));
     }
 
     /** The stream to one broker, and the life of the broker that was spoken to last. */

@@ -34,6 +34,7 @@ import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.PushApplication;
 import io.tidemark.server.metadata.TopicSettings;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -58,6 +59,7 @@ public final class SimProcess {
     private final SimZooKeeperClient zooKeeper;
     private final SimPeers peers;
     private final ProcessController controller;
+    private final ProcessHealth health;
     private final StorageLatch storageFailures;
     private final ProcessStorage storage;
     private final ProcessStorage.Place place;
@@ -95,6 +97,7 @@ public final class SimProcess {
         this.zooKeeper =
                 around.zooKeeper().connect(threads, loop, around.settings().sessionTimeout());
         this.controller = new ProcessController(around.world(), threads, loop, zooKeeper, new Reports());
+        this.health = new ProcessHealth(threads);
         this.peers = new SimPeers(threads, around.network(), around.hosts(), controller::brokerEpoch);
         SimHalt halt = new SimHalt(
                 threads, peers::tellStorageFailed, failure -> ends.halted(String.valueOf(failure.getMessage())));
@@ -159,6 +162,10 @@ public final class SimProcess {
         listening = true;
         servesClients = true;
         controller.join(clusterId, self(), peers, () -> metadata.view().brokers(), around.settings());
+        Duration timeout = around.settings().unresponsiveTimeout();
+        if (!timeout.isZero()) {
+            controller.monitorHealth(health.start(timeout, peers, replication));
+        }
     }
 
     /** What tends the logs begins here, in the order of the real process. */
@@ -270,6 +277,11 @@ public final class SimProcess {
 
     SimZooKeeperClient zooKeeper() {
         return zooKeeper;
+    }
+
+    /** Its watchdog, and the parts of it that can hang. */
+    public ProcessHealth health() {
+        return health;
     }
 
     /** Whether others reach it. */

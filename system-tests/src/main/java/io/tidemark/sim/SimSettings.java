@@ -17,19 +17,21 @@ import java.time.Duration;
  * @param checkpointInterval between two checkpoints of the high watermarks
  * @param upkeep what is done to logs now and then
  * @param detection how processes that end are noticed; by their sessions in most tests, which are about what that delay allows
+ * @param unresponsiveTimeout {@code broker.unresponsive.timeout.ms}; zero unless a run is about it
  */
 public record SimSettings(
         ReplicaSettings replica,
         Duration sessionTimeout,
         Duration checkpointInterval,
         SimUpkeep upkeep,
-        Detection detection) {
+        Detection detection,
+        Duration unresponsiveTimeout) {
     private static final long LONGEST_TICK_MS = 500;
 
     /** With detection by sessions. */
     public SimSettings(
             ReplicaSettings replica, Duration sessionTimeout, Duration checkpointInterval, SimUpkeep upkeep) {
-        this(replica, sessionTimeout, checkpointInterval, upkeep, Detection.SESSION);
+        this(replica, sessionTimeout, checkpointInterval, upkeep, Detection.SESSION, Duration.ZERO);
     }
 
     /** Defaults as operators have them, but for a shorter lag time, so that runs see shrinks. */
@@ -49,7 +51,8 @@ public record SimSettings(
 
     /** The same under other safety rules: what is waived is a planted fault. */
     public SimSettings withRules(SafetyRules kept) {
-        return new SimSettings(replica.withRules(kept), sessionTimeout, checkpointInterval, upkeep, detection);
+        return new SimSettings(
+                replica.withRules(kept), sessionTimeout, checkpointInterval, upkeep, detection, unresponsiveTimeout);
     }
 
     private static SimSettings flushing(TruncationMode mode, FlushMode flushMode) {
@@ -62,12 +65,12 @@ public record SimSettings(
 
     /** The same with another upkeep of logs. */
     public SimSettings withUpkeep(SimUpkeep other) {
-        return new SimSettings(replica, sessionTimeout, checkpointInterval, other, detection);
+        return new SimSettings(replica, sessionTimeout, checkpointInterval, other, detection, unresponsiveTimeout);
     }
 
     /** The same with another detection of processes that end. */
     public SimSettings withDetection(Detection other) {
-        return new SimSettings(replica, sessionTimeout, checkpointInterval, upkeep, other);
+        return new SimSettings(replica, sessionTimeout, checkpointInterval, upkeep, other, unresponsiveTimeout);
     }
 
     /** The safety rules that are kept. */

@@ -85,6 +85,11 @@ public final class RunChecks {
         return states.recorded(partition);
     }
 
+    /** The partitions that have a state in ZooKeeper. */
+    public Collection<TopicPartition> partitions() {
+        return states.partitions();
+    }
+
     /** What all machines have. */
     public Mirrors mirrors() {
         return mirrors;

@@ -33,6 +33,7 @@ public final class WrittenInOffice implements ZkTree.Changes {
 
     private static boolean isWrittenByBrokers(String path) {
         return path.startsWith(ZkPaths.BROKER_IDS)
+                || path.startsWith(ZkPaths.BROKER_HEALTH)
                 || path.equals(ZkPaths.CLUSTER_ID)
                 || ZkPaths.SKELETON.contains(path);
     }

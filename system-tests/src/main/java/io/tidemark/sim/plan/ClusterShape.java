@@ -53,8 +53,14 @@ public record ClusterShape(
      * @param lagMs a follower that was not caught up for longer leaves the in-sync set
      * @param checkpointMs between two checkpoints of the high watermarks
      * @param detection how soon processes that end are noticed
+     * @param unresponsiveMs {@code broker.unresponsive.timeout.ms}; 0 if brokers do not monitor each other
      */
-    public record Times(int sessionMs, int lagMs, int checkpointMs, Detection detection) {
+    public record Times(int sessionMs, int lagMs, int checkpointMs, Detection detection, int unresponsiveMs) {
+        /** Without monitoring. */
+        public Times(int sessionMs, int lagMs, int checkpointMs, Detection detection) {
+            this(sessionMs, lagMs, checkpointMs, detection, 0);
+        }
+
         /** With detection by sessions. */
         public Times(int sessionMs, int lagMs, int checkpointMs) {
             this(sessionMs, lagMs, checkpointMs, Detection.SESSION);
@@ -80,7 +86,8 @@ public record ClusterShape(
                 + " truncation " + word(truncation) + " segment.bytes " + logs.segmentBytes + " cleanup "
                 + word(logs.cleanup) + " session " + times.sessionMs + "ms lag " + times.lagMs
                 + "ms checkpoint " + times.checkpointMs + "ms"
-                + (times.detection == DEFAULT.times.detection ? "" : " detection " + word(times.detection));
+                + (times.detection == DEFAULT.times.detection ? "" : " detection " + word(times.detection))
+                + (times.unresponsiveMs == 0 ? "" : " unresponsive " + times.unresponsiveMs + "ms");
     }
 
     /** Reads {@code brokers N} and what follows it in any order; what is not said is as in {@link #DEFAULT}. */
@@ -109,17 +116,33 @@ public record ClusterShape(
             case "segment.bytes" -> with(new Logs(words.number(Logs.LEAST_BYTES, Logs.MOST_BYTES), logs.cleanup));
             case "cleanup" -> with(new Logs(logs.segmentBytes, words.oneOf(Logs.POLICIES, ClusterShape::word)));
             case "session" ->
-                with(new Times(positive(words, setting), times.lagMs, times.checkpointMs, times.detection));
+                with(new Times(
+                        positive(words, setting),
+                        times.lagMs,
+                        times.checkpointMs,
+                        times.detection,
+                        times.unresponsiveMs));
             case "lag" ->
-                with(new Times(times.sessionMs, positive(words, setting), times.checkpointMs, times.detection));
+                with(new Times(
+                        times.sessionMs,
+                        positive(words, setting),
+                        times.checkpointMs,
+                        times.detection,
+                        times.unresponsiveMs));
             case "checkpoint" ->
-                with(new Times(times.sessionMs, times.lagMs, positive(words, setting), times.detection));
+                with(new Times(
+                        times.sessionMs, times.lagMs, positive(words, setting), times.detection, times.unresponsiveMs));
             case "detection" -> {
                 Detection other = words.oneOf(Detection.values(), ClusterShape::word);
-                yield with(new Times(times.sessionMs, times.lagMs, times.checkpointMs, other));
+                yield with(new Times(times.sessionMs, times.lagMs, times.checkpointMs, other, times.unresponsiveMs));
             }
+            case "unresponsive" -> withUnresponsiveMs(positive(words, setting));
             default -> throw words.expected("a setting of a cluster", setting);
         };
+    }
+
+    ClusterShape withUnresponsiveMs(int ms) {
+        return with(new Times(times.sessionMs, times.lagMs, times.checkpointMs, times.detection, ms));
     }
 
     private ClusterShape with(Times other) {

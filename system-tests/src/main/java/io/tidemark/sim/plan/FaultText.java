@@ -3,6 +3,7 @@ package io.tidemark.sim.plan;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.sim.MessageKind;
+import io.tidemark.sim.ProcessHealth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -72,6 +73,10 @@ public final class FaultText {
     private static void network(SortedMap<String, Function<Words, SimFault>> readers) {
         readers.put("cut", w -> new NetworkFault.Cut(w.link(), lasts(w)));
         readers.put("isolate", w -> new NetworkFault.Isolate(w.target(), lasts(w)));
+        readers.put(
+                "unreachable",
+                w -> new NetworkFault.Unreachable(
+                        w.target(), w.oneOf(NetworkFault.Listeners.values(), NetworkFault.Listeners::text), lasts(w)));
         readers.put("slow", w -> new NetworkFault.Slow(w.link(), positiveMs(w, "delay"), lasts(w)));
         readers.put("drop", w -> new NetworkFault.Drop(w.link(), permille(w), lasts(w)));
         readers.put(
@@ -87,6 +92,10 @@ public final class FaultText {
         readers.put(
                 "crash-in-file-call", w -> new ProcessFault.CrashInFileCall(w.target(), w.number("calls", 1, MOST)));
         readers.put("pause", w -> new ProcessFault.Pause(w.target(), lasts(w)));
+        readers.put(
+                "hang",
+                w -> new ProcessFault.Hang(
+                        w.target(), w.oneOf(ProcessHealth.Part.values(), ProcessHealth.Part::text), lasts(w)));
         readers.put("stop", w -> new ProcessFault.StopCleanly(w.target(), down(w)));
     }
 

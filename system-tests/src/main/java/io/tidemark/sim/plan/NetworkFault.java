@@ -2,6 +2,7 @@ package io.tidemark.sim.plan;
 
 import io.tidemark.sim.LinkFaults;
 import io.tidemark.sim.MessageKind;
+import java.util.Locale;
 
 /** What goes wrong between hosts. What each means for calls and for streams is the network's to say. */
 public sealed interface NetworkFault extends SimFault {
@@ -122,6 +123,39 @@ public sealed interface NetworkFault extends SimFault {
         @Override
         public String text() {
             return "isolate " + who.text() + " for " + lastsMs + "ms";
+        }
+    }
+
+    /** No request reaches a broker's listeners, or its client listener. Its own requests get their responses. */
+    record Unreachable(Target who, Listeners listeners, int lastsMs) implements NetworkFault {
+        @Override
+        public Unreachable lasting(int otherMs) {
+            return new Unreachable(who, listeners, otherMs);
+        }
+
+        @Override
+        public String text() {
+            return "unreachable " + who.text() + " " + listeners.text() + " for " + lastsMs + "ms";
+        }
+    }
+
+    /** Which listeners of a broker are meant. */
+    enum Listeners {
+        ALL,
+        PEER,
+        CLIENT;
+
+        /** Whether messages of that kind are requests to these listeners. */
+        public boolean takes(MessageKind kind) {
+            return switch (kind) {
+                case PRODUCE, CONSUME, METADATA, INIT_PRODUCER, LIST_OFFSETS, ADMIN, CLIENT_PING -> this != PEER;
+                default -> this != CLIENT && (kind.isCall() || kind.isStreamed());
+            };
+        }
+
+        /** As plans write it. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.sim.plan;
 
+import io.tidemark.sim.ProcessHealth;
+
 /** What happens to a broker's process; its machine and its page cache are well. */
 public sealed interface ProcessFault extends SimFault {
     @Override
@@ -42,6 +44,19 @@ public sealed interface ProcessFault extends SimFault {
         @Override
         public String text() {
             return "pause " + who.text() + " for " + lastsMs + "ms";
+        }
+    }
+
+    /** One part of it makes no progress, while the process and its ZooKeeper session live on. */
+    record Hang(Target who, ProcessHealth.Part part, int lastsMs) implements ProcessFault {
+        @Override
+        public Hang lasting(int otherMs) {
+            return new Hang(who, part, otherMs);
+        }
+
+        @Override
+        public String text() {
+            return "hang " + who.text() + " " + part.text() + " for " + lastsMs + "ms";
         }
     }
 

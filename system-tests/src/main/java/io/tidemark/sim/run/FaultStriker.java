@@ -35,6 +35,7 @@ final class FaultStriker {
     private final Roles roles;
     private final Reassigner reassigner;
     private final TroubledLinks links;
+    private final ServingCheck serving;
     private final List<Cancellable> timers = new ArrayList<>();
     private final List<Runnable> ends = new ArrayList<>();
     private int crashes;
@@ -48,6 +49,7 @@ final class FaultStriker {
         this.reassigner = new Reassigner(cluster);
         this.roles = new Roles(cluster, levers);
         this.links = new TroubledLinks(cluster::disturb);
+        this.serving = new ServingCheck(cluster, levers, roles);
     }
 
     /** Sets the timers of all faults, from this moment on. */
@@ -59,6 +61,7 @@ final class FaultStriker {
 
     /** Nothing strikes any more, and what lasts is over; processes that are gone stay so. */
     void end() {
+        serving.end();
         timers.forEach(Cancellable::cancel);
         List<Runnable> open = List.copyOf(ends);
         ends.clear();
@@ -85,6 +88,7 @@ final class FaultStriker {
 
     private void strike(SimFault fault) {
         world.note(() -> "fault: " + fault.text());
+        serving.before(fault);
         if (fault instanceof NetworkFault network) {
             onNetwork(network);
         } else if (fault instanceof ProcessFault process) {
@@ -127,7 +131,12 @@ final class FaultStriker {
             running(isolate.who(), id -> lasting(fault, isolate(id)));
             return;
         }
-        if (fault instanceof NetworkFault.OnLink onLink) {
+        if (fault instanceof NetworkFault.Unreachable unreachable) {
+            running(unreachable.who(), id -> {
+                cuts++;
+                lasting(fault, cluster.network().block(id, unreachable.listeners()::takes));
+            });
+        } else if (fault instanceof NetworkFault.OnLink onLink) {
             OptionalInt from = roles.resolve(onLink.link().from());
             OptionalInt to = roles.resolve(onLink.link().to());
             if (isLink(from, to)) {
@@ -189,6 +198,11 @@ final class FaultStriker {
             });
         } else if (fault instanceof ProcessFault.Pause pause) {
             lasting(fault, pause.who(), levers::pause);
+        } else if (fault instanceof ProcessFault.Hang hang) {
+            lasting(
+                    fault,
+                    hang.who(),
+                    id -> cluster.machine(id).running().health().hang(hang.part()));
         }
     }
 

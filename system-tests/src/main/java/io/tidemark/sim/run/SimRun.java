@@ -65,7 +65,8 @@ public final class SimRun {
                 Duration.ofMillis(times.sessionMs()),
                 Duration.ofMillis(times.checkpointMs()),
                 shape.logs().cleanup().compacts() ? CLEANING : SimUpkeep.DEFAULTS,
-                times.detection());
+                times.detection(),
+                Duration.ofMillis(times.unresponsiveMs()));
     }
 
     /** Runs it to its end, or to the first violation. */

@@ -138,6 +138,15 @@ final class ThreeBrokers implements AutoCloseable {
         sites.get(id).agreement().cut();
     }
 
+    /** Its client listener is silent; peers and ZooKeeper are as they were. */
+    void stallClients(int id) {
+        sites.get(id).clients().stall();
+    }
+
+    int httpPort(int id) {
+        return brokers.get(id).httpPort();
+    }
+
     void mend(int id) {
         sites.get(id).cables().forEach(Cable::mend);
     }
