@@ -23,6 +23,8 @@ public enum Nemesis {
     PARTITION_ONE_WAY(Family.BROKER, "what a broker sends to other brokers is dropped"),
     PARTITION_ZOOKEEPER(Family.PROCESS, "brokers are cut off from ZooKeeper only, for a time of any length"),
     PARTITION_CLIENTS(Family.BROKER, "a broker is cut off from the clients only"),
+    UNREACHABLE(
+            Family.BROKER, "a broker is cut off from brokers and clients but not from ZooKeeper, until it is demoted"),
     SLOW_LINKS(Family.BROKER, "delay, jitter and a rate limit on all links of a broker"),
     LOSSY_LINKS(Family.BROKER, "packet loss on all links of a broker"),
     DISK_FULL(Family.FAILING_DISK, "the disk has no space left"),
@@ -118,6 +120,7 @@ public enum Nemesis {
             case PARTITION_ONE_WAY -> LinkFaults.oneWay(strike);
             case PARTITION_ZOOKEEPER, SESSION_LOSS -> LinkFaults.isolate(strike, Host.Role.ZOOKEEPER);
             case PARTITION_CLIENTS -> LinkFaults.isolate(strike, Host.Role.CLIENT);
+            case UNREACHABLE -> LinkFaults.isolate(strike, Host.Role.BROKER, Host.Role.CLIENT);
             case SLOW_LINKS, ZOOKEEPER_SLOW -> LinkFaults.slow(strike);
             case LOSSY_LINKS -> LinkFaults.lossy(strike);
             case DISK_FULL -> HostFaults.failDisk(strike, DiskFault.FULL);

@@ -21,6 +21,10 @@ final class RandomMix {
     private static final int MIN_HOLD_MS = 2_000;
     private static final int MAX_HOLD_MS = 10_000;
     private static final int BEYOND_SESSION_MS = 8_000;
+
+    /** Added to the hold of an unreachable broker, which is demoted after some 10 s. */
+    private static final int UNTIL_DEMOTED_MS = 10_000;
+
     private static final int REST_MS = 5_000;
     private static final int QUIET_MS = 10_000;
     private static final int ROLLING_RESTART_MS = 15_000;
@@ -103,7 +107,8 @@ final class RandomMix {
         boolean outlastsSession = hand.contains(Nemesis.PAUSE) || hand.contains(Nemesis.SESSION_LOSS);
         long staggerMs = random.nextInt(MAX_STAGGER_MS);
         long untilMs = staggerMs * (hand.size() - 1)
-                + random.nextInt(outlastsSession ? BEYOND_SESSION_MS : MIN_HOLD_MS, MAX_HOLD_MS);
+                + random.nextInt(outlastsSession ? BEYOND_SESSION_MS : MIN_HOLD_MS, MAX_HOLD_MS)
+                + (hand.contains(Nemesis.UNREACHABLE) ? UNTIL_DEMOTED_MS : 0);
         List<Fault> faults = new ArrayList<>();
         for (Nemesis nemesis : hand) {
             faults.add(new Fault(nemesis, pick(targets(nemesis)), staggerMs * faults.size(), untilMs));

@@ -23,6 +23,7 @@ public enum Scenario {
     BOUNCE("a leader, the controller and a follower are stopped, then killed: the others carry on"),
     PARTITIONED_FOLLOWER("a follower is cut off: the ISR shrinks, and grows again"),
     FROZEN_LEADER("three times a leader is paused until others have taken over"),
+    UNREACHABLE_LEADER("a leader, then the controller, is reached by ZooKeeper alone: the others take over"),
     BAD_DISK_LEADER("a leader's disk is full, then read-only: it halts, the others carry on, it returns"),
     BAD_DISK_NEW_FOLLOWER("the same on a deposed leader that is about to cut its log"),
     POWER_LOSS_SYNC("one, a minority and all brokers lose power in sync mode: nothing is lost"),
@@ -84,7 +85,13 @@ public enum Scenario {
         List<Round> rounds = isMix() ? RandomMix.draw(nemeses, seed, duration) : inTurn(script(nemeses), seed);
         long durationMs =
                 isMix() ? duration.toMillis() : rounds.get(rounds.size() - 1).endMs();
-        return new Schedule(this, seed, durationMs, recordsPerSecond, cluster.withDefaults(brokerConfigs()), rounds);
+        return new Schedule(
+                this,
+                seed,
+                durationMs,
+                recordsPerSecond,
+                cluster.withDefaults(brokerConfigs()).withDefaults(demotion()),
+                rounds);
     }
 
     WorkloadPlan workload(WorkloadPlan standard) {
@@ -109,6 +116,15 @@ public enum Scenario {
             case BLACKOUT_ASYNC -> promises.with(Promises.Durability.MAY_LOSE);
             case PLANTED_ACKS_1 -> promises.with(Promises.Durability.ACKS_LEADER);
             default -> promises;
+        };
+    }
+
+    /** Some scripts need a broker that is cut off to keep its roles. */
+    private Map<String, String> demotion() {
+        return switch (this) {
+            case BAD_DISK_NEW_FOLLOWER, PLANTED_HW_TRUNCATION, PLANTED_ACKS_1, PLANTED_EARLY_ACK ->
+                Map.of("broker.unresponsive.timeout.ms", "0");
+            default -> Map.of();
         };
     }
 
@@ -169,6 +185,8 @@ public enum Scenario {
             case PARTITIONED_FOLLOWER ->
                 List.of(strike(Nemesis.PARTITION_PEERS, Target.FOLLOWER).await(Condition.ISR_SHRUNK));
             case FROZEN_LEADER -> Collections.nCopies(3, survived(Nemesis.PAUSE, Target.LEADER));
+            case UNREACHABLE_LEADER ->
+                List.of(survived(Nemesis.UNREACHABLE, Target.LEADER), survived(Nemesis.UNREACHABLE, Target.CONTROLLER));
             case BAD_DISK_LEADER -> List.of(leadsOn(Nemesis.DISK_FULL), leadsOn(Nemesis.DISK_READ_ONLY));
             case BAD_DISK_NEW_FOLLOWER -> List.of(deposedOnto(Nemesis.DISK_FULL), deposedOnto(Nemesis.DISK_READ_ONLY));
             case POWER_LOSS_SYNC -> powerLosses(Target.LEADER, Target.MINORITY, Target.ALL);
@@ -208,7 +226,7 @@ public enum Scenario {
     /** A silent fault outlasts the session and a client's timeout, or its outage would end with the heal and not the failover. */
     private static Stream<Script> measured(Nemesis nemesis) {
         long forMs = switch (nemesis) {
-            case PAUSE, PARTITION, PARTITION_HALVES -> 15_000;
+            case PAUSE, PARTITION, PARTITION_HALVES, UNREACHABLE -> 15_000;
             default -> nemesis.family() == Nemesis.Family.OPERATION ? 3_000 : 9_000;
         };
         Stream<Target> targets = switch (nemesis) {
