@@ -29,6 +29,7 @@ final class ClusterDraft {
     final CopyOnWrite<Integer, Incarnation> incarnations;
     final CopyOnWrite<Integer, Question> questions;
     final CopyOnWrite<Integer, Departure> departures;
+    final CopyOnWrite<Integer, Impairment> impairments;
     final CopyOnWrite<String, Topic> topics;
     final CopyOnWrite<String, Deletion> deletions;
     final CopyOnWrite<TopicId, PendingDeletion> pendingDeletions;
@@ -70,6 +71,7 @@ final class ClusterDraft {
         incarnations = new CopyOnWrite<>(base.incarnations());
         questions = new CopyOnWrite<>(base.questions());
         departures = new CopyOnWrite<>(base.departures());
+        impairments = new CopyOnWrite<>(base.impairments());
         topics = new CopyOnWrite<>(base.topics());
         deletions = new CopyOnWrite<>(base.deletions());
         pendingDeletions = new CopyOnWrite<>(base.pendingDeletions());
@@ -122,7 +124,13 @@ final class ClusterDraft {
 
     BrokerView view(SortedSet<Integer> restarted) {
         return new BrokerView(
-                new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now(), stored),
+                new Brokers(
+                        registrations.now(),
+                        incarnations.now(),
+                        questions.now(),
+                        departures.now(),
+                        impairments.now(),
+                        stored),
                 restarted);
     }
 
@@ -297,7 +305,13 @@ final class ClusterDraft {
         all.addAll(replies);
         ClusterState next = new ClusterState(
                 base.controllerEpoch(),
-                new Brokers(registrations.now(), incarnations.now(), questions.now(), departures.now(), stored),
+                new Brokers(
+                        registrations.now(),
+                        incarnations.now(),
+                        questions.now(),
+                        departures.now(),
+                        impairments.now(),
+                        stored),
                 new Catalog(topics.now(), deletions.now(), pendingDeletions.now(), reassignments.now(), producerIds),
                 new Progress(phase, nextRound, recoveries.now()));
         return new Decision(next, writes, all, notices);

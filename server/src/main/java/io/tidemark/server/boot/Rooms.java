@@ -74,6 +74,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     private final Standing standing = new Standing(health);
     private final InSyncCensus inSync;
     private final Observation observation;
+    private final Responsiveness responsiveness;
     private final long processNonce;
 
     private @Nullable Security security;
@@ -109,6 +110,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         this.halt = halt;
         this.foundation = new Foundation(config, platform, halt);
         this.observation = new Observation(config, foundation, metadata);
+        this.responsiveness = new Responsiveness(config, foundation, standing);
         this.inSync = new InSyncCensus(config.brokerId());
         this.processNonce = foundation.randomness().nextLong();
     }
@@ -359,12 +361,14 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         wired.controller().set(controller);
         CapacityMeters.ofCluster(foundation.registry(), controller::state);
         controller.start();
+        responsiveness.start(controller, wired.peers(), wired.replicas());
         opened(agreement).loop().schedule(BEFORE_REHEARSAL, controller::rehearse);
         config.leaderRebalanceInterval()
                 .ifPresent(each -> foundation.scheduler().scheduleEvery(each, controller::preferredElectionDue));
     }
 
     void stopController() {
+        responsiveness.stop();
         ControllerLoop controller = opened(wiring).controller().get();
         if (controller != null) {
             controller.stop();

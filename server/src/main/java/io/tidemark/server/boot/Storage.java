@@ -213,7 +213,12 @@ final class Storage {
         try {
             return LogDirectories.load(
                     new LogDirectories.World(
-                            files, foundation.logScheduler(), foundation.randomness(), flushers, creators(), bootId),
+                            files,
+                            foundation.logScheduler(),
+                            foundation.randomness(),
+                            flushers,
+                            foundation.vitals().delegated(creators()),
+                            bootId),
                     budget.bound(LogDirectories.Settings.of(
                                     paths, config.log(), config.storage().offsetCheckpointInterval())
                             .withHeap(Runtime.getRuntime().maxMemory())),
