@@ -63,7 +63,7 @@ final class Commands {
             new Entry("consume", "Read committed records of a topic.", () -> ConsumeCommand.class),
             new Entry("perf", "Measure producers and consumers.", () -> PerfCommand.class),
             new Entry("log", "Look into log files, without a cluster.", () -> LogCommand.class),
-            new Entry("zk", "Read the cluster's nodes in ZooKeeper.", () -> ZkCommand.class),
+            new Entry("zk", "Read the cluster's nodes in ZooKeeper, or announce a restore.", () -> ZkCommand.class),
             new Entry("error", "Explain an error code.", () -> ErrorCommand.class),
             new Entry("version", "Print the version of this command line.", () -> VersionCommand.class),
             new Entry("completion", "Print a completion script for a shell.", () -> CompletionCommand.class));

@@ -151,6 +151,11 @@ public enum SafetyRule {
      */
     DOUBT_ENDS_TERM("I9", "write whose reply was lost taken for a conflict"),
 
+    /**
+     * A restore of ZooKeeper is detected, epochs and producer ids rise above what it has forgotten, and the longest logs are elected.
+     * Without it stale in-sync sets elect, leader epochs are used twice, and new records are dropped as another producer's retries.
+     */
+    RESTORE_IS_NOTICED("I23", "restored ZooKeeper taken at its word"),
     /** A log is deleted by a command that names it. Without it a broker deletes the logs that a push does not name. */
     ABSENCE_DELETES_NOTHING("I1", "absence deletes data");
 
@@ -168,7 +173,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I22), or a line of the log's own (S69). */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I23), or a line of the log's own (S69). */
     public String rule() {
         return rule;
     }

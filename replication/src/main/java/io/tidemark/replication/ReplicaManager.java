@@ -231,6 +231,7 @@ public final class ReplicaManager {
         registered = update.brokers().values().stream()
                 .map(broker -> new Follower(broker.id(), broker.brokerEpoch()))
                 .toList();
+        others.signals().brokersAre(registered);
         gone.removeAll(registered);
         for (Follower follower : gone) {
             partitions().forEach(each -> signal(each, each.onFollowerGone(follower, clock.monotonicNs())));

@@ -3,6 +3,8 @@ package io.tidemark.replication;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Advance;
+import io.tidemark.replication.partition.Follower;
+import java.util.List;
 
 /**
  * Carries out what a partition's step asks for. Called after every lock is gone, from any thread.
@@ -19,6 +21,9 @@ public interface Signals {
      * of records look again.
      */
     void followersMoved(TopicPartition partition);
+
+    /** These are the registered brokers, as the controller last said. */
+    default void brokersAre(List<Follower> registered) {}
 
     /** The log start rose: consumers' fetches that wait for an offset below it are answered now (S36). */
     void startMoved(TopicPartition partition);

@@ -42,6 +42,12 @@ final class ProcessController implements RegistrationListener, ControllerLoop.Li
 
     /** What the process does about what is heard here. */
     interface Reports {
+        /** As {@link RegistrationListener#beforeRegister}. */
+        void beforeRegister(Runnable done);
+
+        /** As {@link ControllerLoop.Listener#isColdStart}. */
+        boolean isColdStart();
+
         /** The node stands; the process counts as registered once {@code done} is called. */
         void beforeAnnounce(long brokerEpoch, Runnable done);
 
@@ -148,6 +154,16 @@ final class ProcessController implements RegistrationListener, ControllerLoop.Li
             made.stop();
             done.run();
         });
+    }
+
+    @Override
+    public void beforeRegister(Runnable done) {
+        reports.beforeRegister(done);
+    }
+
+    @Override
+    public boolean isColdStart() {
+        return reports.isColdStart();
     }
 
     @Override

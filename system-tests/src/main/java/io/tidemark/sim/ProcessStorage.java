@@ -3,6 +3,7 @@ package io.tidemark.sim;
 import io.tidemark.core.checkpoint.BrokerEpochFile;
 import io.tidemark.core.checkpoint.BrokerEpochStamp;
 import io.tidemark.core.checkpoint.CleanShutdownMarker;
+import io.tidemark.core.checkpoint.ClusterMarkFiles;
 import io.tidemark.core.checkpoint.ContinuityProof;
 import io.tidemark.core.checkpoint.MetaProperties;
 import io.tidemark.core.checkpoint.MetaPropertiesFile;
@@ -16,6 +17,7 @@ import io.tidemark.core.log.StartCheck;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.StorageFailureHandler;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ClusterMark;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ final class ProcessStorage {
     private final ProcessThreads threads;
     private final SimSettings settings;
     private final LogFlushers flushers;
+    private final ClusterMarkFiles marks;
     private String directoryId = "";
     private long continuedEpoch = BrokerRegistration.PROVES_NOTHING;
     private @Nullable LogDirectories logs;
@@ -56,6 +59,7 @@ final class ProcessStorage {
         this.place = place;
         this.threads = threads;
         this.settings = settings;
+        this.marks = new ClusterMarkFiles(place.files(), List.of(place.directory()));
         this.flushers = LogFlushers.onLoops(
                 List.of(place.directory()),
                 new SlowDiskLoops(threads, threads.randomness().fork("disk"), place.slowness()),
@@ -160,8 +164,19 @@ final class ProcessStorage {
                         brokerEpoch, directoryId, Optional.of(place.bootId()), settings.flushMode()));
     }
 
+    /** How far the broker had seen the cluster get. */
+    ClusterMark mark() {
+        return marks.read();
+    }
+
+    /** Writes the mark in a task of its own. */
+    void storeMark(ClusterMark mark) {
+        threads.schedule(Duration.ZERO, () -> marks.write(mark));
+    }
+
     /** Forces everything and leaves the marker of a clean stop. */
     void close() {
+        marks.close();
         flushers.close();
         LogDirectories loaded = logs;
         if (loaded != null) {

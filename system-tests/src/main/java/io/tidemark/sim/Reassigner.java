@@ -115,14 +115,17 @@ public final class Reassigner {
                 && underWay().isEmpty();
     }
 
-    private static boolean hasLeftovers(SimHost host, PartitionState state) {
+    private boolean hasLeftovers(SimHost host, PartitionState state) {
         SimProcess process = host.process();
         LogDirectories logs = process == null ? null : process.logs();
         if (process == null || logs == null) {
             return false;
         }
+        // A restore of ZooKeeper keeps the copies that it does not assign.
         return process.replication().throttle().bytesPerSecond() != 0
-                || (!state.isReplica(host.id()) && logs.find(state.partition()).isPresent());
+                || (!state.isReplica(host.id())
+                        && logs.find(state.partition()).isPresent()
+                        && !cluster.checks().wasRestored());
     }
 
     private Stream<PartitionState> recorded() {

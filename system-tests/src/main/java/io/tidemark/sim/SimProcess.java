@@ -9,6 +9,7 @@ import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.broker.PushReceiver;
 import io.tidemark.coordination.broker.RefusalCheck;
+import io.tidemark.coordination.broker.RestoreDetector;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Notice;
@@ -35,6 +36,7 @@ import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.PushApplication;
 import io.tidemark.server.metadata.TopicSettings;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -66,6 +68,7 @@ public final class SimProcess {
     private final CompositeMeterRegistry registry = new CompositeMeterRegistry();
     private final long nonce;
     private @Nullable ProcessRooms rooms;
+    private @Nullable RestoreDetector restores;
     private boolean listening;
     private boolean servesClients;
     private boolean stopping;
@@ -147,13 +150,12 @@ public final class SimProcess {
         }
         LogDirectories logs = storage.load();
         ReplicationAssembly replication = replication(logs);
+        PushReceiver receiver = new PushReceiver(around.settings().rules());
+        RestoreDetector.Local local = new RestoreDetector.Local(
+                threads.id(), storage.mark(), storage::storeMark, receiver::zooKeeperRestored);
+        restores = new RestoreDetector(zooKeeper, loop, local, around.settings().rules());
         PushApplication pushes = new PushApplication(
-                new PushReceiver(around.settings().rules()),
-                metadata,
-                replication.replicas(),
-                replication.fetchers(),
-                storageFailures,
-                new Unobserved());
+                receiver, metadata, replication.replicas(), replication.fetchers(), storageFailures, new Observer());
         replication.replicas().startup();
         rooms = rooms(clusterId, logs, replication, pushes);
         listening = true;
@@ -184,7 +186,12 @@ public final class SimProcess {
                 new LogCleaner.World(threads.clock(), threads, storageFailures),
                 logs::cleanerTargets);
         cleaner.start();
-        ProducerIds producerIds = new ProducerIds(commandLoop, peers, controller::brokerEpoch, MAX_PRODUCER_ID_WAITERS);
+        ProducerIds producerIds = new ProducerIds(
+                commandLoop,
+                peers,
+                controller::brokerEpoch,
+                MAX_PRODUCER_ID_WAITERS,
+                Objects.requireNonNull(restores)::gotProducerIds);
         return new ProcessRooms(clusterId, logs, replication, pushes, producerIds, scrubber, housekeeping, cleaner);
     }
 
@@ -390,6 +397,16 @@ public final class SimProcess {
 
     private final class Reports implements ProcessController.Reports {
         @Override
+        public void beforeRegister(Runnable done) {
+            Objects.requireNonNull(restores).check(done);
+        }
+
+        @Override
+        public boolean isColdStart() {
+            return metadata.view().controllerId() < 0;
+        }
+
+        @Override
         public void beforeAnnounce(long brokerEpoch, Runnable done) {
             commandLoop.execute(() -> {
                 rooms().pushes().registered(brokerEpoch);
@@ -435,11 +452,13 @@ public final class SimProcess {
     }
 
     /** Connections are the network's: nothing has to learn who there is. */
-    private static final class Unobserved implements PushApplication.Observer {
+    private final class Observer implements PushApplication.Observer {
         @Override
         public void onMetadata(ClusterUpdate update) {}
 
         @Override
-        public void onApplied(ClusterView before, ClusterUpdate update) {}
+        public void onApplied(ClusterView before, ClusterUpdate update) {
+            Objects.requireNonNull(restores).applied(update, metadata.view().controllerEpoch());
+        }
     }
 }

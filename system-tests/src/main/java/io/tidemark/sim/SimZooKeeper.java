@@ -66,6 +66,11 @@ public final class SimZooKeeper {
             watches.children(path);
             observers.forEach(each -> each.children(path));
         }
+
+        @Override
+        public void restored() {
+            observers.forEach(ZkTree.Changes::restored);
+        }
     }
 
     /** A watch on its way to its client. */
@@ -141,6 +146,24 @@ public final class SimZooKeeper {
     public void start() {
         stopped = false;
         sessions.values().forEach(session -> session.lastHeardNs = clock.monotonicNs());
+    }
+
+    /**
+     * Takes a backup, and returns what restores it: all connections break, and the sessions of the backup live again for their
+     * timeout, with their ephemeral nodes.
+     */
+    Runnable backup() {
+        ZkTree data = tree.backup();
+        SortedMap<Long, Long> timeouts = new TreeMap<>();
+        sessions.forEach((id, session) -> timeouts.put(id, session.timeoutNs));
+        return () -> {
+            stop();
+            sessions.keySet().forEach(watches::endSession);
+            sessions.clear();
+            timeouts.forEach((id, timeoutNs) -> sessions.put(id, new Session(timeoutNs)));
+            tree.restore(data);
+            start();
+        };
     }
 
     /** Stops it in its tracks: messages pile up, nobody is answered, no session ends. */

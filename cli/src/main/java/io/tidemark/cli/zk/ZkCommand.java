@@ -6,13 +6,16 @@ import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Listing;
 import io.tidemark.cli.OutputOption;
 import io.tidemark.cli.TlsOptions;
+import io.tidemark.coordination.zookeeper.inspect.RestoreAnnouncement;
 import io.tidemark.coordination.zookeeper.inspect.ZkEntry;
 import io.tidemark.coordination.zookeeper.inspect.ZkInspector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -20,13 +23,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark zk}. It needs no broker and writes nothing. */
+/** {@code tidemark zk}. It needs no broker, and only {@code mark-restored} writes. */
 @Command(
         name = "zk",
-        description = "Read the cluster's nodes in ZooKeeper.",
+        description = "Read the cluster's nodes in ZooKeeper, or announce a restore.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark zk tree -z zk1:2181/tidemark", "  tidemark zk get /controller -z zk1:2181/tidemark"},
-        subcommands = {ZkCommand.Tree.class, ZkCommand.Get.class})
+        subcommands = {ZkCommand.Tree.class, ZkCommand.Get.class, ZkCommand.MarkRestored.class})
 public final class ZkCommand {
     private ZkCommand() {}
 
@@ -52,13 +55,18 @@ public final class ZkCommand {
 
         /** The node and those below it, parents first: at least one, at most {@code maxNodes}. */
         List<ZkEntry> read(String path, int maxNodes) throws IOException, InterruptedException {
-            try (ZkInspector inspector =
-                    ZkInspector.open(connect, TIMEOUT, Optional.ofNullable(digestFile), tls.files())) {
+            try (ZkInspector inspector = open()) {
                 List<ZkEntry> nodes = inspector.tree(path, maxNodes);
                 if (nodes.isEmpty()) {
                     throw new CommandFailure(ExitCode.FAILED, "there is no node " + path + " in " + connect);
                 }
                 return nodes;
+            }
+        }
+
+        ZkInspector open() throws IOException, InterruptedException {
+            try {
+                return ZkInspector.open(connect, TIMEOUT, Optional.ofNullable(digestFile), tls.files());
             } catch (ZkInspector.UnreachableException e) {
                 throw new CommandFailure(
                         ExitCode.CANNOT_CONNECT,
@@ -134,6 +142,50 @@ public final class ZkCommand {
         public Integer call() throws IOException, InterruptedException {
             ZkEntry node = ensemble.read(path, 1).get(0);
             output.output().sentence(json(node), node.path(), node.content());
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "mark-restored",
+            description = {
+                "Announce that ZooKeeper was restored from a backup.",
+                "Run it before the brokers start. Every partition loses its leader until all brokers are back; then its longest log is elected. Unfinished reassignments are dropped."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark zk mark-restored -z zk1:2181/tidemark",
+                "  tidemark zk mark-restored -z zk1:2181/tidemark --wait-for 4,5"
+            })
+    static final class MarkRestored implements Callable<Integer> {
+        @Option(
+                names = "--wait-for",
+                split = ",",
+                paramLabel = "ID",
+                description = "brokers that joined after the backup; default: those that the other brokers remember")
+        private List<Integer> waitFor = new ArrayList<>();
+
+        @Mixin
+        private Ensemble ensemble = new Ensemble();
+
+        @Mixin
+        private OutputOption output = new OutputOption();
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            if (waitFor.stream().anyMatch(id -> id < 0)) {
+                throw new CommandFailure(ExitCode.USAGE, "--wait-for: a broker id is not negative");
+            }
+            try (ZkInspector connection = ensemble.open()) {
+                RestoreAnnouncement.write(connection, new TreeSet<>(waitFor));
+            }
+            JsonObject json = new JsonObject();
+            json.addProperty("restored", true);
+            output.output()
+                    .sentence(
+                            json,
+                            "restored",
+                            "The restore is announced. Partitions get leaders when all brokers have started.");
             return ExitCode.OK;
         }
     }

@@ -94,6 +94,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         newest.ifPresentOrElse(
                 metadata -> judge(metadata, brokers.keySet(), problems),
                 () -> problems.add(new Problem(Kind.NO_CONTROLLER, "", "no broker says who is the controller")));
+        newest.ifPresent(metadata -> problems.addAll(RefusedLeaders.of(metadata, members)));
         for (Member member : members.values()) {
             if (member.statement() instanceof Statement.Silent silent) {
                 problems.add(brokerProblem(Kind.BROKER_SILENT, member, "does not answer: " + silent.reason()));

@@ -98,6 +98,14 @@ final class ClusterHealthTest {
     }
 
     @Test
+    void shouldCallAPartitionOfflineWhoseLeaderHasRefusedIt() {
+        Statement well = said(view(7, ALL, partition(3, 4, ALL)));
+        Statement refusing = said(view(7, ALL, partition(-1, 4, ALL)));
+
+        assertThat(kinds(judge(ALL, well, well, refusing))).containsExactly(Kind.OFFLINE);
+    }
+
+    @Test
     void shouldTakeSilenceForAProblem() {
         // given
         Statement well = said(view(7, ALL, partition(1, 4, ALL)));

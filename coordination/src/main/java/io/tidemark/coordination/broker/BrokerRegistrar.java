@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * 45 and 46). Confined to the loop of its session; never blocks.
  *
  * <pre>
- * connected -> the cluster's id is ours -> our id is not removed -> recorded incarnation -> EXAMINE the node, watching it
+ * connected -> the cluster's id is ours -> our id is not removed -> beforeRegister -> recorded incarnation -> EXAMINE the node, watching it
  *   EXAMINE: no node    create, EXAMINE again
  *            REPLACE    delete, EXAMINE again
  *            OURS       beforeAnnounce, then registered
@@ -175,7 +175,12 @@ public final class BrokerRegistrar {
                     "broker " + self.id()
                             + " was removed from the cluster: join with another broker.id and empty log directories");
         } else {
-            session.get(ZkPaths.incarnation(self.id()), ZkWatch.NONE, step(this::onIncarnation));
+            int asked = attempt;
+            listener.beforeRegister(() -> {
+                if (asked == attempt) {
+                    session.get(ZkPaths.incarnation(self.id()), ZkWatch.NONE, step(this::onIncarnation));
+                }
+            });
         }
     }
 

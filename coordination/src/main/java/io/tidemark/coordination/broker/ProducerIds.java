@@ -4,6 +4,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.EventLoop;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,6 +18,7 @@ public final class ProducerIds {
     private final ControllerChannel controller;
     private final LongSupplier brokerEpoch;
     private final int maxWaiters;
+    private final LongConsumer onBlockEnd;
 
     private final ArrayDeque<Consumer<Allocated>> waiters = new ArrayDeque<>();
     private long nextId;
@@ -39,6 +41,17 @@ public final class ProducerIds {
      * @param maxWaiters how many may wait for a block; the next is told THROTTLED
      */
     public ProducerIds(EventLoop loop, ControllerChannel controller, LongSupplier brokerEpoch, int maxWaiters) {
+        this(loop, controller, brokerEpoch, maxWaiters, end -> {});
+    }
+
+    /** @param onBlockEnd hears the first id after each new block, on the loop */
+    public ProducerIds(
+            EventLoop loop,
+            ControllerChannel controller,
+            LongSupplier brokerEpoch,
+            int maxWaiters,
+            LongConsumer onBlockEnd) {
+        this.onBlockEnd = onBlockEnd;
         this.loop = loop;
         this.controller = controller;
         this.brokerEpoch = brokerEpoch;
@@ -74,6 +87,7 @@ public final class ProducerIds {
         if (usable) {
             nextId = block.first();
             blockEnd = block.first() + block.count();
+            onBlockEnd.accept(blockEnd);
             serve();
         } else {
             failAll(block.error() == ErrorCode.NONE ? ErrorCode.UNKNOWN_SERVER_ERROR : block.error());

@@ -34,6 +34,7 @@ public final class PushReceiver {
     private int controllerEpoch = -1;
     private long brokerEpoch = BrokerRegistration.PROVES_NOTHING;
     private long lastApplied;
+    private volatile boolean restored;
 
     /**
      * @param update what to apply now, null if nothing
@@ -52,10 +53,18 @@ public final class PushReceiver {
 
     /** The broker is registered under a new epoch: what is meant for earlier ones is refused from now on. */
     public void registered(long newBrokerEpoch) {
-        if (newBrokerEpoch > brokerEpoch) {
+        if (newBrokerEpoch > brokerEpoch || (restored && newBrokerEpoch != brokerEpoch)) {
             brokerEpoch = newBrokerEpoch;
             lastApplied = 0;
         }
+    }
+
+    /**
+     * ZooKeeper was restored, so the next broker epoch may be lower than the last. From now on a push for any other broker epoch is
+     * answered with RETRY. Callable from any thread.
+     */
+    public void zooKeeperRestored() {
+        restored = true;
     }
 
     /** Takes a push. What is to be applied must be applied before the next one is taken. */
@@ -68,7 +77,7 @@ public final class PushReceiver {
             lastApplied = 0;
         }
         if (push.brokerEpoch() < brokerEpoch && rules.keeps(SafetyRule.PUSH_FOR_THIS_LIFE)) {
-            return answered(push, Result.STALE_BROKER_EPOCH);
+            return answered(push, restored ? Result.RETRY : Result.STALE_BROKER_EPOCH);
         }
         if (push.brokerEpoch() > brokerEpoch) {
             return answered(push, Result.RETRY);

@@ -5,6 +5,14 @@ import io.tidemark.model.BrokerRegistration;
 /** What becomes of a broker's registration. Called on the registrar's loop; must not block it. */
 public interface RegistrationListener {
     /**
+     * The session is connected to the right cluster, and the registrar is about to look at its node. It goes on when {@code done} is
+     * called on its loop. The broker checks here whether ZooKeeper was restored, so no controller sees it before that is announced.
+     */
+    default void beforeRegister(Runnable done) {
+        done.run();
+    }
+
+    /**
      * The node stands. The broker forces the broker epoch and the boot id into every log directory (DESIGN section 6)
      * and calls {@code done}, from any thread; before that it does not count as registered. May be called again for the
      * same registration after a reconnection; a {@code done} that came too late is ignored.

@@ -115,6 +115,12 @@ public final class ClusterState {
                 controllerEpoch, brokers, new Catalog(topics(), deletions(), byId, producerIds()), progress);
     }
 
+    /** This with another start of the next block of producer ids. */
+    ClusterState withProducerIds(NextProducerIds ids) {
+        return new ClusterState(
+                controllerEpoch, brokers, new Catalog(topics(), deletions(), reassignments(), ids), progress);
+    }
+
     /** Epoch of the controller whose state this is. */
     public int controllerEpoch() {
         return controllerEpoch;

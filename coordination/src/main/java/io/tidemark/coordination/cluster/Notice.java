@@ -20,6 +20,8 @@ public record Notice(Kind kind, String text) {
         RECOVERY_ELECTION,
         /** A replica that may lack acknowledged records leads, because the topic or an operator allows it (I14). */
         UNCLEAN_ELECTION,
+        /** ZooKeeper was restored from a backup: every partition waits for an election among all brokers (I23). */
+        ZOOKEEPER_RESTORED,
         /** An in-sync set proposal was refused. */
         PROPOSAL_REFUSED,
         /** A damaged copy left the in-sync and the eligible set, to be fetched again. */

@@ -70,7 +70,7 @@ final class PartitionChange {
                 next.partition(),
                 next.leader(),
                 next.leaderEpoch(),
-                old.partitionEpoch() + 1,
+                Math.max(old.partitionEpoch() + 1, next.partitionEpoch()),
                 next.replicas(),
                 next.isr(),
                 next.eligible(),

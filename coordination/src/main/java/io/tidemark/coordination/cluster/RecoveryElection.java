@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An operator may cut the wait for absent brokers short: the live replicas are asked instead, and the election is an unclean
  * one (I14). That consent is for one round: it is not stored, and nobody is asked again.
+ *
+ * <p>The round of a partition that a restore of ZooKeeper has fenced asks all brokers, and ends in a {@link RestoreElection}.
  */
 final class RecoveryElection {
     private final ClusterSettings settings;
@@ -63,11 +65,12 @@ final class RecoveryElection {
         long round = draft.takeRound();
         wanted.forEach((partition, asked) -> {
             draft.recoveries.change().put(partition, new RecoveryRound(round, kind, asked, new TreeMap<>()));
-            TopicId topicId = Objects.requireNonNull(draft.partition(partition)).topicId();
-            asked.keySet()
-                    .forEach(id -> questions
-                            .computeIfAbsent(id, same -> new TreeMap<>())
-                            .put(partition, topicId));
+            PartitionState state = Objects.requireNonNull(draft.partition(partition));
+            for (int id : asked.keySet()) {
+                SortedMap<TopicPartition, TopicId> logs = questions.computeIfAbsent(id, same -> new TreeMap<>());
+                logs.put(partition, state.topicId());
+                RestoreElection.probe(draft, state).ifPresent(next -> logs.put(next, state.topicId()));
+            }
         });
         questions.forEach((id, logs) -> draft.command(new Command.DescribeLogEnds(
                 round, Objects.requireNonNull(draft.registrations.now().get(id)), logs)));
@@ -78,9 +81,8 @@ final class RecoveryElection {
         BrokerView view = draft.view();
         // An operator's round also asks replicas that are being added, and their move may be cancelled meanwhile.
         if (draft.recoveries.now().entrySet().stream()
-                .anyMatch(each -> !Objects.requireNonNull(draft.partition(each.getKey()))
-                        .replicas()
-                        .containsAll(each.getValue().asked().keySet()))) {
+                .anyMatch(each ->
+                        asksFormerReplica(Objects.requireNonNull(draft.partition(each.getKey())), each.getValue()))) {
             review(draft);
         }
         SortedSet<TopicPartition> open = new TreeSet<>();
@@ -99,19 +101,48 @@ final class RecoveryElection {
                     Command.TimerKey.recoveryRetry(), settings.recoveryRetry(), new ClusterEvent.RecoveryRetryDue()));
         }
         open.removeAll(unanswered);
+        boolean grown = false;
         for (TopicPartition partition : open) {
-            LogEnd end = Objects.requireNonNull(ends.get(partition));
-            RecoveryRound round = Objects.requireNonNull(draft.recoveries.now().get(partition))
-                    .withAnswer(answer.brokerId(), end);
-            draft.recoveries.change().put(partition, round);
-            if (round.isComplete()) {
-                elect(draft, view, Objects.requireNonNull(draft.partition(partition)), round);
-            }
+            grown |= count(draft, view, Objects.requireNonNull(draft.partition(partition)), answer.brokerId(), ends);
+        }
+        if (grown) {
+            review(draft);
         }
     }
 
+    private static boolean asksFormerReplica(PartitionState partition, RecoveryRound round) {
+        return !RestoreFence.isFenced(partition)
+                && !partition.replicas().containsAll(round.asked().keySet());
+    }
+
+    /** Counts a broker's answer, and elects after the last one; returns whether that added a partition. */
+    private static boolean count(
+            ClusterDraft draft,
+            BrokerView view,
+            PartitionState partition,
+            int brokerId,
+            SortedMap<TopicPartition, LogEnd> ends) {
+        TopicPartition name = partition.partition();
+        RecoveryRound round = Objects.requireNonNull(draft.recoveries.now().get(name))
+                .withAnswer(brokerId, Objects.requireNonNull(ends.get(name)));
+        if (RestoreElection.probe(draft, partition)
+                .filter(next -> ends.containsKey(next))
+                .isPresent()) {
+            round = round.withHolderOfNext(brokerId);
+        }
+        if (!round.isComplete()) {
+            draft.recoveries.change().put(name, round);
+            return false;
+        }
+        draft.recoveries.change().remove(name);
+        if (RestoreFence.isFenced(partition)) {
+            return RestoreElection.elect(draft, partition, round);
+        }
+        elect(draft, view, partition, round);
+        return false;
+    }
+
     private static void elect(ClusterDraft draft, BrokerView view, PartitionState partition, RecoveryRound round) {
-        draft.recoveries.change().remove(partition.partition());
         int winner = winner(partition, round);
         draft.put(draft.changes().leader(partition, winner, List.of(view.entry(winner))));
         draft.notice(
@@ -155,10 +186,11 @@ final class RecoveryElection {
                 && round.asked().equals(live(partition, view));
     }
 
-    private static SortedMap<Integer, Long> live(PartitionState partition, BrokerView view) {
+    /** Whom an operator's round asks, with their broker epochs. */
+    static SortedMap<Integer, Long> live(PartitionState partition, BrokerView view) {
         SortedMap<Integer, Long> epochs = new TreeMap<>();
         view.brokers().registrations().forEach((id, broker) -> {
-            if (partition.isReplica(id) && view.isLive(id)) {
+            if ((partition.isReplica(id) || RestoreFence.isFenced(partition)) && view.isLive(id)) {
                 epochs.put(id, broker.brokerEpoch());
             }
         });
@@ -166,6 +198,9 @@ final class RecoveryElection {
     }
 
     private static SortedMap<Integer, Long> asked(PartitionState partition, BrokerView view) {
+        if (RestoreFence.isFenced(partition)) {
+            return view.known().stream().allMatch(view::isLive) ? live(partition, view) : new TreeMap<>();
+        }
         SortedMap<Integer, Long> asked = new TreeMap<>();
         List<Member> members = new ArrayList<>(partition.isr());
         members.addAll(partition.eligible());

@@ -76,6 +76,9 @@ final class RequestedElections {
             return unchanged(partition, Outcome.IMPOSSIBLE, "a broker that was in sync may be back in a moment");
         }
         List<Integer> live = partition.replicas().stream().filter(view::isLive).toList();
+        if (RestoreFence.isFenced(partition)) {
+            live = List.copyOf(RecoveryElection.live(partition, view).keySet());
+        }
         return live.isEmpty()
                 ? unchanged(partition, Outcome.IMPOSSIBLE, "none of the brokers " + partition.replicas() + " is live")
                 : unchanged(partition, Outcome.BEGUN, "the longest log of the brokers " + live);

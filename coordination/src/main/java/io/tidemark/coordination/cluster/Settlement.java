@@ -18,6 +18,9 @@ final class Settlement {
     void settle(ClusterDraft draft, SortedSet<Integer> restarted) {
         Placement placement = new Placement(draft.view(restarted), draft.rules());
         draft.forEachPartition(partition -> {
+            if (RestoreFence.isFenced(partition)) {
+                return;
+            }
             Placement.Outcome outcome = placement.settle(partition, unclean(draft, partition));
             if (!outcome.state().equals(partition)) {
                 PartitionState written = draft.put(outcome.state());

@@ -95,6 +95,14 @@ final class TopicChange {
                     "topic " + topic.name() + " has " + existing.size() + " partitions, and none can be taken away");
             return;
         }
+        if (topic.partitions().values().stream().anyMatch(each -> RestoreFence.isFenced(each.state()))) {
+            // Brokers may hold partitions that were added after the backup; new ones would overwrite them.
+            draft.refuse(
+                    request.token(),
+                    ErrorCode.POLICY_VIOLATION,
+                    "topic " + topic.name() + " has not recovered from a restore of ZooKeeper yet");
+            return;
+        }
         int count = request.total() - existing.size();
         if (count == 0 && endsWith(existing, request.assignment())) {
             draft.reply(request.token(), new Answer.PartitionsAdded(List.of()));

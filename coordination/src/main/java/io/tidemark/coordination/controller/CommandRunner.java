@@ -4,6 +4,8 @@ import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Command;
 import io.tidemark.coordination.cluster.LogEnd;
+import io.tidemark.coordination.cluster.RestoreFence;
+import io.tidemark.coordination.cluster.VersionedState;
 import io.tidemark.coordination.controller.BrokerCommands.LogQuery;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.TopicPartition;
@@ -77,6 +79,11 @@ final class CommandRunner {
         List<LogQuery> queries = new ArrayList<>();
         command.logs().forEach((partition, id) -> queries.add(new LogQuery(id, partition)));
         BrokerRegistration of = command.of();
+        if (!term.pushes().hasApplied(of) && command.logs().keySet().stream().anyMatch(this::isFenced)) {
+            // Until it has applied the fence, the broker may lead under an earlier state, and its log may still grow.
+            event(new ClusterEvent.LogEndsAnswered(command.round(), of.id(), of.brokerEpoch(), null));
+            return;
+        }
         ports.commands()
                 .describeLogEnds(
                         of,
@@ -85,13 +92,20 @@ final class CommandRunner {
                                 command.round(), of.id(), of.brokerEpoch(), ends(of, answer))));
     }
 
-    private static @Nullable SortedMap<TopicPartition, LogEnd> ends(
+    private boolean isFenced(TopicPartition partition) {
+        VersionedState known = term.committed().partition(partition);
+        return known != null && RestoreFence.isFenced(known.state());
+    }
+
+    /** Of a partition that the cluster does not know, only a log that is present is reported. */
+    private @Nullable SortedMap<TopicPartition, LogEnd> ends(
             BrokerRegistration asked, BrokerCommands.@Nullable LogEnds answer) {
         if (answer == null || answer.brokerEpoch() != asked.brokerEpoch()) {
             return null;
         }
         SortedMap<TopicPartition, LogEnd> ends = new TreeMap<>();
-        answer.ends()
+        answer.ends().stream()
+                .filter(end -> end.present() || term.committed().partition(end.partition()) != null)
                 .forEach(end -> ends.put(
                         end.partition(),
                         end.present() ? new LogEnd(end.lastEpoch(), end.logEndOffset()) : LogEnd.EMPTY));

@@ -5,6 +5,7 @@ import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.ClusterMachine;
 import io.tidemark.coordination.cluster.ClusterSettings;
 import io.tidemark.coordination.cluster.ClusterState;
+import io.tidemark.coordination.cluster.Decision;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.model.BrokerRegistration;
@@ -64,6 +65,11 @@ public final class ControllerLoop implements ControllerElection.Listener {
 
         /** Something worth counting happened. */
         void noticed(Notice notice);
+
+        /** Whether this broker's process has not heard from any controller yet, as after a stop of the whole cluster. */
+        default boolean isColdStart() {
+            return false;
+        }
 
         /** A decision changes leaders; the answer is run if and when it is committed. */
         default Runnable electing() {
@@ -184,12 +190,13 @@ public final class ControllerLoop implements ControllerElection.Listener {
 
     private void load(Mandate mandate) {
         long mine = office;
+        TermStart start = new TermStart(ports, mandate, machine.rules());
         new StateLoader(ports.session(), mandate, loaded -> {
                     if (mine != office) {
                         return;
                     }
                     if (loaded instanceof StateLoader.Loaded.State state) {
-                        begin(mandate, state);
+                        prepare(mandate, state, start);
                         return;
                     }
                     if (loaded instanceof StateLoader.Loaded.Failed failed) {
@@ -206,7 +213,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
                 .start();
     }
 
-    private void begin(Mandate mandate, StateLoader.Loaded.State loaded) {
+    private void prepare(Mandate mandate, StateLoader.Loaded.State loaded, TermStart start) {
         StateStore store = new StateStore(ports.session(), mandate, loaded.carried(), machine.rules());
         ClusterState state =
                 remembered == null ? loaded.state() : loaded.state().remembering(remembered);
@@ -216,6 +223,16 @@ public final class ControllerLoop implements ControllerElection.Listener {
                 election.resign();
             }
         };
+        Consumer<Decision> onPrepared = prepared -> {
+            if (mine == office) {
+                prepared.notices().forEach(this::noticed);
+                begin(mandate, store, prepared.next(), onOver);
+            }
+        };
+        start.prepare(store, state, listener.isColdStart(), onPrepared, onOver);
+    }
+
+    private void begin(Mandate mandate, StateStore store, ClusterState state, Runnable onOver) {
         Term begun = new Term(
                 ports, new Term.Office(mandate, machine, onOver, this::noticed, listener::electing), store, state);
         term = begun;

@@ -43,6 +43,7 @@ final class PushSession {
     private boolean brokersChanged;
     private boolean fullNeeded = true;
     private boolean closed;
+    private boolean applied;
     private long lastSequence;
     private Push.@Nullable Request outstanding;
     private Duration pause = FIRST_PAUSE;
@@ -65,6 +66,11 @@ final class PushSession {
 
     BrokerRegistration broker() {
         return broker;
+    }
+
+    /** Whether the broker has applied a push of this session. */
+    boolean hasApplied() {
+        return applied;
     }
 
     /** Remembers that the partition changed. */
@@ -113,7 +119,10 @@ final class PushSession {
             return Step.REPEAT;
         }
         return switch (answer.result()) {
-            case APPLIED -> settled();
+            case APPLIED -> {
+                applied = true;
+                yield settled();
+            }
             case NEED_FULL -> {
                 deletions.addAll(0, outstanding.update().deletedTopics());
                 fullNeeded = true;

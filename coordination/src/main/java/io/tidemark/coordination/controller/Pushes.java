@@ -68,6 +68,12 @@ final class Pushes {
         }
     }
 
+    /** Whether that registration has applied a push of this term. */
+    boolean hasApplied(BrokerRegistration broker) {
+        PushSession session = sessions.get(broker.id());
+        return session != null && session.broker().brokerEpoch() == broker.brokerEpoch() && session.hasApplied();
+    }
+
     /** Ends the session to a broker that is gone. */
     void end(int brokerId) {
         PushSession session = sessions.remove(brokerId);

@@ -283,7 +283,7 @@ public final class ZkCodec {
                         stored.getName()));
     }
 
-    private static <B extends Message.Builder, T> Decoded<T> decode(
+    static <B extends Message.Builder, T> Decoded<T> decode(
             String path, String text, B builder, Function<B, T> toRecord) {
         try {
             boolean unknownFields = ZkJson.read(text, builder);

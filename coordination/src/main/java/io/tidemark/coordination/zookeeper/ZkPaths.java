@@ -12,6 +12,7 @@ import java.util.OptionalInt;
  * /cluster/id                            the cluster's identity             first broker
  * /brokers/ids/&lt;id&gt;                      registration, ephemeral            that broker
  * /brokers/incarnations/&lt;id&gt;             incarnation                        controller
+ * /brokers/mark-&lt;id&gt;                     how far the broker has seen        that broker
  * /controller                            who is controller, ephemeral       that broker
  * /controller_epoch                      guards every controller write      controller
  * /topics/&lt;topic&gt;                        id, partitions as first placed     controller
@@ -20,6 +21,7 @@ import java.util.OptionalInt;
  * /config/topics/&lt;topic&gt;                 overrides of the broker's defaults controller
  * /admin/reassignments/&lt;id&gt;              owner, state, throttle, progress   controller
  * /admin/reassignments/&lt;id&gt;/&lt;n&gt;          a chunk of its moves               controller
+ * /admin/restored                        a restore that awaits its fence    any broker, an operator
  * /producer_id_block                     last block handed out              controller
  * /acls                                  who may do what                    any broker, by version
  * </pre>

@@ -40,6 +40,8 @@ public final class FetchSessions {
     /** Which sessions hold a partition; lists are replaced under the lock and read without it. Never iterated. */
     private final ConcurrentMap<TopicPartition, List<FetchSession>> holders = new ConcurrentHashMap<>();
 
+    private List<Follower> registered = List.of();
+
     /**
      * What became of a request.
      *
@@ -57,6 +59,11 @@ public final class FetchSessions {
         this.randomness = randomness;
     }
 
+    /** A registered follower is never stale: after a restore of ZooKeeper its broker epoch may be lower than its last. */
+    synchronized void brokersAre(List<Follower> now) {
+        registered = now;
+    }
+
     /** Finds or opens the session and takes over what the request changes in it. */
     synchronized Admission admit(ReplicaFetch.Request request) {
         return request.sessionId() == 0 ? open(request) : resume(request);
@@ -70,12 +77,13 @@ public final class FetchSessions {
         List<FetchSession> ofBroker = sessions.values().stream()
                 .filter(each -> each.follower().brokerId() == follower.brokerId())
                 .toList();
-        if (ofBroker.stream().anyMatch(each -> each.follower().brokerEpoch() > follower.brokerEpoch())) {
+        if (!registered.contains(follower)
+                && ofBroker.stream().anyMatch(each -> each.follower().brokerEpoch() > follower.brokerEpoch())) {
             return Admission.refused(ErrorCode.STALE_BROKER_EPOCH);
         }
         List<FetchSession> ended = new ArrayList<>();
         for (FetchSession each : ofBroker) {
-            if (each.follower().brokerEpoch() < follower.brokerEpoch() || holdsAny(each, request.changed())) {
+            if (each.follower().brokerEpoch() != follower.brokerEpoch() || holdsAny(each, request.changed())) {
                 ended.add(each);
             }
         }

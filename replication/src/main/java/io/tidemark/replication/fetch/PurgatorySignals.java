@@ -6,7 +6,9 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.Signals;
 import io.tidemark.replication.partition.Advance;
+import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.IsrProposal;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -71,6 +73,11 @@ public final class PurgatorySignals implements Signals {
     @Override
     public void followersMoved(TopicPartition partition) {
         deletions.signal(partition);
+    }
+
+    @Override
+    public void brokersAre(List<Follower> registered) {
+        fetches.sessions().brokersAre(registered);
     }
 
     /** Followers learn of it with their next exchange; retention takes nothing that an in-sync one still needs. */

@@ -119,6 +119,17 @@ final class FetchSessionsTest {
     }
 
     @Test
+    void shouldAdmitTheRegisteredFollowerThoughItsBrokerEpochHasFallen() {
+        FetchSession before = open(B_LATER, P0);
+        sessions.brokersAre(List.of(B));
+
+        Admission admission = sessions.admit(request(B, 0, 0, P1));
+
+        assertThat(admission.error()).isEqualTo(ErrorCode.NONE);
+        assertThat(admission.ended()).containsExactly(before);
+    }
+
+    @Test
     void shouldMakeRoomForAFollowersNewSessionAmongItsOwn() {
         // given
         FetchSession first = open(B, partition(0));

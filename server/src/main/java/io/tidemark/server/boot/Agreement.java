@@ -7,6 +7,7 @@ import io.tidemark.coordination.broker.ClusterIdentity;
 import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.RegistrarPorts;
 import io.tidemark.coordination.broker.RegistrationListener;
+import io.tidemark.coordination.broker.RestoreDetector;
 import io.tidemark.coordination.cluster.ClusterSettings;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.controller.ControllerLoop;
@@ -21,6 +22,7 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ZooKeeperConfig;
 import io.tidemark.model.Acl;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.metrics.ControllerMeters;
 import io.tidemark.server.metrics.MeteredZkSession;
@@ -157,6 +159,13 @@ final class Agreement {
         AclStore store = new AclStore(session, loop, listener);
         store.start();
         return store;
+    }
+
+    /** What notices a restore of ZooKeeper. */
+    RestoreDetector restoreDetector(Storage storage, Runnable onRestore) {
+        RestoreDetector.Local local =
+                new RestoreDetector.Local(config.brokerId(), storage.marks().read(), storage::storeMark, onRestore);
+        return new RestoreDetector(session, loop, local, SafetyRules.ALL);
     }
 
     /** The registration, not started yet. */

@@ -14,6 +14,7 @@ import io.tidemark.server.rpc.PushTarget;
 
 /** Takes the controller's pushes, on the loop of commands; connections learn of brokers before replicas do. */
 final class CommandTarget implements PushTarget {
+    private final PushReceiver receiver = new PushReceiver();
     private final PushApplication pushes;
 
     /** Hears of each update, after it was applied to metadata and replicas. */
@@ -42,13 +43,18 @@ final class CommandTarget implements PushTarget {
             PeerConnections peers,
             StorageLatch storageFailures,
             Observer observer) {
-        pushes = new PushApplication(
-                new PushReceiver(), metadata, replicas, fetchers, storageFailures, new Told(peers, observer));
+        pushes =
+                new PushApplication(receiver, metadata, replicas, fetchers, storageFailures, new Told(peers, observer));
     }
 
     /** The broker has a registration: pushes for it are taken from now on. */
     void registered(long brokerEpoch) {
         pushes.registered(brokerEpoch);
+    }
+
+    /** ZooKeeper was restored: the next registration may have a lower epoch. Callable from any thread. */
+    void zooKeeperRestored() {
+        receiver.zooKeeperRestored();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.coordination.broker.RegistrationFailure;
 import io.tidemark.coordination.broker.RegistrationListener;
+import io.tidemark.coordination.broker.RestoreDetector;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.controller.ControllerLoop;
@@ -23,6 +24,7 @@ import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.http.PageSource;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.metadata.RefusedLeaderships;
 import io.tidemark.server.metadata.TopicSettings;
 import io.tidemark.server.peer.GrpcBrokerCommands;
 import io.tidemark.server.peer.GrpcControllerChannel;
@@ -81,6 +83,8 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     private @Nullable SpaceRoom space;
     private @Nullable Doors doors;
     private @Nullable BrokerRegistrar registrar;
+    private @Nullable RestoreDetector restores;
+    private @Nullable RefusedLeaderships refusals;
     private String clusterId = "";
 
     /** What binds replicas to peers and the controller; complete before any of it runs. */
@@ -136,10 +140,14 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         directories.claim(clusterId);
         foundation.storageHalt().guard(directories.epochFiles());
         logs = directories.load();
+        restores = opened(agreement)
+                .restoreDetector(directories, () -> opened(wiring).target().zooKeeperRestored());
     }
 
     /** Halts with the status of a storage failure if what was acknowledged cannot be made durable. */
     void closeStorage() {
+        opened(restores).stop();
+        opened(storage).marks().close();
         opened(storage).flushers().close();
         try {
             opened(logs).closeCleanly();
@@ -203,6 +211,7 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
                 commandService,
                 peerContext,
                 controller);
+        refusals = new RefusedLeaderships(config.brokerId(), metadata, replicas.replicas()::find);
         replicas.replicas().startup();
     }
 
@@ -221,6 +230,8 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     }
 
     private void applied(ClusterView before, ClusterUpdate update) {
+        opened(restores).applied(update, metadata.view().controllerEpoch());
+        standing.refusesToLead(opened(refusals).observe(update));
         observation.applied(before, update);
         standing.told(inSync.observe(update));
     }
@@ -289,8 +300,12 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
         AclStore acls = opened(agreement).acls(opened(security)::adopt);
         opened(security).awaitAcls();
         Wiring wired = opened(wiring);
-        ProducerIds ids =
-                new ProducerIds(wired.commandLoop(), wired.channel(), epoch::current, MAX_PRODUCER_ID_WAITERS);
+        ProducerIds ids = new ProducerIds(
+                wired.commandLoop(),
+                wired.channel(),
+                epoch::current,
+                MAX_PRODUCER_ID_WAITERS,
+                opened(restores)::gotProducerIds);
         LocalLeader leader = new LocalLeader(wired.replicas().deletions()::delete);
         try {
             doors = new Doors(
@@ -402,6 +417,11 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     }
 
     @Override
+    public void beforeRegister(Runnable done) {
+        opened(restores).check(done);
+    }
+
+    @Override
     public void beforeAnnounce(BrokerRegistration registration, Runnable done) {
         Wiring wired = opened(wiring);
         epoch.registered(registration.brokerEpoch());
@@ -445,6 +465,11 @@ final class Rooms implements RegistrationListener, ControllerLoop.Listener {
     @Override
     public void tookOffice(int controllerEpoch) {
         LOG.info("broker {} is in office with controller epoch {}", config.brokerId(), controllerEpoch);
+    }
+
+    @Override
+    public boolean isColdStart() {
+        return metadata.view().controllerId() < 0;
     }
 
     @Override

@@ -17,6 +17,7 @@ final class Standing implements Readiness {
     private boolean wasRegistered;
     private boolean told;
     private boolean inSync;
+    private int refusedLeaderships;
     private boolean stopping;
 
     Standing(Health health) {
@@ -42,6 +43,11 @@ final class Standing implements Readiness {
         show();
     }
 
+    /** @param partitions that the broker is named to lead and that take no writes */
+    synchronized void refusesToLead(int partitions) {
+        refusedLeaderships = partitions;
+    }
+
     synchronized void stopping() {
         stopping = true;
         health.stopping();
@@ -58,6 +64,9 @@ final class Standing implements Readiness {
         }
         if (!told) {
             missing.add("not told the cluster's state by a controller yet");
+        }
+        if (refusedLeaderships > 0) {
+            missing.add("cannot lead " + refusedLeaderships + " of its partitions; see the broker's log");
         }
         return missing;
     }
@@ -81,7 +90,7 @@ final class Standing implements Readiness {
         if (stopping) {
             return;
         }
-        show(Health.Condition.READY, registered && told);
+        show(Health.Condition.READY, registered && told && refusedLeaderships == 0);
         // What it was told under an earlier registration may not hold any more.
         show(Health.Condition.IN_SYNC, registered && told && inSync);
         if (registered && told) {

@@ -4,6 +4,7 @@ import io.tidemark.core.checkpoint.BootId;
 import io.tidemark.core.checkpoint.BrokerEpochFile;
 import io.tidemark.core.checkpoint.BrokerEpochStamp;
 import io.tidemark.core.checkpoint.CleanShutdownMarker;
+import io.tidemark.core.checkpoint.ClusterMarkFiles;
 import io.tidemark.core.checkpoint.ContinuityProof;
 import io.tidemark.core.checkpoint.KernelBootId;
 import io.tidemark.core.checkpoint.MetaProperties;
@@ -16,8 +17,10 @@ import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.LogFlushers;
 import io.tidemark.core.log.StartCheck;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ClusterMark;
 import io.tidemark.model.TopicPartition;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +48,7 @@ final class Storage {
     private final List<Path> paths;
     private final BootId bootId;
     private final LogFlushers flushers;
+    private final ClusterMarkFiles marks;
     private final List<String> directoryIds = new ArrayList<>();
     private long continuedEpoch = BrokerRegistration.PROVES_NOTHING;
 
@@ -56,6 +60,7 @@ final class Storage {
         // Writes that die with the process do not outlive it on the same boot: then the boot proves nothing.
         this.bootId = config.storage().holdUnforcedWrites() ? Optional::empty : new KernelBootId(files);
         this.flushers = LogFlushers.onLoops(paths, foundation.loops(), foundation.storageFailures());
+        this.marks = new ClusterMarkFiles(files, paths);
     }
 
     /** The cluster that the directories belong to, if any of them was used before. */
@@ -232,6 +237,16 @@ final class Storage {
                 task -> new Thread(task, "log-creator"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    /** How far this broker had seen the cluster get; to be closed before the logs. */
+    ClusterMarkFiles marks() {
+        return marks;
+    }
+
+    /** Writes the mark in the background, where no push waits for the fsync. */
+    void storeMark(ClusterMark mark) {
+        foundation.logScheduler().schedule(Duration.ZERO, () -> marks.write(mark));
     }
 
     /** What forces the logs in the background; to be closed before them. */

@@ -34,6 +34,16 @@ final class StandingTest {
     }
 
     @Test
+    void shouldNotBeReadyWhileItRefusesToLead() {
+        standing.registered();
+        standing.refusesToLead(2);
+        push(true, List.of());
+
+        assertThat(standing.missing()).singleElement().asString().contains("cannot lead 2");
+        assertThat(health.isHolding(Health.Condition.READY)).isFalse();
+    }
+
+    @Test
     void shouldBeInSyncOnlyWithEveryPartition() {
         // given a restarted broker that was taken out of one of two in-sync sets
         standing.registered();

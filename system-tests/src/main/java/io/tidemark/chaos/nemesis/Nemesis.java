@@ -42,6 +42,8 @@ public enum Nemesis {
     ZOOKEEPER_KILL(Family.ZOOKEEPER, "kill -9 of a member, of the quorum or of the ensemble"),
     ZOOKEEPER_PAUSE(Family.ZOOKEEPER, "SIGSTOP of the same"),
     ZOOKEEPER_SLOW(Family.ZOOKEEPER, "slow links to the same"),
+    ZOOKEEPER_RESTORE(
+            Family.BROKER, "a backup of ZooKeeper and kill -9 of a broker; healed by a restore with all servers down"),
     CLIENT_CRASH(Family.CLUSTER, "a producer or consumer ends abruptly, and a new one takes its place"),
     ROLLING_RESTART(Family.OPERATION, "each broker restarts cleanly, once the one before is in sync"),
     REASSIGNMENT(Family.OPERATION, "a replica moves to a spare broker, or is dropped if there is none; then back"),
@@ -140,6 +142,7 @@ public enum Nemesis {
             case WIPE -> HostFaults.wipe(strike);
             case POWER_LOSS ->
                 HostFaults.damage(strike, (disks, host) -> Optional.of(disks.losePower(host, strike.random())));
+            case ZOOKEEPER_RESTORE -> RestoreFault.strike(strike);
             case CLIENT_CRASH -> ActiveFault.momentary(strike.workload().crashClient());
             case ROLLING_RESTART -> Operations.rollingRestart(strike);
             case REASSIGNMENT -> Operations.reassign(strike);

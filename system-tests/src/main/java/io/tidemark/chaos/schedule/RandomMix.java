@@ -48,7 +48,7 @@ final class RandomMix {
                 quiet = rounds.size() + random.nextInt(ROUNDS_PER_QUIET_ONE);
             }
             List<Nemesis> hand = rounds.size() == quiet ? List.of() : deal();
-            boolean rolls = hand.contains(Nemesis.ROLLING_RESTART);
+            boolean rolls = hand.contains(Nemesis.ROLLING_RESTART) || hand.contains(Nemesis.ZOOKEEPER_RESTORE);
             Round round = new Round(
                     atMs,
                     rolls || hand.stream().anyMatch(RandomMix::takesACopy),
@@ -82,7 +82,10 @@ final class RandomMix {
         return Stream.<Predicate<Nemesis>>of(RandomMix::takesACopy, RandomMix::needsTheDisk)
                         .noneMatch(claim -> claim.test(one) && claim.test(other))
                 && one != Nemesis.ROLLING_RESTART
-                && other != Nemesis.ROLLING_RESTART;
+                && other != Nemesis.ROLLING_RESTART
+                // A restore would undo what other faults did, and their healing.
+                && one != Nemesis.ZOOKEEPER_RESTORE
+                && other != Nemesis.ZOOKEEPER_RESTORE;
     }
 
     /** A read-only mount loses what was not written back. */

@@ -31,6 +31,7 @@ public enum Scenario {
     DAMAGED_REPLICA("bit flips and truncations of one replica are detected, never served, and healed"),
     SILENT_DAMAGE("a copy without its last batches, or with a flip in a sealed segment, is not elected"),
     COMPACTED_DAMAGE("a copy that has lost whole batches of a cleaned segment is not elected"),
+    RESTORED_ZOOKEEPER("ZooKeeper goes back to a backup that names a dead leader: nothing is lost"),
     PLANTED_HW_TRUNCATION("must fail: replica.truncation=high-watermark"),
     PLANTED_UNCLEAN_ELECTION("must fail: min ISR 1 with unclean election"),
     PLANTED_ACKS_1("must fail: acks=1 is held to the promise of acks=all while leaders die"),
@@ -182,6 +183,7 @@ public enum Scenario {
                         damagedReturnsFirst(Nemesis.SEALED_FLIP));
             case COMPACTED_DAMAGE ->
                 List.of(damagedReturnsFirst(new Script().rest(UNTIL_CLEANED_MS), Nemesis.SEALED_CUT));
+            case RESTORED_ZOOKEEPER -> List.of(restored());
             // I1: followers cut their logs for a new leader, which is lost before they can fetch from it.
             case PLANTED_HW_TRUNCATION ->
                 List.of(strike(Nemesis.PARTITION_PEERS, Target.FOLLOWER)
@@ -217,6 +219,12 @@ public enum Scenario {
             default -> RandomMix.targets(nemesis).stream().limit(1);
         };
         return targets.map(target -> strike(nemesis, target).rest(forMs));
+    }
+
+    private static Script restored() {
+        return survived(Nemesis.ZOOKEEPER_RESTORE, Target.LEADER)
+                .heal(Nemesis.ZOOKEEPER_RESTORE)
+                .await(Condition.ALL_COMMIT);
     }
 
     private static Script leadsOn(Nemesis badDisk) {

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The committed batches of one partition in the order in which they were committed, and which machines answer for each: those
@@ -28,6 +30,9 @@ import java.util.function.Predicate;
  * taken the copy of everybody who answers for it; whoever leads may then lack it. The eligible set of a state is never looked at,
  * nor who was elected and why, so that a rule of those that is not kept cannot excuse what it loses. No state has an empty ISR: only
  * a disaster can leave nobody.
+ *
+ * <p>After a restore of ZooKeeper the same machines answer as before, whatever is recorded, until the election among all brokers.
+ * A restore excuses a batch in two cases, which docs/deployment.md states: {@link #ledUnaware} and {@link #electedAfterRestore}.
  */
 final class Accountable {
     private static final int MOST_BROKERS = 63;
@@ -39,6 +44,7 @@ final class Accountable {
     private final List<BatchMark> replaced = new ArrayList<>();
     private final List<PartitionState> states = new ArrayList<>();
     private int excusedBatches;
+    private boolean recordIsStale;
 
     /** Whether a disaster took a copy that had been proved in a leader epoch. */
     @FunctionalInterface
@@ -48,12 +54,14 @@ final class Accountable {
 
     private static final class Entry {
         private final BatchMark batch;
+        private final int committedInEpoch;
         private long members;
         private long withoutCopy;
         private boolean excused;
 
-        private Entry(BatchMark batch, long members) {
+        private Entry(BatchMark batch, int committedInEpoch, long members) {
             this.batch = batch;
+            this.committedInEpoch = committedInEpoch;
             this.members = members;
         }
     }
@@ -94,6 +102,9 @@ final class Accountable {
 
     /** Another state stands in ZooKeeper. */
     void recorded(PartitionState state) {
+        if (recordIsStale) {
+            return;
+        }
         if (!states.isEmpty()) {
             PartitionState before = states.get(states.size() - 1);
             for (Entry entry : current.values()) {
@@ -102,6 +113,51 @@ final class Accountable {
             }
         }
         states.add(state);
+    }
+
+    /** ZooKeeper was restored, or the partition fenced: what is recorded says nothing about the copies. */
+    void recordWentStale() {
+        recordIsStale = true;
+    }
+
+    boolean isRecordStale() {
+        return recordIsStale;
+    }
+
+    /** A broker that cannot know of the restore leads under that stale state: what a member of the state lacks may be lost. */
+    void ledUnaware(PartitionState state, BiPredicate<Integer, BatchMark> holds) {
+        List<Member> members =
+                Stream.concat(state.isr().stream(), state.eligible().stream()).toList();
+        for (Entry entry : current.values()) {
+            boolean isHeld = members.stream().allMatch(member -> holds.test(member.brokerId(), entry.batch));
+            entry.members = isHeld ? ids(members) : 0;
+            entry.withoutCopy = 0;
+            settle(entry);
+        }
+        recordIsStale = false;
+        states.clear();
+        states.add(state);
+    }
+
+    /**
+     * The first leader after a fence is recorded. A batch is excused if the leader that committed it had not written it, left no
+     * batch of its own on any disk, and a leader in between did: no log end shows that it was committed.
+     *
+     * @param latestEpoch of any batch on any disk
+     */
+    void electedAfterRestore(PartitionState state, int latestEpoch) {
+        long replicas = 0;
+        for (int id : state.replicas()) {
+            replicas |= bit(id);
+        }
+        for (Entry entry : current.values()) {
+            boolean isHidden = entry.batch.epoch() < latestEpoch && latestEpoch < entry.committedInEpoch;
+            entry.members = isHidden ? 0 : (entry.members & replicas) | ids(state.isr());
+            entry.withoutCopy &= ~ids(state.isr());
+            settle(entry);
+        }
+        recordIsStale = false;
+        recorded(state);
     }
 
     /** A disaster took what the machine had of those batches. */
@@ -200,7 +256,7 @@ final class Accountable {
     }
 
     private void add(BatchMark batch, PartitionState confirmed) {
-        Entry entry = new Entry(batch, ids(confirmed.isr()));
+        Entry entry = new Entry(batch, confirmed.leaderEpoch(), ids(confirmed.isr()));
         entry.withoutCopy = taken(entry.members, batch, confirmed.leaderEpoch());
         PartitionState before = confirmed;
         for (PartitionState state : states) {

@@ -36,7 +36,7 @@ final class CopiesKept implements Invariant {
                 Collections.disjoint(after.replicas(), after.movement().deleting()),
                 step,
                 "a replica is to be deleted");
-        if (before == null) {
+        if (before == null || step.isOfRestore()) {
             return;
         }
         require(

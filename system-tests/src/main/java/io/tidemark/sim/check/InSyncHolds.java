@@ -27,7 +27,9 @@ final class InSyncHolds implements Invariant {
     public void afterEvent(Look look) {
         for (TopicPartition partition : look.partitions()) {
             PartitionState state = look.recorded(partition);
-            if (state != null && !look.hadUnclean(partition)) {
+            if (state != null
+                    && !look.hadUnclean(partition)
+                    && !look.accountable(partition).isRecordStale()) {
                 check(look, state, state.isr(), "in sync");
                 check(look, state, state.eligible(), "eligible");
             }

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,9 @@ public final class RunChecks {
     private final SortedMap<TopicPartition, SortedMap<Long, String>> acked = new TreeMap<>();
     private final Look.History history;
     private final List<Invariant> invariants;
+    private final SortedSet<Integer> unaware = new TreeSet<>();
     private List<Acknowledged> acknowledged = new ArrayList<>();
+    private boolean wasRestored;
 
     /**
      * @param tree what ZooKeeper holds; {@link #zooKeeperChanges()} is to be told of its changes
@@ -101,7 +104,27 @@ public final class RunChecks {
     public void wiped(int brokerId) {
         disasters.struck(brokerId);
         mirrors.diskGone(brokerId);
+        if (wasRestored) {
+            unaware.add(brokerId);
+        }
         accountable.values().forEach(each -> each.destroyed(brokerId, batch -> true));
+    }
+
+    /**
+     * ZooKeeper went back to a backup.
+     *
+     * @param cannotTell brokers whose disks show nothing that the backup lacks; none if the restore is announced
+     */
+    public void restored(SortedSet<Integer> cannotTell) {
+        wasRestored = true;
+        unaware.clear();
+        unaware.addAll(cannotTell);
+        accountable.values().forEach(Accountable::recordWentStale);
+    }
+
+    /** Whether ZooKeeper was ever restored. */
+    public boolean wasRestored() {
+        return wasRestored;
     }
 
     /** A machine's copy of a partition is bad from that offset on, and will be cut there. */
@@ -134,9 +157,10 @@ public final class RunChecks {
         mirrors.restarted().forEach(this::onStart);
         List<StateStep> steps = states.takeSteps();
         for (StateStep step : steps) {
-            accountable.computeIfAbsent(step.partition(), this::newAccountable).recorded(step.after());
+            onStep(step);
             writeOffDamaged(step.after());
         }
+        changed.forEach(this::noticeUnawareLeader);
         boolean livesChanged = states.takeLivesChanged();
         boolean restarted = !mirrors.restarted().isEmpty();
         if (changed.isEmpty() && steps.isEmpty() && acknowledged.isEmpty() && !livesChanged && !restarted) {
@@ -229,7 +253,10 @@ public final class RunChecks {
             List<ReplicaComparison.Replica> replicas = new ArrayList<>();
             for (int brokerId : observed.brokerIds()) {
                 ReplicaComparison.Replica replica = onDisk(partition, brokerId);
-                if (replica != null) {
+                // A copy that a restore left unassigned is kept as it is.
+                boolean isStray = wasRestored
+                        && !Objects.requireNonNull(states.recorded(partition)).isReplica(brokerId);
+                if (replica != null && !isStray) {
                     replicas.add(replica);
                 }
             }
@@ -245,6 +272,37 @@ public final class RunChecks {
         RunningBroker process = observed.running(brokerId);
         Partition replica = process == null ? null : process.replica(partition);
         return replica == null ? null : ReplicaComparison.Replica.read(brokerId, replica);
+    }
+
+    private void onStep(StateStep step) {
+        Accountable each = accountable.computeIfAbsent(step.partition(), this::newAccountable);
+        if (step.kind() == StateStep.Kind.FENCED) {
+            each.recordWentStale();
+        } else if (step.kind() == StateStep.Kind.RESTORED) {
+            int latestEpoch = mirrors.of(step.partition()).stream()
+                    .flatMap(mirror -> mirror.batches().stream())
+                    .mapToInt(BatchMark::epoch)
+                    .max()
+                    .orElse(-1);
+            each.electedAfterRestore(step.after(), latestEpoch);
+        } else {
+            each.recorded(step.after());
+        }
+    }
+
+    private void noticeUnawareLeader(ReplicaMirror leader) {
+        Accountable each = accountable.get(leader.partition());
+        PartitionState state = leader.state();
+        if (each != null
+                && each.isRecordStale()
+                && state != null
+                && leader.leads()
+                && unaware.contains(leader.brokerId())) {
+            each.ledUnaware(state, (id, batch) -> {
+                ReplicaMirror mirror = mirrors.of(leader.partition(), id);
+                return mirror != null && mirror.holds(batch);
+            });
+        }
     }
 
     /** A damaged copy that has left both sets is counted on for nothing, not even for what lies in front of the damage. */

@@ -34,6 +34,10 @@ record StateStep(
         /** The leader epoch stays. */
         SAME_EPOCH,
         NOBODY_LEADS,
+        /** Nobody leads and no entry was ever valid, because ZooKeeper was restored. */
+        FENCED,
+        /** The first leader after that. */
+        RESTORED,
         /** From the in-sync set, by an entry that stood there. */
         CLEAN,
         /** From the eligible set, by an entry that stood there. */
@@ -57,7 +61,10 @@ record StateStep(
             return Kind.SAME_EPOCH;
         }
         if (!after.hasLeader()) {
-            return Kind.NOBODY_LEADS;
+            return isFenced(after) ? Kind.FENCED : Kind.NOBODY_LEADS;
+        }
+        if (isFenced(old)) {
+            return Kind.RESTORED;
         }
         Member leader = member(after.isr(), after.leader());
         if (leader != null && old.isr().contains(leader)) {
@@ -70,6 +77,15 @@ record StateStep(
         onRecord.addAll(old.eligible());
         boolean wasOnRecord = member(onRecord, after.leader()) != null;
         return wasOnRecord && onRecord.stream().noneMatch(this::isValid) ? Kind.RECOVERY : Kind.UNCLEAN;
+    }
+
+    /** Whether the step follows from a restore of ZooKeeper rather than from the sets and replicas before it. */
+    boolean isOfRestore() {
+        return kind() == Kind.FENCED || kind() == Kind.RESTORED;
+    }
+
+    private static boolean isFenced(PartitionState state) {
+        return !state.hasLeader() && state.isr().stream().allMatch(member -> member.incarnation() == 0);
     }
 
     /** Whether the entry was that of the broker's recorded life, or of one that was about to be recorded. */

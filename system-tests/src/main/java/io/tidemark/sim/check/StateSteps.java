@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * code that decides:
  *
  * <pre>
- *   partition epoch      + 1
+ *   partition epoch      + 1, or up to a leader epoch that jumps (I23)
  *   leader epoch         the same under the same leader, greater under another or a new term (I9)
  *   controller epoch     that of the epoch's node (I10)
  *   ISR                  never empty, replicas only, the leader among them
@@ -47,6 +47,8 @@ final class StateSteps implements Invariant {
             PartitionState before = step.before();
             if (before != null) {
                 checkEpochs(step, before);
+            }
+            if (before != null && !step.isOfRestore()) {
                 checkEligible(look, step, before);
                 checkEntries(step, before);
                 checkElection(step);
@@ -84,8 +86,11 @@ final class StateSteps implements Invariant {
 
     private void checkEpochs(StateStep step, PartitionState before) {
         PartitionState after = step.after();
+        boolean jumps = after.leaderEpoch() > before.leaderEpoch() + 1
+                && after.partitionEpoch() > before.partitionEpoch()
+                && after.partitionEpoch() <= after.leaderEpoch();
         require(
-                after.partitionEpoch() == before.partitionEpoch() + 1,
+                after.partitionEpoch() == before.partitionEpoch() + 1 || jumps,
                 step,
                 "I8",
                 "the partition epoch is not the next");

@@ -60,6 +60,17 @@ final class StateWatch implements ZkTree.Changes {
     @Override
     public void children(String path) {}
 
+    /** What the backup holds is recorded again, and is no step. */
+    @Override
+    public void restored() {
+        List<StateStep> earlier = new ArrayList<>(steps);
+        recorded.clear();
+        lives.clear();
+        tree.contents().keySet().forEach(this::node);
+        steps = earlier;
+        afterRecovery.addAll(recorded.keySet());
+    }
+
     /** Partitions that have a state. */
     Collection<TopicPartition> partitions() {
         return Collections.unmodifiableCollection(recorded.keySet());
@@ -127,7 +138,7 @@ final class StateWatch implements ZkTree.Changes {
                 .putIfAbsent(after.leaderEpoch(), step.moment());
         if (step.kind() == Kind.UNCLEAN) {
             afterUnclean.add(partition);
-        } else if (step.kind() == Kind.RECOVERY) {
+        } else if (step.kind() == Kind.RECOVERY || step.kind() == Kind.RESTORED) {
             afterRecovery.add(partition);
         }
         steps.add(step);

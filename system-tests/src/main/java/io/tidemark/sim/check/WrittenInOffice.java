@@ -1,6 +1,8 @@
 package io.tidemark.sim.check;
 
+import io.tidemark.coordination.zookeeper.RestoreNodes;
 import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkStat;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 
 /**
@@ -31,8 +33,15 @@ public final class WrittenInOffice implements ZkTree.Changes {
     @Override
     public void children(String path) {}
 
+    @Override
+    public void restored() {
+        ZkStat controller = tree.exists(ZkPaths.CONTROLLER).value();
+        elected = controller == null ? 0 : controller.ephemeralOwner();
+    }
+
     private static boolean isWrittenByBrokers(String path) {
         return path.startsWith(ZkPaths.BROKER_IDS)
+                || path.startsWith(RestoreNodes.MARK_PREFIX)
                 || path.equals(ZkPaths.CLUSTER_ID)
                 || ZkPaths.SKELETON.contains(path);
     }

@@ -111,7 +111,9 @@ public final class FaultMix {
         }
         SimPlan plan =
                 new SimPlan(seed, shape, mix.rules(), faults, clients(chance.fork("clients")), atMs + LONGEST_PAUSE_MS);
-        return mix.families().contains(FaultFamily.REASSIGNMENT) ? MoveMix.over(plan, chance.fork("moves")) : plan;
+        SimPlan moving =
+                mix.families().contains(FaultFamily.REASSIGNMENT) ? MoveMix.over(plan, chance.fork("moves")) : plan;
+        return RestoreMix.over(moving, mix, chance.fork("restores"));
     }
 
     private static ClusterShape shape(SeededRandomness chance, Mix mix) {

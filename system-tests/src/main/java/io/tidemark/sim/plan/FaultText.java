@@ -108,6 +108,11 @@ public final class FaultText {
         readers.put("zk-expire", w -> new ZooKeeperFault.Expire(w.target()));
         readers.put("zk-expire-all", w -> new ZooKeeperFault.ExpireAll());
         readers.put("zk-stop", w -> new ZooKeeperFault.Stop(lasts(w)));
+        readers.put("zk-backup", w -> new ZooKeeperFault.Backup());
+        readers.put(
+                "zk-restore",
+                w -> new ZooKeeperFault.Restore(
+                        w.oneOf(ZooKeeperFault.Restore.Way.values(), ZooKeeperFault.Restore.Way::word), down(w)));
         readers.put("zk-pause", w -> new ZooKeeperFault.Pause(lasts(w)));
     }
 

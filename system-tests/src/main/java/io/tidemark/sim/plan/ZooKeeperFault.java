@@ -1,5 +1,7 @@
 package io.tidemark.sim.plan;
 
+import java.util.Locale;
+
 /** What goes wrong between brokers and ZooKeeper, and with ZooKeeper itself. */
 public sealed interface ZooKeeperFault extends SimFault {
     @Override
@@ -67,6 +69,42 @@ public sealed interface ZooKeeperFault extends SimFault {
         @Override
         public String text() {
             return "zk-stop for " + lastsMs + "ms";
+        }
+    }
+
+    /** The ensemble's data is archived. */
+    record Backup() implements ZooKeeperFault {
+        @Override
+        public String text() {
+            return "zk-backup";
+        }
+    }
+
+    /** The ensemble goes back to the last backup, if there is one. Brokers that were killed start within {@code lastsMs}, in any order. */
+    record Restore(Way way, int lastsMs) implements ZooKeeperFault {
+        /** What the operator does beside unpacking the archive. */
+        public enum Way {
+            /** Kills the brokers, and runs {@code zk mark-restored}. */
+            ANNOUNCED,
+            /** Only kills the brokers. */
+            UNANNOUNCED,
+            /** Only runs {@code zk mark-restored}. */
+            RUNNING;
+
+            /** As plans write it. */
+            public String word() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+
+        @Override
+        public Restore lasting(int otherMs) {
+            return new Restore(way, otherMs);
+        }
+
+        @Override
+        public String text() {
+            return "zk-restore " + way.word() + " down " + lastsMs + "ms";
         }
     }
 

@@ -1,12 +1,14 @@
 package io.tidemark.sim.run;
 
 import io.tidemark.core.io.FaultRule;
+import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.LinkFaults;
 import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimWorld;
+import io.tidemark.sim.SimZooKeeperBackups;
 import io.tidemark.sim.plan.ClockFault;
 import io.tidemark.sim.plan.DiskFault;
 import io.tidemark.sim.plan.MoveRequest;
@@ -34,6 +36,7 @@ final class FaultStriker {
     private final ClusterLevers levers;
     private final Roles roles;
     private final Reassigner reassigner;
+    private final SimZooKeeperBackups backups;
     private final TroubledLinks links;
     private final List<Cancellable> timers = new ArrayList<>();
     private final List<Runnable> ends = new ArrayList<>();
@@ -46,6 +49,7 @@ final class FaultStriker {
         this.cluster = cluster;
         this.levers = new ClusterLevers(cluster);
         this.reassigner = new Reassigner(cluster);
+        this.backups = new SimZooKeeperBackups(cluster);
         this.roles = new Roles(cluster, levers);
         this.links = new TroubledLinks(cluster::disturb);
     }
@@ -260,6 +264,26 @@ final class FaultStriker {
             lasting(fault, levers.stopZooKeeper());
         } else if (fault instanceof ZooKeeperFault.Pause) {
             lasting(fault, levers.pauseZooKeeper());
+        } else if (fault instanceof ZooKeeperFault.Backup) {
+            backups.backup();
+        } else if (fault instanceof ZooKeeperFault.Restore restore && backups.hasBackup()) {
+            onRestore(restore);
+        }
+    }
+
+    private void onRestore(ZooKeeperFault.Restore restore) {
+        if (restore.way() != ZooKeeperFault.Restore.Way.RUNNING) {
+            SeededRandomness chance = world.fork("restore/" + others);
+            for (int id : cluster.brokerIds()) {
+                crashes += cluster.isRunning(id) ? 1 : 0;
+                cluster.crash(id);
+                startLater(id, 1 + chance.nextInt(restore.lastsMs() + 1));
+            }
+        }
+        if (restore.way() == ZooKeeperFault.Restore.Way.UNANNOUNCED) {
+            backups.restore();
+        } else {
+            backups.restoreAndAnnounce();
         }
     }
 

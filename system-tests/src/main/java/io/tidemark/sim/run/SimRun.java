@@ -38,6 +38,9 @@ public final class SimRun {
     private static final Duration STARTED = Duration.ofSeconds(30);
     private static final Duration LONGEST_DRAIN = Duration.ofMinutes(2);
 
+    /** The simulated clock starts in 2024, and the floors that the controller takes from it in 2026. */
+    private static final Duration INTO_CLOCK_FLOORS = Duration.ofDays(1_000);
+
     private static final SimUpkeep CLEANING = SimUpkeep.DEFAULTS.withCleanerBackoff(Duration.ofMillis(200));
 
     private final SimPlan plan;
@@ -50,6 +53,7 @@ public final class SimRun {
     public SimRun(SimPlan plan, Trace trace) {
         this.plan = plan;
         this.world = new SimWorld(plan.seed(), trace);
+        world.clock().shiftWall(INTO_CLOCK_FLOORS);
         this.cluster = new SimCluster(world, plan.shape().brokers(), settings(plan.shape(), plan.rules()));
         this.striker = new FaultStriker(world, cluster);
         this.workload = workload(plan.clients());

@@ -47,6 +47,8 @@ final class PlanTextTest {
             new ZooKeeperFault.LoseReply(TWO),
             new ZooKeeperFault.Expire(LEADER),
             new ZooKeeperFault.ExpireAll(),
+            new ZooKeeperFault.Backup(),
+            new ZooKeeperFault.Restore(ZooKeeperFault.Restore.Way.UNANNOUNCED, 700),
             new ZooKeeperFault.Stop(30),
             new ZooKeeperFault.Pause(40),
             new ClockFault.Drift(TWO, -50_000, 60),

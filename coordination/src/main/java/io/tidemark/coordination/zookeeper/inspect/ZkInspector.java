@@ -25,7 +25,7 @@ import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Reads nodes for the command line. There is nothing here that writes. Blocks the caller, and so is used by tools alone;
+ * Reads nodes for the command line. Only {@link RestoreAnnouncement} writes through its connection. Blocks the caller, and so is used by tools alone;
  * what cannot be read is an {@link IOException} that says why.
  */
 public final class ZkInspector implements AutoCloseable {
@@ -145,7 +145,11 @@ public final class ZkInspector implements AutoCloseable {
         }
     }
 
-    private ZooKeeper handle() throws IOException, InterruptedException {
+    boolean hasCredentials() {
+        return !settings.digest().isEmpty();
+    }
+
+    ZooKeeper handle() throws IOException, InterruptedException {
         try {
             return client.getZooKeeper();
         } catch (InterruptedException e) {

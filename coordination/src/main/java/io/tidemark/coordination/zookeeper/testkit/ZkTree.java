@@ -39,6 +39,9 @@ public final class ZkTree {
 
         /** A child came or went, or the node itself went. */
         void children(String path);
+
+        /** All nodes were replaced by those of a backup. */
+        default void restored() {}
     }
 
     private record Node(String data, int version, long czxid, long owner) {
@@ -50,6 +53,23 @@ public final class ZkTree {
     public ZkTree(Changes changes) {
         this.changes = changes;
         nodes.put(ROOT, new Node("", 0, 0, 0));
+    }
+
+    /** A copy of the nodes, the sessions and the last transaction number, which tells nobody of changes. */
+    public ZkTree backup() {
+        ZkTree copy = new ZkTree(new ZkWatches((session, path, watch) -> {}));
+        copy.restore(this);
+        return copy;
+    }
+
+    /** Goes back to a backup, transaction numbers included. Session ids go on: a real server derives them from its clock. */
+    public void restore(ZkTree backup) {
+        nodes.clear();
+        nodes.putAll(backup.nodes);
+        sessions.clear();
+        sessions.addAll(backup.sessions);
+        lastZxid = backup.lastZxid;
+        changes.restored();
     }
 
     /** A new session; its id is not 0 and never given again. */

@@ -7,6 +7,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.coordination.zookeeper.CuratorZkSession;
 import io.tidemark.coordination.zookeeper.EmbeddedZooKeeper;
 import io.tidemark.coordination.zookeeper.EmbeddedZooKeeperConfig;
+import io.tidemark.coordination.zookeeper.RestoreNodes;
+import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
@@ -21,8 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +68,31 @@ final class ZkInspectorIT {
             assertThatThrownBy(() -> inspector.get("none"))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("none");
+        }
+    }
+
+    @Test
+    void shouldAnnounceARestoreOnlyWhereAClusterIs() throws Exception {
+        try (ZkInspector inspector =
+                ZkInspector.open(settings.connect(), settings.sessionTimeout(), Optional.empty())) {
+            assertThatThrownBy(() -> RestoreAnnouncement.write(inspector, new TreeSet<>()))
+                    .hasMessageContaining("no cluster");
+            for (String path : List.of(ZkPaths.CLUSTER, ZkPaths.CLUSTER_ID, ZkPaths.ADMIN, ZkPaths.CONTROLLER)) {
+                inspector
+                        .handle()
+                        .create(
+                                path,
+                                new byte[0],
+                                ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                                org.apache.zookeeper.CreateMode.PERSISTENT);
+            }
+
+            RestoreAnnouncement.write(inspector, new TreeSet<>(List.of(4)));
+            RestoreAnnouncement.write(inspector, new TreeSet<>(List.of(5)));
+
+            assertThat(inspector.get(RestoreNodes.RESTORED).orElseThrow().content())
+                    .containsIgnoringWhitespaces("[4,5]");
+            assertThat(inspector.get(ZkPaths.CONTROLLER)).isEmpty();
         }
     }
 

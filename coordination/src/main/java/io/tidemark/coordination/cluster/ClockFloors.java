@@ -1,0 +1,32 @@
+package io.tidemark.coordination.cluster;
+
+/**
+ * Lower bounds for numbers that must only rise, taken from the wall clock. They hold where no broker can say what ZooKeeper has
+ * forgotten: when the brokers that know are away, or only a client remembers.
+ */
+final class ClockFloors {
+    /** 2026-01-01T00:00:00Z. */
+    private static final long ORIGIN_MS = 1_767_225_600_000L;
+
+    private static final long MS_PER_EPOCH = 1_000;
+
+    /** Until the year 2089. A clock beyond that is wrong, and must not use up the epochs. */
+    private static final long HIGHEST_EPOCH = 2_000_000_000;
+
+    private ClockFloors() {}
+
+    /** Above all earlier leader and partition epochs, if those rose by less than one a second since they were last raised to this. */
+    static int epoch(long wallMs) {
+        return (int) (sinceOrigin(wallMs) / MS_PER_EPOCH);
+    }
+
+    /** Above all earlier producer ids, if less than one block a millisecond was allocated since they were last raised to this. */
+    static long producerId(long wallMs) {
+        return sinceOrigin(wallMs) * ProducerIdBlocks.SIZE;
+    }
+
+    private static long sinceOrigin(long wallMs) {
+        long ms = wallMs - ORIGIN_MS;
+        return ms < 0 || ms / MS_PER_EPOCH > HIGHEST_EPOCH ? 0 : ms;
+    }
+}

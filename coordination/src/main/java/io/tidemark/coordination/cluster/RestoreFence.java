@@ -1,0 +1,153 @@
+package io.tidemark.coordination.cluster;
+
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ClusterMark;
+import io.tidemark.model.Endpoint;
+import io.tidemark.model.Member;
+import io.tidemark.model.Movement;
+import io.tidemark.model.PartitionMove;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TopicPartition;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * What a new controller changes before its first election, because ZooKeeper was restored from a backup or may have been (I23).
+ *
+ * <pre>
+ *   every term            producer ids go on from the clock's floor
+ *   a cold start          epochs of partitions rise to the clock's floor, unless the cluster has only one broker
+ *   a restore is known    epochs and producer ids rise above the floors and all that brokers reported; every partition is fenced;
+ *                         unfinished reassignments are dropped, with the deletions of copies that they ordered
+ * </pre>
+ *
+ * <p>A fenced partition has no leader, and its in-sync set names all replicas with an incarnation that no broker has. Only a {@link
+ * RestoreElection} ends that.
+ *
+ * <p>The cold start is for a broker that was down since the backup and cannot tell. If it leads before the others return, its
+ * batches have a higher epoch than any that ZooKeeper forgot, so they win the later election and no epoch has two histories.
+ */
+public final class RestoreFence {
+    /** Incarnations begin at 1. */
+    private static final long NO_INCARNATION = 0;
+
+    private static final int NO_BROKER = -1;
+    private static final Endpoint NOWHERE = new Endpoint("unknown", 0);
+
+    private RestoreFence() {}
+
+    /**
+     * How a term begins.
+     *
+     * @param cold whether the controller's process has never heard from a controller, as after a stop of the whole cluster
+     * @param restored what brokers reported, if a restore is announced
+     */
+    public record Start(long wallMs, boolean cold, Optional<ClusterMark> restored) {}
+
+    /** The writes that must be committed before the term begins, and the state that it begins with. */
+    public static Decision decide(ClusterState loaded, Start start, SafetyRules rules) {
+        if (!rules.keeps(SafetyRule.RESTORE_IS_NOTICED)) {
+            return new ClusterDraft(loaded, rules).decide();
+        }
+        NextProducerIds stored = loaded.producerIds();
+        long nextId = Math.max(stored.nextId(), ClockFloors.producerId(start.wallMs()));
+        ClusterDraft draft =
+                new ClusterDraft(loaded.withProducerIds(new NextProducerIds(nextId, stored.version())), rules);
+        int floor = ClockFloors.epoch(start.wallMs());
+        if (start.restored().isPresent()) {
+            fence(draft, start.restored().get(), floor);
+        } else if (start.cold() && loaded.incarnations().size() > 1) {
+            draft.forEachPartition(partition -> {
+                if (partition.leaderEpoch() < floor) {
+                    draft.put(raised(partition, floor));
+                }
+            });
+        }
+        return draft.decide();
+    }
+
+    /** Whether the partition waits for a {@link RestoreElection}. */
+    public static boolean isFenced(PartitionState partition) {
+        return !partition.hasLeader() && partition.isr().get(0).incarnation() == NO_INCARNATION;
+    }
+
+    private static void fence(ClusterDraft draft, ClusterMark reported, int clockFloor) {
+        int floor = Math.max(clockFloor, reported.partitionEpoch() + 1);
+        draft.forEachPartition(partition -> {
+            List<Integer> origin = partition.replicas().subList(0, partition.replicationFactor());
+            draft.put(fenced(raised(partition, floor), partition.partition(), origin));
+        });
+        dropReassignments(draft, move -> true);
+        if (reported.nextProducerId() > draft.producerIds().nextId()) {
+            draft.putProducerIds(NO_BROKER, reported.nextProducerId());
+        }
+        for (int brokerId : reported.brokers()) {
+            if (!draft.incarnations.now().containsKey(brokerId)) {
+                // It joined after the backup and may hold the only copies. Elections wait for every recorded broker.
+                draft.record(
+                        1,
+                        new BrokerRegistration(
+                                brokerId,
+                                0,
+                                0,
+                                NOWHERE,
+                                NOWHERE,
+                                NOWHERE,
+                                "",
+                                List.of("unknown"),
+                                BrokerRegistration.PROVES_NOTHING));
+            }
+        }
+        draft.notice(
+                Notice.Kind.ZOOKEEPER_RESTORED,
+                "ZooKeeper was restored from a backup: no partition has a leader until brokers "
+                        + draft.view().known() + " have reported their logs");
+    }
+
+    /** Forgets the unfinished reassignments that have such a move. */
+    static void dropReassignments(ClusterDraft draft, Predicate<PartitionMove> outdated) {
+        for (Reassignment each : List.copyOf(draft.reassignments.now().values())) {
+            if (!each.state().hasEnded() && each.spec().moves().stream().anyMatch(outdated)) {
+                draft.removeReassignment(each);
+                draft.notice(
+                        Notice.Kind.REASSIGNMENT_ENDED,
+                        "reassignment " + each.id() + " is dropped because ZooKeeper was restored");
+            }
+        }
+    }
+
+    /** A fenced partition on these replicas, with the topic, the epochs and the min ISR of {@code like}. */
+    static PartitionState fenced(PartitionState like, TopicPartition name, List<Integer> replicas) {
+        return new PartitionState(
+                like.topicId(),
+                name,
+                PartitionState.NO_LEADER,
+                like.leaderEpoch(),
+                like.partitionEpoch(),
+                replicas,
+                replicas.stream().map(id -> new Member(id, NO_INCARNATION)).toList(),
+                List.of(),
+                like.effectiveMinIsr(),
+                like.controllerEpoch(),
+                Movement.NONE);
+    }
+
+    /** The partition in a new leader epoch, with neither epoch below {@code floor}. */
+    static PartitionState raised(PartitionState old, int floor) {
+        return new PartitionState(
+                old.topicId(),
+                old.partition(),
+                old.leader(),
+                Math.max(old.leaderEpoch() + 1, floor),
+                Math.max(old.partitionEpoch(), floor),
+                old.replicas(),
+                old.isr(),
+                old.eligible(),
+                old.effectiveMinIsr(),
+                old.controllerEpoch(),
+                old.movement());
+    }
+}

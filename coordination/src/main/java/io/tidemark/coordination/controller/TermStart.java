@@ -1,0 +1,72 @@
+package io.tidemark.coordination.controller;
+
+import io.tidemark.coordination.cluster.ClusterState;
+import io.tidemark.coordination.cluster.Decision;
+import io.tidemark.coordination.cluster.RestoreFence;
+import io.tidemark.coordination.zookeeper.RestoreNodes;
+import io.tidemark.coordination.zookeeper.ZkNode;
+import io.tidemark.coordination.zookeeper.ZkOp;
+import io.tidemark.coordination.zookeeper.ZkResult;
+import io.tidemark.coordination.zookeeper.ZkSession;
+import io.tidemark.model.ClusterMark;
+import io.tidemark.model.SafetyRules;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads whether a restore of ZooKeeper is announced, and commits what {@link RestoreFence} decides before a term begins. The
+ * announcement is deleted last, so a successor repeats what a dying controller left undone. Used once, on the session's loop.
+ */
+final class TermStart {
+    private static final Logger LOG = LoggerFactory.getLogger(TermStart.class);
+
+    private final ControllerPorts ports;
+    private final Mandate mandate;
+    private final SafetyRules rules;
+    private ZkResult<ZkNode> announcement = ZkResult.failed(ZkResult.Kind.CONNECTION_LOST);
+
+    /** Sends the read. A session answers in order, so the answer is in before those of a {@link StateLoader} that starts later. */
+    TermStart(ControllerPorts ports, Mandate mandate, SafetyRules rules) {
+        this.ports = ports;
+        this.mandate = mandate;
+        this.rules = rules;
+        ports.session().get(RestoreNodes.RESTORED, ZkSession.ZkWatch.NONE, answer -> announcement = answer);
+    }
+
+    /**
+     * Calls exactly one of the two; without writes, before it returns.
+     *
+     * @param cold as in {@link RestoreFence.Start}
+     * @param failed the controller must resign
+     */
+    void prepare(StateStore store, ClusterState loaded, boolean cold, Consumer<Decision> committed, Runnable failed) {
+        ZkNode node = announcement.value();
+        if (node == null && announcement.kind() != ZkResult.Kind.NO_NODE) {
+            LOG.warn("cannot read {}: {}", RestoreNodes.RESTORED, announcement.kind());
+            failed.run();
+            return;
+        }
+        // A node with any content announces a restore, so that one made in ZooKeeper's shell does too.
+        Optional<ClusterMark> restored = Optional.ofNullable(node)
+                .map(found -> RestoreNodes.decode(RestoreNodes.RESTORED, found)
+                        .toOptional()
+                        .orElse(ClusterMark.NONE));
+        Decision decision =
+                RestoreFence.decide(loaded, new RestoreFence.Start(ports.clock().wallMs(), cold, restored), rules);
+        Runnable done = () -> committed.accept(decision);
+        store.commit(decision.writes(), outcome -> {
+            if (outcome != StateStore.Outcome.COMMITTED) {
+                failed.run();
+            } else if (node == null) {
+                done.run();
+            } else {
+                ZkOp delete = new ZkOp.Delete(RestoreNodes.RESTORED, node.stat().version());
+                ports.session()
+                        .multi(List.of(mandate.check(), delete), answer -> (answer.isOk() ? done : failed).run());
+            }
+        });
+    }
+}

@@ -1,0 +1,36 @@
+package io.tidemark.chaos.nemesis;
+
+import io.tidemark.chaos.cluster.Cluster;
+import io.tidemark.chaos.cluster.Server;
+import io.tidemark.chaos.cluster.ZooKeeperBackup;
+import java.util.Optional;
+
+/** ZooKeeper goes back in time: a backup when the fault strikes, and its restore when it is healed. */
+final class RestoreFault {
+    private RestoreFault() {}
+
+    static Optional<ActiveFault> strike(Strike strike) {
+        Cluster cluster = strike.cluster();
+        ZooKeeperBackup backup = ZooKeeperBackup.take(cluster);
+        boolean announced = strike.random().nextBoolean();
+        // What the backup will not know: other leaders in later epochs, a smaller in-sync set, and another producer.
+        cluster.kill(strike.hosts());
+        strike.workload().crashClient();
+        return ActiveFault.of(
+                "backup, then SIGKILL; the restore will be " + (announced ? "announced" : "unannounced"), () -> {
+                    backup.restore();
+                    if (announced) {
+                        strike.expect("the restore is announced", backup::announce);
+                    }
+                    cluster.brokers().forEach(broker -> cluster.server(broker).release());
+                    if (!announced) {
+                        // The broker that died at the backup cannot tell, and would lead with its short log if it came
+                        // first.
+                        strike.expect(
+                                "the other brokers have a controller",
+                                () -> cluster.view().controllerId() >= 0);
+                    }
+                    strike.eachServer(Server::release);
+                });
+    }
+}

@@ -1,0 +1,82 @@
+package io.tidemark.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.sim.Trace;
+import io.tidemark.sim.plan.PlanText;
+import io.tidemark.sim.plan.SimPlan;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs in which ZooKeeper is restored. The plans name their seeds. */
+final class RestoreRunTest {
+    /** The backup has all replicas in sync; broker 3 leaves afterwards, and leaders change. */
+    private static final String STALE_BACKUP = """
+            seed 1
+            brokers 3 min.insync.replicas 1 session 1s lag 400ms
+            client 100 acks all idempotence on partition 0 rate 30
+            length 9s
+            at 10ms transfer 3
+            at 600ms zk-backup
+            at 601ms crash 3 down 2500ms
+            at 2s transfer 1
+            at 2300ms transfer 2
+            """;
+
+    /** Broker 3, which cannot tell, starts long before the others. */
+    private static final String UNAWARE_FIRST = """
+            at 3s zk-restore unannounced down 1ms
+            at 3003ms crash 1 down 4s
+            at 3003ms crash 2 down 4s
+            """;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"announced", "unannounced", "running"})
+    void shouldLoseNothing(String way) {
+        Trace trace = Trace.recording();
+
+        RunResult result = run(STALE_BACKUP + "at 3s zk-restore " + way + " down 100ms", SafetyRules.ALL, trace);
+
+        assertThat(result.violated()).as("%s", result).isEmpty();
+        assertThat(result.counts().excused()).isZero();
+        assertThat(trace.lines()).anyMatch(line -> line.contains("ZOOKEEPER_RESTORED"));
+    }
+
+    @Test
+    void shouldKeepWhatAnUnawareBrokerAcknowledgedBeforeTheOthersReturned() {
+        Trace trace = Trace.recording();
+
+        RunResult result = run(STALE_BACKUP + UNAWARE_FIRST, SafetyRules.ALL, trace);
+
+        assertThat(result.violated()).as("%s", result).isEmpty();
+        assertThat(trace.lines().stream()
+                        .dropWhile(line -> !line.contains("restore ZooKeeper"))
+                        .takeWhile(line -> !line.contains("ZOOKEEPER_RESTORED")))
+                .anyMatch(line -> line.contains("broker 3 acknowledges"));
+        assertThat(trace.lines()).anyMatch(line -> line.contains("after the restore, broker 3 leads"));
+    }
+
+    @Test
+    void shouldFindTheFaultWhenTheRuleIsWaived() {
+        SafetyRules waived = SafetyRules.without(SafetyRule.RESTORE_IS_NOTICED);
+
+        assertThat(run(STALE_BACKUP + UNAWARE_FIRST, waived, Trace.OFF).violated())
+                .isPresent();
+        assertThat(run(STALE_BACKUP + "at 3s zk-restore announced down 100ms", waived, Trace.OFF)
+                        .violated())
+                .isPresent();
+    }
+
+    private static RunResult run(String text, SafetyRules rules, Trace trace) {
+        PlanText.Parsed parsed = PlanText.parse(text);
+        assertThat(parsed).isInstanceOf(PlanText.Parsed.Plan.class);
+        SimPlan plan = ((PlanText.Parsed.Plan) parsed).plan();
+        return new SimRun(
+                        new SimPlan(plan.seed(), plan.shape(), rules, plan.faults(), plan.clients(), plan.lengthMs()),
+                        trace)
+                .run();
+    }
+}
