@@ -124,6 +124,15 @@ public final class ClusterState {
                 progress);
     }
 
+    /** This with another start of the next block of producer ids. */
+    ClusterState withProducerIds(NextProducerIds ids) {
+        return new ClusterState(
+                controllerEpoch,
+                brokers,
+                new Catalog(topics(), deletions(), pendingDeletions(), reassignments(), ids),
+                progress);
+    }
+
     /** Epoch of the controller whose state this is. */
     public int controllerEpoch() {
         return controllerEpoch;

@@ -22,6 +22,8 @@ public record Notice(Kind kind, String text) {
         UNCLEAN_ELECTION,
         /** A new controller cannot read a node, and leaves alone what the node belongs to. */
         UNREADABLE_NODE,
+        /** ZooKeeper was restored from a backup: every partition waits for an election among all brokers (I23). */
+        ZOOKEEPER_RESTORED,
         /** An in-sync set proposal was refused. */
         PROPOSAL_REFUSED,
         /** A damaged copy left the in-sync and the eligible set, to be fetched again. */

@@ -10,13 +10,16 @@ import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ClusterMark;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -107,6 +110,15 @@ final class UnreadableNodes {
         SortedMap<String, String> unknown = new TreeMap<>();
         GUARDED_DEFAULTS.forEach(key -> unknown.put(key, "unreadable"));
         return new VersionedPolicy(BrokerPolicy.NONE.withConfigs(BrokerPolicy.CLUSTER, unknown), loaded.version());
+    }
+
+    /** What brokers reported after a restore, without the parts that would be written to an unreadable node. */
+    ClusterMark usable(ClusterMark reported) {
+        SortedSet<Integer> brokers = new TreeSet<>(reported.brokers());
+        brokers.removeIf(id -> problems.containsKey(ZkPaths.incarnation(id)));
+        long nextProducerId = problems.containsKey(ZkPaths.PRODUCER_ID_BLOCK) ? 0 : reported.nextProducerId();
+        return new ClusterMark(
+                reported.count(), reported.controllerEpoch(), reported.partitionEpoch(), nextProducerId, brokers);
     }
 
     /** Those whose incarnation can be judged. */

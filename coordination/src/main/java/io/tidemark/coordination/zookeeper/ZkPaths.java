@@ -13,6 +13,7 @@ import java.util.OptionalInt;
  * /brokers/ids/&lt;id&gt;                      registration, ephemeral            that broker
  * /brokers/incarnations/&lt;id&gt;             incarnation                        controller
  * /brokers/health/&lt;id&gt;                   unresponsive brokers, ephemeral    that broker
+ * /brokers/mark-&lt;id&gt;                     how far the broker has seen        that broker
  * /controller                            who is controller, ephemeral       that broker
  * /controller_epoch                      guards every controller write      controller
  * /topics/&lt;topic&gt;                        id, partitions as first placed     controller
@@ -22,6 +23,7 @@ import java.util.OptionalInt;
  * /admin/deletions/&lt;topic id&gt;            who has yet to delete a topic      controller
  * /admin/reassignments/&lt;id&gt;              owner, state, throttle, progress   controller
  * /admin/reassignments/&lt;id&gt;/&lt;n&gt;          a chunk of its moves               controller
+ * /admin/restored                        a restore that awaits its fence    any broker, an operator
  * /producer_id_block                     last block handed out              controller
  * /acls                                  who may do what                    any broker, by version
  * </pre>

@@ -9,6 +9,7 @@ import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.zookeeper.ManualZkSession;
+import io.tidemark.coordination.zookeeper.RestoreNodes;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.core.config.LiveConfig;
@@ -19,6 +20,7 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.ClusterMark;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.DailyWindow;
@@ -257,6 +259,20 @@ final class NewerNodesTest {
                 ErrorCode.POLICY_VIOLATION,
                 ZkPaths.PRODUCER_ID_BLOCK);
         assertLeftAlone(ZkPaths.PRODUCER_ID_BLOCK, UNREADABLE);
+    }
+
+    @Test
+    void shouldFenceAfterARestoreWithoutWritingUnreadableNodes() {
+        put(ZkPaths.PRODUCER_ID_BLOCK, UNREADABLE);
+        put(ZkPaths.incarnation(7), UNREADABLE);
+        ClusterMark reported = new ClusterMark(1, 1, 1, 5_000, new TreeSet<>(List.of(7)));
+        ensemble.tree().multi(anybody, List.of(RestoreNodes.put(RestoreNodes.RESTORED, null, reported)));
+
+        reload();
+
+        assertThat(text(RestoreNodes.RESTORED)).isNull();
+        assertLeftAlone(ZkPaths.PRODUCER_ID_BLOCK, UNREADABLE);
+        assertThat(text(ZkPaths.incarnation(7))).isEqualTo(UNREADABLE);
     }
 
     @Test

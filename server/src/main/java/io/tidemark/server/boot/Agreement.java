@@ -8,6 +8,7 @@ import io.tidemark.coordination.broker.DiskLowFlag;
 import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.RegistrarPorts;
 import io.tidemark.coordination.broker.RegistrationListener;
+import io.tidemark.coordination.broker.RestoreDetector;
 import io.tidemark.coordination.cluster.ClusterSettings;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.controller.ControllerLoop;
@@ -23,6 +24,7 @@ import io.tidemark.core.config.ZooKeeperConfig;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.Acl;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.metrics.ControllerMeters;
 import io.tidemark.server.metrics.MeteredZkSession;
@@ -169,6 +171,13 @@ final class Agreement {
     /** Publishes in the registration whether a disk is low. */
     DiskLowFlag diskLowFlag() {
         return new DiskLowFlag(session, loop, config.brokerId());
+    }
+
+    /** What notices a restore of ZooKeeper. */
+    RestoreDetector restoreDetector(Storage storage, Runnable onRestore) {
+        RestoreDetector.Local local =
+                new RestoreDetector.Local(config.brokerId(), storage.marks().read(), storage::storeMark, onRestore);
+        return new RestoreDetector(session, loop, local, SafetyRules.ALL);
     }
 
     /** The registration, not started yet. */

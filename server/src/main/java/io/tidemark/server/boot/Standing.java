@@ -18,6 +18,7 @@ final class Standing implements Readiness {
     private boolean wasRegistered;
     private boolean told;
     private boolean inSync;
+    private int refusedLeaderships;
     private boolean stopping;
     private Optional<String> stall = Optional.empty();
     private Optional<String> unresponsive = Optional.empty();
@@ -58,6 +59,12 @@ final class Standing implements Readiness {
         show();
     }
 
+    /** @param partitions that the broker is named to lead and that take no writes */
+    synchronized void refusesToLead(int partitions) {
+        refusedLeaderships = partitions;
+        show();
+    }
+
     synchronized void stopping() {
         stopping = true;
         health.stopping();
@@ -77,6 +84,9 @@ final class Standing implements Readiness {
         }
         stall.ifPresent(missing::add);
         unresponsive.ifPresent(reason -> missing.add("the broker " + reason));
+        if (refusedLeaderships > 0) {
+            missing.add("cannot lead " + refusedLeaderships + " of its partitions; see the broker's log");
+        }
         return missing;
     }
 

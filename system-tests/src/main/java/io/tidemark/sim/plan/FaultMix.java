@@ -113,9 +113,10 @@ public final class FaultMix {
                 new SimPlan(seed, shape, mix.rules(), faults, clients(chance.fork("clients")), atMs + LONGEST_PAUSE_MS);
         SimPlan moving =
                 mix.families().contains(FaultFamily.REASSIGNMENT) ? MoveMix.over(plan, chance.fork("moves")) : plan;
+        SimPlan restoring = RestoreMix.over(moving, mix, chance.fork("restores"));
         return mix.families().containsAll(UnresponsiveMix.FAMILIES)
-                ? UnresponsiveMix.over(moving, chance.fork("unresponsive"))
-                : moving;
+                ? UnresponsiveMix.over(restoring, chance.fork("unresponsive"))
+                : restoring;
     }
 
     private static ClusterShape shape(SeededRandomness chance, Mix mix) {
