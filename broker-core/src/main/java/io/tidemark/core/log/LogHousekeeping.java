@@ -28,7 +28,8 @@ public final class LogHousekeeping implements AutoCloseable {
     private final LogClock clock;
     private final HousekeepingMetrics metrics;
     private final Consumer<TopicPartition> startMoved;
-    private final Cancellable task;
+    private final Scheduler scheduler;
+    private Cancellable task;
     private volatile boolean closed;
 
     /**
@@ -45,27 +46,25 @@ public final class LogHousekeeping implements AutoCloseable {
             Consumer<TopicPartition> startMoved,
             Scheduler scheduler,
             Duration interval) {
-        this(logs, new LogClock(clock), metrics, startMoved, scheduler, interval);
-    }
-
-    /** With the clock of a predecessor: a new one would believe a step of the wall clock that the old one ignored. */
-    public LogHousekeeping(
-            LogRegistry logs,
-            LogClock clock,
-            HousekeepingMetrics metrics,
-            Consumer<TopicPartition> startMoved,
-            Scheduler scheduler,
-            Duration interval) {
         this.logs = logs;
-        this.clock = clock;
+        this.clock = new LogClock(clock);
+        this.scheduler = scheduler;
         this.metrics = metrics;
         this.startMoved = startMoved;
         this.task = scheduler.scheduleEvery(interval, this::tendAll);
     }
 
+    /** Changes the interval. The clock stays: a new one would believe a step of the wall clock that this one has ignored. */
+    public synchronized void tendEvery(Duration interval) {
+        if (!closed) {
+            task.cancel();
+            task = scheduler.scheduleEvery(interval, this::tendAll);
+        }
+    }
+
     /** Begins no further log; one that is being tended is finished. Idempotent; does not wait. */
     @Override
-    public void close() {
+    public synchronized void close() {
         closed = true;
         task.cancel();
     }

@@ -6,7 +6,6 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.log.LogHousekeeping;
 import io.tidemark.core.log.LogRegistry;
 import io.tidemark.core.log.LogRetention;
-import io.tidemark.core.log.segment.LogClock;
 import io.tidemark.core.metrics.HousekeepingMetrics;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.replication.space.DiskLevel;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,12 +39,7 @@ final class SpaceRoom {
     private final Health health;
     private final DiskLowFlag flag;
     private final EventLoops.Loop loop;
-    private final Function<Duration, LogHousekeeping> housekeepingEvery;
-
-    /** Guarded by this, as is {@code closed}. */
-    private LogHousekeeping housekeeping;
-
-    private boolean closed;
+    private final LogHousekeeping housekeeping;
 
     SpaceRoom(
             BrokerConfig config,
@@ -63,10 +56,13 @@ final class SpaceRoom {
         this.flag = flag;
         this.loop = foundation.loops().open("disk-space");
         HousekeepingMetrics metrics = new HousekeepingMetrics(foundation.registry(), LogRetention.Reason.labels());
-        LogClock clock = new LogClock(foundation.clock());
-        this.housekeepingEvery = interval -> new LogHousekeeping(
-                logs, clock, metrics, replicas.local().signals()::startMoved, foundation.logScheduler(), interval);
-        this.housekeeping = housekeepingEvery.apply(config.maintenance().retentionCheckInterval());
+        this.housekeeping = new LogHousekeeping(
+                logs,
+                foundation.clock(),
+                metrics,
+                replicas.local().signals()::startMoved,
+                foundation.logScheduler(),
+                config.maintenance().retentionCheckInterval());
     }
 
     /** The levels are known when this returns: a broker that starts on a nearly full disk writes no record to it. */
@@ -85,8 +81,7 @@ final class SpaceRoom {
         flag.registered();
     }
 
-    synchronized void close() {
-        closed = true;
+    void close() {
         loop.close();
         housekeeping.close();
     }
@@ -98,11 +93,11 @@ final class SpaceRoom {
         if (wasWritable && !levels.isWritable()) {
             health.fails(Health.Condition.WRITABLE);
             flag.set(true);
-            tendEvery(Collections.min(List.of(usual, URGENT_RETENTION_INTERVAL)));
+            housekeeping.tendEvery(Collections.min(List.of(usual, URGENT_RETENTION_INTERVAL)));
         } else if (!wasWritable && levels.isWritable()) {
             health.holds(Health.Condition.WRITABLE);
             flag.set(false);
-            tendEvery(usual);
+            housekeeping.tendEvery(usual);
         }
         loop.schedule(MEASURE_INTERVAL, this::measureAll);
     }
@@ -129,12 +124,5 @@ final class SpaceRoom {
             case LOW -> "produces are refused with DISK_LOW";
             case CRITICAL -> "produces are refused with DISK_LOW, and followers stop copying";
         };
-    }
-
-    private synchronized void tendEvery(Duration interval) {
-        if (!closed) {
-            housekeeping.close();
-            housekeeping = housekeepingEvery.apply(interval);
-        }
     }
 }
