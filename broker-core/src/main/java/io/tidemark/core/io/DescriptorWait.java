@@ -5,7 +5,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -13,7 +12,6 @@ import org.slf4j.LoggerFactory;
  * closed, whereas a failed write cannot be repeated: it ends the broker.
  */
 final class DescriptorWait {
-    private static final Logger LOG = LoggerFactory.getLogger(DescriptorWait.class);
     private static final Duration PAUSE = Duration.ofMillis(10);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -49,7 +47,9 @@ final class DescriptorWait {
                     throw new OutOfDescriptorsException(file, e);
                 }
                 if (waited.isZero()) {
-                    LOG.warn("no file descriptor is left to open {}: waiting for one", file);
+                    // Looked up here, so that the offline tools start without loading the logging.
+                    LoggerFactory.getLogger(DescriptorWait.class)
+                            .warn("no file descriptor is left to open {}: waiting for one", file);
                 }
                 pause.accept(PAUSE);
             }
