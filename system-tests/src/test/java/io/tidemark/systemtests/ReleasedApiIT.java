@@ -16,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,10 +106,15 @@ final class ReleasedApiIT {
         options.setNewClassPath(jars(HOME, ".*").map(Path::toString).toList());
         // Generated stubs gain abstract methods with each new field; buf judges their sources instead.
         options.getFilters().getExcludes().add(new JavadocLikePackageFilter("io.tidemark.wire", false));
-        return new JarArchiveComparator(options)
-                .compare(archives(Release.distribution(), releasedModules), archives(HOME, currentModules)).stream()
-                        .filter(type -> !type.isBinaryCompatible() || !type.isSourceCompatible())
-                        .toList();
+        List<JApiClass> visible = new JarArchiveComparator(options)
+                .compare(archives(Release.distribution(), releasedModules), archives(HOME, currentModules));
+        Set<String> names =
+                visible.stream().map(JApiClass::getFullyQualifiedName).collect(Collectors.toSet());
+        return visible.stream()
+                // A type in an interface is public even where the outermost class is not, and no program can name it.
+                .filter(type -> names.contains(type.getFullyQualifiedName().split("\\$", -1)[0]))
+                .filter(type -> !type.isBinaryCompatible() || !type.isSourceCompatible())
+                .toList();
     }
 
     private static List<JApiCmpArchive> archives(Path home, String modules) throws IOException {

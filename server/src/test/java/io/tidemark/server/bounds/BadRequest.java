@@ -247,7 +247,7 @@ enum BadRequest {
                     (request, random) -> request.getPartitionBuilder().setPartition(Topics.beyond(random)))),
     TRANSFER_TO_NOBODY(
             "TransferLeader",
-            "a broker that is no member of the in-sync set",
+            "a broker that is neither in sync nor eligible, or is unresponsive",
             "INELIGIBLE_REPLICA",
             BadAdminCalls.transfer(
                     Topics.TARGET,
