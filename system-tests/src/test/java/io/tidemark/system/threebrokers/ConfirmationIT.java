@@ -10,6 +10,7 @@ import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ final class ConfirmationIT extends CommandsIT {
     private static final String ACL = "--principal app --operation read --topic kept";
     private static final String STUCK = "decommission-3-stuck";
 
+    private static final String STRAY_ID = "0123456789abcdef0123456789abcdef";
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
     private Path plan;
@@ -59,6 +61,9 @@ final class ConfirmationIT extends CommandsIT {
                 new Row("broker rolling-restart --exec restart-{id}"),
                 new Row("broker remove 3", this::stopEmptyBroker),
                 new Row("partition elect unclean offline/0", this::loseLastInSync),
+                new Row(
+                        "broker strays remove 2 --topic-id " + STRAY_ID,
+                        () -> awaitOutput("broker strays list 2 -o name", "junk/0\n")),
                 new Row("reassign cancel " + STUCK, this::moveWhatIsOffline),
                 new Row("reassign cancel offline/0"),
                 new Row("broker recommission 3"));
@@ -138,9 +143,15 @@ final class ConfirmationIT extends CommandsIT {
         ok("topic create offline --replica-assignment 3:2 -c min.insync.replicas=1 -c " + UNCLEAN + "=false");
         brokers.stop(2);
         brokers.stop(3);
+        Files.createDirectory(stray());
         brokers.start(2);
         awaitLive(1, 2);
         awaitOutput("partition list --offline --under-replicated -o name", "offline/0\n");
+    }
+
+    /** A directory that broker 2 finds when it starts again. */
+    private Path stray() {
+        return brokers.logDirectory(2).resolve("junk-0." + STRAY_ID + "-stray");
     }
 
     private void moveWhatIsOffline() {
@@ -162,6 +173,7 @@ final class ConfirmationIT extends CommandsIT {
         return List.of(
                         admin.listReassignments().join(),
                         admin.describeBrokers().join(),
+                        Files.exists(stray()),
                         ok("config get cluster log.retention.ms"),
                         ok("acl create --dry-run " + ACL),
                         admin.describeCluster().join().topics(),

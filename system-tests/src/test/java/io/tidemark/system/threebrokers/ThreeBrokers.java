@@ -86,7 +86,7 @@ final class ThreeBrokers implements AutoCloseable {
         int peerPort = freePort();
         Map<String, String> all = new TreeMap<>(settings);
         all.put("broker.id", Integer.toString(id));
-        all.put("log.dirs", directory.resolve("log-" + id).toString());
+        all.put("log.dirs", logDirectory(id).toString());
         all.put("zookeeper.connect", LOCALHOST + ":" + site.agreement().port());
         all.put("listeners", "client://127.0.0.1:0");
         all.put("advertised.listeners", "client://127.0.0.1:" + site.clients().port());
@@ -214,5 +214,9 @@ final class ThreeBrokers implements AutoCloseable {
         sites.values().forEach(site -> site.cables().forEach(Cable::close));
         zooKeeper.close();
         Thread.setDefaultUncaughtExceptionHandler(handlerBefore);
+    }
+
+    Path logDirectory(int id) {
+        return directory.resolve("log-" + id);
     }
 }
