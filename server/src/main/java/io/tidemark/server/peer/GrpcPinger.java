@@ -38,6 +38,7 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
         private final Endpoint address;
         private final ManagedChannel channel;
         private long pings;
+        private volatile boolean hasResponded;
 
         Connection(Endpoint address, ManagedChannel channel) {
             this.address = address;
@@ -54,21 +55,43 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
         if (closed) {
             return;
         }
-        ManagedChannel channel;
+        Connection connection;
         try {
-            channel = channel(new Target(broker.id(), port), port == Port.PEER ? broker.peer() : broker.client());
+            connection = connection(new Target(broker.id(), port), port == Port.PEER ? broker.peer() : broker.client());
         } catch (IllegalArgumentException e) {
             // An address that gRPC rejects does not respond.
             return;
         }
-        check(channel, Health.Condition.RESPONSIVE.service(), timeout, responsive -> {
+        ManagedChannel channel = connection.channel;
+        Consumer<Boolean> onResponse = responsive -> {
+            connection.hasResponded = true;
             if (responsive) {
                 response.accept(Pong.OK);
             } else {
                 // A broker that is stopping denies everything, even that it is alive.
-                check(channel, "", timeout, alive -> response.accept(alive ? Pong.STALLED : Pong.OK));
+                check(channel, "", timeout, alive -> response.accept(alive ? Pong.STALLED : Pong.OK), () -> {});
+            }
+        };
+        Connection peer = open.get(new Target(broker.id(), Port.PEER));
+        check(channel, Health.Condition.RESPONSIVE.service(), timeout, onResponse, () -> {
+            // An address behind NAT that has never responded must not seem to have done so.
+            if (port == Port.CLIENT && connection.hasResponded && peer != null) {
+                respondIfFull(peer.channel, timeout, response);
             }
         });
+    }
+
+    /**
+     * A listener at its limit of connections closes those of pings too, while it serves the clients that it has. Demoting the broker
+     * would send them all to the next one.
+     */
+    private static void respondIfFull(ManagedChannel peer, Duration timeout, Consumer<Pong> response) {
+        Consumer<Boolean> onResponse = accepting -> {
+            if (!accepting) {
+                response.accept(Pong.OK);
+            }
+        };
+        check(peer, Health.Condition.ACCEPTING.service(), timeout, onResponse, () -> {});
     }
 
     @Override
@@ -77,7 +100,7 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
         open.values().forEach(connection -> connection.channel.shutdownNow());
     }
 
-    private ManagedChannel channel(Target target, Endpoint address) {
+    private Connection connection(Target target, Endpoint address) {
         Connection connection = open.get(target);
         if (connection == null || !connection.address.equals(address)) {
             if (connection != null) {
@@ -91,17 +114,20 @@ public final class GrpcPinger implements Pinger, AutoCloseable {
         }
         // gRPC's own backoff would hide a broker that is back for up to two minutes.
         connection.channel.resetConnectBackoff();
-        return connection.channel;
+        return connection;
     }
 
-    private static void check(ManagedChannel channel, String service, Duration timeout, Consumer<Boolean> serving) {
+    private static void check(
+            ManagedChannel channel, String service, Duration timeout, Consumer<Boolean> serving, Runnable onSilence) {
         var unused = UnaryCall.send(
                 new UnaryCall.Target<>(
                         channel, HealthGrpc.getCheckMethod(), timeout, UnaryCall.Unreachable.FAIL_AT_ONCE),
                 HealthCheckRequest.newBuilder().setService(service).build(),
                 response -> serving.accept(response.getStatus() != HealthCheckResponse.ServingStatus.NOT_SERVING),
                 status -> {
-                    if (!SILENCE.contains(status.getCode())) {
+                    if (SILENCE.contains(status.getCode())) {
+                        onSilence.run();
+                    } else {
                         serving.accept(true);
                     }
                 });

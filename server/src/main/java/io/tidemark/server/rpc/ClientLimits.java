@@ -96,6 +96,10 @@ public final class ClientLimits {
         return new LimitedSubscriptions(port, subscriberBytes);
     }
 
+    void showIn(Health health) {
+        connectionLimits.showIn(health);
+    }
+
     /** Limits the connections of a server that has no channel type yet. */
     void limit(NettyServerBuilder server) {
         server.channelFactory(connectionLimits::newServerChannel)

@@ -25,6 +25,7 @@ final class ConnectionLimits extends ServerTransportFilter {
     private final Limit receivedBytes;
     private final AtomicInteger receivingStreams = new AtomicInteger();
     private final Map<Ends, Channel> open = new ConcurrentHashMap<>();
+    private @Nullable Health health;
 
     /** All that gRPC says about a connection. */
     private record Ends(
@@ -43,6 +44,24 @@ final class ConnectionLimits extends ServerTransportFilter {
                 channel == null ? null : channel.pipeline().firstContext();
         if (first != null) {
             var unused = first.close();
+        }
+    }
+
+    /** Keeps {@link Health.Condition#ACCEPTING} current from now on. */
+    synchronized void showIn(Health shown) {
+        health = shown;
+        show();
+    }
+
+    /** The margin keeps the condition steady while waiting clients take each connection that becomes free. */
+    private synchronized void show() {
+        if (health == null) {
+            return;
+        }
+        if (connections.used() < connections.max() - connections.max() / 16) {
+            health.holds(Health.Condition.ACCEPTING);
+        } else {
+            health.fails(Health.Condition.ACCEPTING);
         }
     }
 
@@ -68,9 +87,11 @@ final class ConnectionLimits extends ServerTransportFilter {
         }
         Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
         open.put(ends, channel);
+        show();
         var unused = channel.closeFuture().addListener(closed -> {
             open.remove(ends, channel);
             connections.add(-1);
+            show();
         });
         return true;
     }

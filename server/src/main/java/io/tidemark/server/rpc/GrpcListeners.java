@@ -71,6 +71,7 @@ public final class GrpcListeners {
     public static GrpcListeners start(
             ListenerSettings settings, Services clients, Services peers, Health health, MeterRegistry registry)
             throws IOException {
+        clients.limits().ifPresent(limits -> limits.showIn(health));
         GrpcListener peerListener = GrpcListener.start(
                 new GrpcListener.Spec(
                         "peers",

@@ -25,7 +25,9 @@ public final class Health {
         /** Every log directory is above its floor of free space. */
         WRITABLE("tidemark.writable"),
         /** No thread and no log directory is stalled. */
-        RESPONSIVE("tidemark.responsive");
+        RESPONSIVE("tidemark.responsive"),
+        /** The clients' listener is not at or near its limit of connections. */
+        ACCEPTING("tidemark.accepting");
 
         private final String service;
 
