@@ -2,6 +2,7 @@ package io.tidemark.server.peer;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
@@ -57,7 +58,15 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
 
     private record Target(int brokerId, Endpoint peer) {}
 
-    private record Route<Q, A>(MethodDescriptor<Q, A> method, BiConsumer<Q, Consumer<A>> local) {}
+    /** @param unimplemented the result, given the reason, if the controller does not know the method */
+    private record Route<Q, A>(
+            MethodDescriptor<Q, A> method,
+            BiConsumer<Q, Consumer<A>> local,
+            Function<String, Forwarded<A>> unimplemented) {
+        Route(MethodDescriptor<Q, A> method, BiConsumer<Q, Consumer<A>> local) {
+            this(method, local, Forwarded.Unknown::new);
+        }
+    }
 
     /**
      * @param local asked when this broker is the controller
@@ -129,7 +138,11 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
     @Override
     public <Q, A extends Message> void forward(
             ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> answer) {
-        call(new Route<>(call.method(), (asked, to) -> local.decide(call, asked, to)), request, timeout, answer);
+        Route<Q, A> route = new Route<>(
+                call.method(),
+                (asked, to) -> local.decide(call, asked, to),
+                reason -> new Forwarded.Answered<>(call.refusal(ErrorCode.INVALID_REQUEST, reason)));
+        call(route, request, timeout, answer);
     }
 
     private <Q, A> void call(Route<Q, A> route, Q request, Duration timeout, Consumer<Forwarded<A>> answer) {
@@ -147,10 +160,19 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
                             Unreachable.FAIL_AT_ONCE),
                     request,
                     message -> answer.accept(new Forwarded.Answered<>(message)),
-                    status -> answer.accept(new Forwarded.Unknown<>(
-                            "controller " + controller.brokerId() + " at " + controller.peer() + ": " + status.getCode()
-                                    + (status.getDescription() == null ? "" : " " + status.getDescription()))));
+                    status -> answer.accept(failed(route, controller, status)));
         }
+    }
+
+    private static <A> Forwarded<A> failed(Route<?, A> route, Target controller, Status status) {
+        String who = "controller " + controller.brokerId() + " at " + controller.peer();
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            return route.unimplemented()
+                    .apply(who + " runs an older version without "
+                            + route.method().getBareMethodName() + "; upgrade it first");
+        }
+        return new Forwarded.Unknown<>(
+                who + ": " + status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription()));
     }
 
     /** The controller's loop answers only when a decision is committed, which ZooKeeper may delay without end. */

@@ -63,7 +63,7 @@ public record ControllerCall<Q, A extends Message>(
         controller.request(asked, decided -> answer.accept(response.apply(decided)));
     }
 
-    A refusal(ErrorCode error, String message) {
+    public A refusal(ErrorCode error, String message) {
         return response.apply(new Answer.Refused(error, message));
     }
 

@@ -3,6 +3,8 @@ package io.tidemark.server.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Server;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerIdentifier.Identity;
 import io.tidemark.coordination.broker.Push;
@@ -30,8 +32,11 @@ import io.tidemark.server.rpc.ControllerCalls;
 import io.tidemark.server.rpc.Forwarded;
 import io.tidemark.server.rpc.MessageLimits;
 import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AdoptTopicRequest;
+import io.tidemark.wire.v1.AdoptTopicResponse;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -417,6 +422,32 @@ final class PeersIT extends TwoBrokers {
 
         // then
         assertThat(next(answers)).isInstanceOf(Forwarded.NotSent.class);
+    }
+
+    @Test
+    void shouldRefuseAtOnceACallThatAnOlderControllerDoesNotKnow() throws Exception {
+        // given
+        var adopt = ControllerCalls.find(AdminServiceGrpc.getAdoptTopicMethod()).orElseThrow();
+        BlockingQueue<Forwarded<AdoptTopicResponse>> answers = new LinkedBlockingQueue<>();
+        Server older = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .build()
+                .start();
+        try {
+            one.controllerChannel.controllerIs(2, new Endpoint("127.0.0.1", older.getPort()));
+
+            // when
+            one.controllerChannel.forward(
+                    adopt, AdoptTopicRequest.getDefaultInstance(), Duration.ofSeconds(20), answers::add);
+
+            // then
+            assertThat(next(answers))
+                    .isEqualTo(new Forwarded.Answered<>(adopt.refusal(
+                            ErrorCode.INVALID_REQUEST,
+                            "controller 2 at 127.0.0.1:" + older.getPort()
+                                    + " runs an older version without AdoptTopic; upgrade it first")));
+        } finally {
+            older.shutdownNow();
+        }
     }
 
     /** KNOWN_BUGS 43: finished calls leave no timers behind. */
