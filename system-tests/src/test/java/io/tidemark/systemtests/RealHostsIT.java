@@ -9,6 +9,7 @@ import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +74,34 @@ final class RealHostsIT {
         assertThat(directory.resolve("broker.out")).isEmptyFile();
         assertThat(Files.readAllLines(directory.resolve("zookeeper.out"))).hasSize(1);
         assertThat(Files.readString(directory.resolve("logs/server.log"))).doesNotContain("cannot load");
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSayWhyAProduceWaitsOnAFullDiskAndWhenItIsInterrupted() throws Exception {
+        Path portFile = directory.resolve("port");
+        start("zookeeper", "tidemark-zookeeper --data-dir " + directory + "/zk --port 0 --port-file " + portFile);
+        await().atMost(PATIENCE).until(() -> Files.exists(portFile));
+        int port = freePort();
+        Path config = config(Files.readString(portFile), port);
+        Process broker = start("broker", "tidemark-server --config " + config);
+        String at = " --timeout 60 -b " + HOST + ":" + port;
+        awaitLog("is registered");
+        run("topic create t" + at);
+        terminate(broker);
+        Files.write(
+                config,
+                List.of("log.dir.min.free.bytes=" + (1L << 60), "log.dir.min.free.ratio=1"),
+                StandardOpenOption.APPEND);
+        start("broker", "tidemark-server --config " + config);
+        awaitLog("DISK_LOW");
+
+        Process produce = start("produce", "tidemark produce t --from-file " + directory.resolve("hosts") + at);
+        Path printed = directory.resolve("produce.out");
+        await().atMost(PATIENCE).until(() -> Files.readString(printed).contains("are sent again: DISK_LOW"));
+
+        assertThat(terminate(produce)).isEqualTo(1);
+        assertThat(Files.readString(printed)).contains("sent 1, acknowledged 0", "1 records failed");
     }
 
     @Test

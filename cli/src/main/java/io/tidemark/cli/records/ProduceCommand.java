@@ -151,6 +151,8 @@ public final class ProduceCommand implements Callable<Integer> {
                 producer) {
             shown.onInterrupt(() -> stop(producer));
             sendAll(producer, lines);
+            // An interrupt can cut a flush short and report why records failed, but not a close that has begun.
+            producer.flush();
         } catch (TidemarkException e) {
             if (!stopping) {
                 lastFailure.set(e);

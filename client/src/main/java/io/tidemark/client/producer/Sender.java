@@ -41,6 +41,7 @@ final class Sender {
     private final Buffer buffer;
     private final PartitionWriter.Policy policy;
     private final long startedNs;
+    private final RetryWarnings warnings;
     private final SortedMap<TopicPartition, PartitionWriter> writers = new TreeMap<>();
     private final Map<PendingBatch, Attempt> attempts = new LinkedHashMap<>();
 
@@ -79,6 +80,7 @@ final class Sender {
         this.cluster = cluster;
         this.buffer = buffer;
         this.startedNs = cluster.clock().monotonicNs();
+        this.warnings = new RetryWarnings(startedNs);
         this.policy = config.idempotence() == ProducerConfig.Idempotence.ON
                 ? PartitionWriter.Policy.IDEMPOTENT
                 : PartitionWriter.Policy.PLAIN;
@@ -280,7 +282,10 @@ final class Sender {
                 batch.succeed(result.baseOffset());
             }
             case FAILED -> fail(batch, refused(batch, result));
-            case AGAIN -> pauseBefore(batch, writer, current.leaderEpoch(), result.error());
+            case AGAIN -> {
+                warnings.onRetry(batch, result, nowNs());
+                pauseBefore(batch, writer, current.leaderEpoch(), result.error());
+            }
             case BEHIND, SPLIT -> {
                 // Goes on with the writer's next turn.
             }
@@ -381,8 +386,8 @@ final class Sender {
         }
         long nowNs = nowNs();
         long bornBeforeNs = nowNs - config.times().delivery().toNanos();
-        String late = "not delivered within " + config.times().delivery().toMillis() + " ms; last problem: "
-                + cluster.lastProblem();
+        String late = "not delivered within " + config.times().delivery().toMillis() + " ms"
+                + (cluster.lastProblem().isEmpty() ? "" : "; last problem: " + cluster.lastProblem());
         buffer.takeExpired(bornBeforeNs).forEach(batch -> fail(batch, unresolved(batch, late)));
         for (PartitionWriter writer : writers.values()) {
             writer.takeExpired(bornBeforeNs).forEach(batch -> fail(batch, unresolved(batch, late)));

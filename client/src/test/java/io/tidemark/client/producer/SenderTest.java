@@ -2,6 +2,9 @@ package io.tidemark.client.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClusterClient;
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 final class SenderTest {
     private static final TopicPartition FIRST = new TopicPartition(FakeCluster.TOPIC, 0);
@@ -232,6 +236,29 @@ final class SenderTest {
         old.get(2).succeed(9);
         loop.run();
         assertThat(told).containsExactly("r0@5", "r1@6", "s0@9");
+    }
+
+    @Test
+    void shouldWarnNowAndThenWhileRecordsAreRefused() {
+        // given
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(RetryWarnings.class);
+        logger.addAppender(log);
+        Fixture fixture = new Fixture(CONFIG.withTimes(ProducerConfig.Times.DEFAULT));
+        fixture.send(FIRST, "r0");
+
+        // when
+        for (int second = 0; second < 40; second++) {
+            takeAfter(Duration.ofSeconds(1)).forEach(each -> each.fail(ErrorCode.DISK_LOW));
+        }
+        logger.detachAppender(log);
+
+        // then
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .hasSize(2)
+                .allMatch(line -> line.contains(FIRST.toString()) && line.contains("DISK_LOW"));
     }
 
     @ParameterizedTest
