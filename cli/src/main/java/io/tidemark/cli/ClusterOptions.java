@@ -94,6 +94,10 @@ public final class ClusterOptions {
         boolean broken = List.of(
                         ErrorCode.REQUEST_TIMED_OUT, ErrorCode.UNKNOWN_SERVER_ERROR, ErrorCode.BROKER_NOT_AVAILABLE)
                 .contains(failure.error());
-        return broken ? TlsMismatch.find(what, bootstrap(), tls().isPresent()).orElse(explained) : explained;
+        if (!broken) {
+            return explained;
+        }
+        return TlsMismatch.find(what, bootstrap(), tls().isPresent())
+                .orElseGet(() -> ClosedConnections.addTo(explained, bootstrap()));
     }
 }

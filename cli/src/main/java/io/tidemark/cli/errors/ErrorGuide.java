@@ -58,7 +58,7 @@ public final class ErrorGuide {
                     "See whether it was done before you do it again; a larger --timeout waits longer."),
             entry(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "the batch is larger than max.message.bytes",
+                    "the batch is larger than max.message.bytes, which is at most 63 MiB",
                     "Send smaller records or batches, or raise the topic's max.message.bytes."),
             entry(
                     ErrorCode.INVALID_TOPIC,
@@ -75,12 +75,12 @@ public final class ErrorGuide {
             entry(ErrorCode.INVALID_REQUIRED_ACKS, "acks is none of 0, 1 and all", "Use --acks 0, 1 or all."),
             entry(
                     ErrorCode.INVALID_RECORD,
-                    "a batch's header contradicts its records, or uses what is not allowed",
-                    "Look for a faulty client: no retry helps."),
+                    "a batch's header contradicts its records, or the batch has too many records or decompresses to too much",
+                    "No retry helps: for a limit that the message names send smaller batches, else look for a faulty client."),
             entry(
                     ErrorCode.INVALID_TIMESTAMP,
-                    "a record is dated further in the future than message.timestamp.after.max.ms allows",
-                    "Set the clocks of client and broker, or let the topic stamp records when they are appended:"
+                    "a record is dated further in the future than message.timestamp.after.max.ms allows, or further in the past than message.timestamp.before.max.ms",
+                    "Set the clocks of client and broker, raise that setting, or let the topic stamp records when they are appended:"
                             + " message.timestamp.type=LogAppendTime."),
             entry(
                     ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
@@ -92,7 +92,7 @@ public final class ErrorGuide {
                     "Stop the older instance."),
             entry(
                     ErrorCode.UNKNOWN_PRODUCER_ID,
-                    "the broker has forgotten this producer, and the batch is not its first",
+                    "the state of this producer has expired, or was evicted for that of another",
                     "Start a new producer, and see which records were acknowledged."),
             entry(
                     ErrorCode.FENCED_LEADER_EPOCH,
@@ -141,7 +141,7 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.INVALID_PARTITIONS,
                     "that number of partitions is not legal",
-                    "Ask for at least one partition."),
+                    "Ask for a number within the limits that the message names."),
             entry(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
                     "that number of replicas is not legal, or there are fewer live brokers",
@@ -152,8 +152,8 @@ public final class ErrorGuide {
                     "Correct the key or the value that the message names."),
             entry(
                     ErrorCode.POLICY_VIOLATION,
-                    "a rule forbids it: to pass a limit of the cluster or of a broker, to trim a topic that is only compacted, to drain a broker that is not live, or to remove one that runs or holds replicas",
-                    "For a limit, do what the message says. To trim, set cleanup.policy=compact,delete or write tombstones; for a broker see tidemark broker describe."),
+                    "a rule forbids it: to pass a limit of the cluster or of a broker, to adopt an incomplete topic, to trim a topic that is only compacted, to drain a broker that is not live, or to remove one that runs or holds replicas",
+                    "Do what the message says. To trim, set cleanup.policy=compact,delete or write tombstones; for a broker see tidemark broker describe."),
             entry(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
                     "a list of replicas is empty, names a broker twice, or names one that cannot take a copy",
@@ -177,15 +177,15 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.INVALID_REQUEST,
                     "the request is malformed, or contradicts itself",
-                    "See that client and brokers are of the same version."),
+                    "Correct what the message names; else see that client and brokers are of the same version."),
             entry(
                     ErrorCode.BROKER_NOT_AVAILABLE,
                     "the broker does not answer, or is not registered",
                     "See that it runs (tidemark dev status, or its log), and that --bootstrap is right."),
             entry(
                     ErrorCode.INELIGIBLE_REPLICA,
-                    "the replica may not lead: it is no live, valid member of the in-sync set",
-                    "See who is in sync with tidemark topic describe."),
+                    "the replica may not lead: it is not live, is drained or unresponsive, or is neither in sync nor eligible",
+                    "See who is in sync or eligible with tidemark topic describe."),
             entry(
                     ErrorCode.INVALID_UPDATE_VERSION,
                     "the change was meant for an older state of the partition",

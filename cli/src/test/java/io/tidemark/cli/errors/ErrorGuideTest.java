@@ -32,6 +32,21 @@ final class ErrorGuideTest {
                 .hasValueSatisfying(entry -> assertThat(entry.code()).isEqualTo(ErrorCode.NOT_CONTROLLER));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "INVALID_TIMESTAMP, message.timestamp.after.max.ms",
+        "INVALID_TIMESTAMP, message.timestamp.before.max.ms",
+        "INVALID_PARTITIONS, within the limits",
+        "INVALID_RECORD, smaller batches",
+        "MESSAGE_TOO_LARGE, 63 MiB",
+        "UNKNOWN_PRODUCER_ID, evicted",
+        "INELIGIBLE_REPLICA, unresponsive",
+        "POLICY_VIOLATION, adopt"
+    })
+    void shouldCoverTheCausesOfACode(ErrorCode code, String cause) {
+        assertThat(ErrorGuide.of(code).meaning() + ErrorGuide.of(code).next()).contains(cause);
+    }
+
     @Test
     void shouldFindWhatWasMeant() {
         assertThat(ErrorGuide.named("NOT_ENOUGH_REPLICA")).isEmpty();

@@ -34,6 +34,8 @@ final class StatusMapper {
     /** By which gRPC's own refusal of a message is told from others of the same status, on both sides. */
     private static final String MESSAGE_LIMIT = "exceeds maximum size";
 
+    private static final String HANDLERS = "\nChannel Pipeline:";
+
     private static final int MAX_CAUSES = 10;
 
     private StatusMapper() {}
@@ -69,12 +71,13 @@ final class StatusMapper {
         };
     }
 
-    /** The status in words. */
+    /** The status in words, without the list of Netty's handlers that gRPC adds to a failed handshake. */
     static String message(Throwable failure) {
         Status status = Status.fromThrowable(failure);
         String description = status.getDescription();
-        return distrust(failure)
-                .orElse(description == null ? status.getCode().toString() : status.getCode() + ", " + description);
+        String words = description == null ? status.getCode().toString() : status.getCode() + ", " + description;
+        int handlers = words.indexOf(HANDLERS);
+        return distrust(failure).orElse(handlers < 0 ? words : words.substring(0, handlers));
     }
 
     /** Why this end broke off the handshake, if it did. */

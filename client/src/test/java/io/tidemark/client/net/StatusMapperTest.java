@@ -44,6 +44,15 @@ final class StatusMapperTest {
     }
 
     @Test
+    void shouldDescribeAFailedHandshakeInOneLine() {
+        Status status = Status.UNAVAILABLE.withDescription(
+                "Connection closed while performing TLS negotiation\nChannel Pipeline: [SslHandler#0]");
+
+        assertThat(StatusMapper.message(status.asRuntimeException()))
+                .isEqualTo("UNAVAILABLE, Connection closed while performing TLS negotiation");
+    }
+
+    @Test
     void shouldTellALargeMessageFromOtherExhaustion() {
         assertThat(StatusMapper.error(Status.RESOURCE_EXHAUSTED
                         .withDescription("gRPC message exceeds maximum size 10: 11")
