@@ -6,15 +6,12 @@ import io.tidemark.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Holds tasks until it is told to run them, on the caller's thread, in the order in which they came. Delays count as none, and a task
  * that is to come again and again never comes. For one thread.
  */
 final class HeldTasks implements Scheduler {
-    private static final Duration LONGEST_REST = Duration.ofMillis(1);
-
     private final Queue<Runnable> held = new ArrayDeque<>();
 
     @Override
@@ -45,10 +42,7 @@ final class HeldTasks implements Scheduler {
         }
     }
 
-    /**
-     * A loop whose tasks are held here. A rest of up to a millisecond is taken, for it belongs to the time of the work. What the loop is
-     * told to do later is dropped: there is nothing to do until then.
-     */
+    /** A loop whose tasks are held here. What it is told to do later is dropped: there is nothing to do until then. */
     EventLoops.Loop loop() {
         return new HeldLoop();
     }
@@ -66,11 +60,7 @@ final class HeldTasks implements Scheduler {
 
         @Override
         public Cancellable schedule(Duration delay, Runnable task) {
-            if (delay.compareTo(LONGEST_REST) > 0) {
-                return () -> {};
-            }
-            LockSupport.parkNanos(delay.toNanos());
-            return HeldTasks.this.schedule(delay, task);
+            return delay.isZero() ? HeldTasks.this.schedule(delay, task) : () -> {};
         }
 
         @Override

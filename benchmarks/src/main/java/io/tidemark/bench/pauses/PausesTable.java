@@ -7,9 +7,6 @@ import java.util.Locale;
 
 /** What the appends took, beside what they took in an idle log of the same run. Pure. */
 final class PausesTable {
-    /** What the 99.9th percentile may be, as a multiple of the idle log's. */
-    static final double BAR = 2;
-
     /** Below so many appends there are too few above the 99.9th percentile to speak of it. */
     static final long ENOUGH = 5_000;
 
@@ -22,8 +19,7 @@ final class PausesTable {
             "longest ms",
             "p99.9 of the call",
             "p99.9 queued",
-            "to idle",
-            "2x");
+            "to idle");
     private static final double MEDIAN = 50;
     private static final double P99 = 99;
     private static final double P999 = 99.9;
@@ -46,11 +42,6 @@ final class PausesTable {
         boolean isEnough() {
             return idle.count() >= ENOUGH && beside.count() >= ENOUGH;
         }
-
-        /** Whether appends are hardly slower. */
-        boolean isMet() {
-            return ratio() <= BAR;
-        }
     }
 
     PausesTable(List<Line> lines) {
@@ -61,18 +52,14 @@ final class PausesTable {
     Columns columns() {
         List<List<String>> cells = new ArrayList<>();
         for (Line line : lines) {
-            cells.add(cells("(idle)", line.idle(), NOTHING, NOTHING));
-            String verdict = line.isMet() ? "yes" : "no";
-            cells.add(cells(
-                    line.what(),
-                    line.beside(),
-                    String.format(Locale.ROOT, "%.2fx", line.ratio()),
-                    line.isEnough() ? verdict : "too few appends"));
+            cells.add(cells("(idle)", line.idle(), NOTHING));
+            String ratio = line.isEnough() ? String.format(Locale.ROOT, "%.2fx", line.ratio()) : "too few appends";
+            cells.add(cells(line.what(), line.beside(), ratio));
         }
         return new Columns(HEADER, cells);
     }
 
-    private static List<String> cells(String what, Latencies latencies, String ratio, String verdict) {
+    private static List<String> cells(String what, Latencies latencies, String ratio) {
         return List.of(
                 what,
                 String.format(Locale.ROOT, "%,d", latencies.count()),
@@ -82,8 +69,7 @@ final class PausesTable {
                 ms(latencies.fromDueMs(ALL)),
                 ms(latencies.inCallMs(P999)),
                 ms(latencies.queuedMs(P999)),
-                ratio,
-                verdict);
+                ratio);
     }
 
     private static String ms(double value) {

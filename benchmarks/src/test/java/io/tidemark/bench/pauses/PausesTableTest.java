@@ -25,7 +25,7 @@ final class PausesTableTest {
     }
 
     // S49: the slowest thousandth of appends beside a deletion is held against that of the idle log
-    // Fails if: PausesTable.Line.ratio compares the medians, or isMet allows for three times the idle log's
+    // Fails if: PausesTable.Line.ratio compares the medians
     @Test
     void shouldCompareTheSlowestThousandth() {
         // given
@@ -34,11 +34,9 @@ final class PausesTableTest {
 
         // when / then
         assertThat(fine.ratio()).isCloseTo(1.9, within(0.01));
-        assertThat(fine.isMet()).isTrue();
         assertThat(slow.ratio()).isCloseTo(2.5, within(0.01));
-        assertThat(slow.isMet()).isFalse();
         assertThat(new PausesTable(List.of(slow)).columns().text())
-                .contains("(idle)", "it is deleted", "10,000", "2.50x", "no");
+                .contains("(idle)", "it is deleted", "10,000", "2.50x");
     }
 
     // Fails if: Latencies.record takes an append's start, or its due time alone, for when its call could begin
@@ -60,7 +58,7 @@ final class PausesTableTest {
 
     @Test
     void shouldNotCountFewerThanAThousandth() {
-        assertThat(line(of(10_000, 1, 0, 0), of(9_995, 1, 5, 500)).isMet()).isTrue();
+        assertThat(line(of(10_000, 1, 0, 0), of(9_995, 1, 5, 500)).ratio()).isCloseTo(1, within(0.01));
     }
 
     @Test

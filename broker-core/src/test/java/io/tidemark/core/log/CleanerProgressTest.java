@@ -96,55 +96,6 @@ final class CleanerProgressTest {
         assertThat(slow.cleaner.passes()).isOne();
     }
 
-    // Fails if: CleanerThread.advance answers what the throttle asks for, which is nothing.
-    @Test
-    void shouldLetItsCoreFallIdleNowAndThenWithoutAThrottle() {
-        // given: 160 KiB, in steps of 16
-        SegmentedLog log = rig.logs.leader();
-        for (int i = 0; i <= 10; i++) {
-            CleanerRig.write(log, "k=" + "v".repeat(16 << 10));
-        }
-
-        // when
-        rig.advance(Duration.ZERO);
-        long passesAtOnce = rig.cleaner.passes();
-        rig.advance(Duration.ofMillis(1));
-
-        // then
-        assertThat(passesAtOnce).isZero();
-        assertThat(rig.cleaner.passes()).isOne();
-    }
-
-    // Fails if: CleanerThread.advance asks for a rest behind a pass's last step: the backoff then counts as one.
-    @Test
-    void shouldRestInThePassThatFollowsAnAbortedOne() {
-        // given: a rest is due when the log is cut
-        SegmentedLog log = rig.logs.leader();
-        writeLargeRecords(log);
-        rig.advance(Duration.ZERO);
-        for (int step = 0; step < 3; step++) {
-            rig.step(Duration.ofMillis(1));
-        }
-        rig.clock().advance(Duration.ofMillis(1));
-        log.truncateTo(0);
-        writeLargeRecords(log);
-
-        // when
-        rig.advance(CleanerRig.BACKOFF);
-        long passesAtOnce = rig.cleaner.passes();
-        rig.advance(Duration.ofMillis(1));
-
-        // then
-        assertThat(passesAtOnce).isZero();
-        assertThat(rig.cleaner.passes()).isOne();
-    }
-
-    private static void writeLargeRecords(SegmentedLog log) {
-        for (int i = 0; i <= 10; i++) {
-            CleanerRig.write(log, "k=" + "v".repeat(128 << 10));
-        }
-    }
-
     // S74: a log whose head goes faster than a pass ends is cleaned all the same, and lets the others have their turn
     // Fails if: CleaningPass gives up when retention has taken a segment that it maps, copies or swaps.
     @ParameterizedTest

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One thread of the cleaner: takes the next piece of work from the board, does it step by step on its loop and rests in between as
- * the throttle and {@link CoreRests} say; sleeps when there is none (S74). Lives through everything but an {@link Error} (KAFKA-7215).
+ * the throttle says; sleeps when there is none (S74). Lives through everything but an {@link Error} (KAFKA-7215).
  */
 final class CleanerThread {
     private static final Logger LOG = LoggerFactory.getLogger(CleanerThread.class);
@@ -20,7 +20,6 @@ final class CleanerThread {
     private final EventLoops.Loop loop;
     private final CleanerBoard board;
     private final IoThrottle throttle;
-    private final CoreRests rests;
     private final CleaningTools tools;
     private final Duration backoff;
     private final StorageFailureHandler storageFailures;
@@ -31,14 +30,13 @@ final class CleanerThread {
     /** What all threads of a cleaner share. */
     record Shared(CleanerBoard board, IoThrottle throttle, Duration backoff, StorageFailureHandler storageFailures) {}
 
-    CleanerThread(EventLoops.Loop loop, Shared shared, CleaningTools tools, CoreRests rests) {
+    CleanerThread(EventLoops.Loop loop, Shared shared, CleaningTools tools) {
         this.loop = loop;
         this.board = shared.board();
         this.throttle = shared.throttle();
         this.backoff = shared.backoff();
         this.storageFailures = shared.storageFailures();
         this.tools = tools;
-        this.rests = rests;
     }
 
     void start() {
@@ -68,7 +66,6 @@ final class CleanerThread {
         if (closed) {
             return;
         }
-        rests.onResumed();
         boolean survives = false;
         try {
             CleanerWork current = work;
@@ -98,11 +95,8 @@ final class CleanerThread {
     private Duration advance(CleanerWork current) {
         try {
             CleanerWork.Progress progress = current.step();
-            Duration owed = throttle.charge(progress.movedBytes());
-            if (progress.outcome() != Outcome.MORE) {
-                return end(current, progress.outcome(), owed);
-            }
-            return owed.isZero() ? rests.after(progress.movedBytes()) : owed;
+            Duration rest = throttle.charge(progress.movedBytes());
+            return progress.outcome() == Outcome.MORE ? rest : end(current, progress.outcome(), rest);
         } catch (KafkaStorageException e) {
             storageFailures.onStorageFailure(e);
             failed(current, e);

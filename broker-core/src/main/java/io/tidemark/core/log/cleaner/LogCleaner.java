@@ -46,8 +46,7 @@ public final class LogCleaner {
         for (int i = 0; i < config.threads(); i++) {
             CleaningTools tools =
                     new CleaningTools(new OffsetMap(config.dedupeBufferBytes() / config.threads()), ioBufferBytes());
-            started.add(new CleanerThread(
-                    world.loops().open("tidemark-cleaner-" + i), shared, tools, new CoreRests(world.clock())));
+            started.add(new CleanerThread(world.loops().open("tidemark-cleaner-" + i), shared, tools));
         }
         threads = List.copyOf(started);
         threads.forEach(CleanerThread::start);
