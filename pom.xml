@@ -567,6 +567,21 @@
   </build>
   <profiles>
     <profile>
+      <!-- ./test with a module names a package that only that module's tests have; the other modules skip theirs. -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>tidemark.quick.package</name>
+        </property>
+        <file>
+          <missing>${basedir}/src/test/java/io/tidemark/${tidemark.quick.package}</missing>
+        </file>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <profile>
       <id>slow</id>
       <properties>
         <tidemark.excluded.slow>none</tidemark.excluded.slow>

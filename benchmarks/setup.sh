@@ -11,19 +11,13 @@ readonly simple_logging=(-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider
 benchmarks_jar() { printf '%s/benchmarks/target/benchmarks-%s.jar' "$root" "$(version)"; }
 
 benchmarks_are_current() {
-  local jar
-  jar=$(benchmarks_jar)
-  is_current && [ -e "$jar" ] && [ -d "$root/benchmarks/target/jmh-lib" ] && [ ! "$stamp" -nt "$jar" ] &&
-    [ -z "$(find "$root/benchmarks/pom.xml" "$root/benchmarks/src/main" -newer "$jar" -print -quit)" ]
+  [ -e "$(benchmarks_jar)" ] && [ -d "$root/benchmarks/target/jmh-lib" ] && is_built benchmarks
 }
 
 prepare_benchmarks() {
   if ! benchmarks_are_current; then
     lock_builds
-    if ! benchmarks_are_current; then
-      require_tools
-      build_distribution deploy,benchmarks
-    fi
+    benchmarks_are_current || build_beside_distribution benchmarks
     unlock_builds
   fi
   find_jdk || { say "found no JDK $required_java"; exit 69; }

@@ -151,6 +151,27 @@ build_distribution() {
   say "built in $((SECONDS - started)) s"
 }
 
+# is_built MODULE: whether the distribution is current, and the module was built since it and since its own sources changed.
+is_built() {
+  local built=$root/$1/target/built.stamp
+  is_current && [ -e "$built" ] && [ -z "$(find "$stamp" "$root/$1/pom.xml" "$root/$1/src/main" -newer "$built" -print -quit)" ]
+}
+
+# build_beside_distribution MODULE: builds a module that does not need the distribution to compile. That is built too only if it is out of date.
+build_beside_distribution() {
+  local began
+  require_tools
+  began=$(now)
+  if is_current; then
+    say "building $1 (log: target/build.log)"
+    (logged build.log quick_build "$1") || exit
+  else
+    build_distribution "deploy,$1"
+    began=$(date -r "$stamp" +%s.%N)
+  fi
+  touch -d "@$began" "$root/$1/target/built.stamp"
+}
+
 # Whether the classes of simulator and chaos harness stand, with what they run on, and nothing that goes into them is newer.
 system_tests_are_current() {
   local module=$root/system-tests
