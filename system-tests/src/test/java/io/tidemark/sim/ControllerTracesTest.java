@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * The traces in {@code docs/traces} are what the code does. {@code -Dtidemark.golden.write=true} writes them anew, for a
+ * The traces in {@code src/test/resources/traces} are what the code does. {@code -Dtidemark.golden.write=true} writes them anew, for a
  * person to read before they are committed.
  */
 final class ControllerTracesTest {
@@ -208,7 +208,7 @@ final class ControllerTracesTest {
     }
 
     private void assertTrace(String name) throws IOException {
-        Path file = Path.of("..", "docs", "traces", name + ".txt");
+        Path file = Path.of("src", "test", "resources", "traces", name + ".txt");
         String trace = String.join("\n", world.trace())
                         .replaceAll("(?m)^.* ms  # ", "\n# ")
                         .strip() + "\n";

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Whether the patches of {@code docs/mutations} fit the sources: the lines that each hunk removes, with those around them, stand
+ * Whether the patches of {@link Traceability#MUTATIONS} fit the sources: the lines that each hunk removes, with those around them, stand
  * in its file, and in one place only. A patch that does not has to be made anew when the code that it changes has moved on.
  */
 final class PatchCheck {

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 /**
  * Which tests stand for which requirement or known bug, and what would make them fail.
  *
- * <p>The ids are listed in {@code docs/traceability.ids}. A test names one in a comment at its method or inside it, and there says
- * {@code Fails if: <a one-line change of the product>}; instead that change may be a patch in {@code docs/mutations}. The table of
- * all that is {@code docs/traceability.md}. What is still owed is listed in {@code docs/traceability.missing}, which may only
+ * <p>The ids are listed in {@link #IDS}. A test names one in a comment at its method or inside it, and there says
+ * {@code Fails if: <a one-line change of the product>}; instead that change may be a patch in {@link #MUTATIONS}. The table of
+ * all that is written to {@link #TABLE}. What is still owed is listed in {@link #MISSING}, which may only
  * shrink: lines {@code S1} for an id without a test, {@code S1 mutation} for one without a change that breaks it.
  *
  * <p>Runs without anything but a JDK; from the root of the repository:
@@ -31,10 +31,10 @@ import java.util.stream.Stream;
  */
 public final class Traceability {
     static final String COMMAND = "java system-tests/src/test/java/io/tidemark/traceability/Traceability.java --write";
-    static final String IDS = "docs/traceability.ids";
-    static final String TABLE = "docs/traceability.md";
-    static final String MISSING = "docs/traceability.missing";
-    static final String MUTATIONS = "docs/mutations";
+    static final String IDS = "system-tests/src/test/resources/traceability.ids";
+    static final String TABLE = "system-tests/target/traceability.md";
+    static final String MISSING = "system-tests/src/test/resources/traceability.missing";
+    static final String MUTATIONS = "system-tests/src/test/resources/mutations";
 
     private static final String MUTATION = " mutation";
     private static final Pattern ID = Pattern.compile(
@@ -102,9 +102,6 @@ public final class Traceability {
                 complaints.add(MUTATIONS + "/" + patch + " belongs to no id that has a test");
             }
         }
-        if (!table().equals(Files.readString(root.resolve(TABLE)))) {
-            complaints.add(TABLE + " is not what the tests say; from the root of the repository: " + COMMAND);
-        }
         return complaints;
     }
 
@@ -115,10 +112,8 @@ public final class Traceability {
                         "Which tests stand for which requirement (`S1`), safety rule (`I1`), test scenario (`scenario 1`) or known bug (by its public id),")
                 .append(" and a change of the product that\nmakes them fail. Made from the comments of the tests by `")
                 .append(COMMAND)
-                .append(
-                        "`; not to be\nedited. The ids stand in [traceability.ids](traceability.ids), what is still owed in")
-                .append(
-                        " [traceability.missing](traceability.missing).\n`build-tools/draw-mutations` draws some of the")
+                .append("`; not to be\nedited. The ids stand in `traceability.ids`, what is still owed in")
+                .append(" `traceability.missing`.\n`build-tools/draw-mutations` draws some of the")
                 .append(" patches and shows that the tests see them.\n\n");
         text.append("| id | tests | fails if |\n|---|---|---|\n");
         for (String id : ids) {
@@ -234,7 +229,13 @@ public final class Traceability {
         text.add("# No more than " + Math.min(bound(), left.size()) + " lines follow; the number may only fall.");
         text.addAll(left);
         Files.writeString(root.resolve(MISSING), String.join("\n", text) + "\n");
-        Files.writeString(root.resolve(TABLE), table());
+        writeTable();
+    }
+
+    void writeTable() throws IOException {
+        Path file = root.resolve(TABLE);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, table());
     }
 
     private Set<String> owed() {
@@ -262,7 +263,7 @@ public final class Traceability {
     private String changeCell(String id) {
         List<String> changes = new ArrayList<>();
         if (patches.contains(fileName(id))) {
-            changes.add("[" + fileName(id) + "](mutations/" + fileName(id) + ")");
+            changes.add("[" + fileName(id) + "](../src/test/resources/mutations/" + fileName(id) + ")");
         }
         testsOf(id).stream()
                 .map(test -> test.failsIf().replace("|", "\\|"))

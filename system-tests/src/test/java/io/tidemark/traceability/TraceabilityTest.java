@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each listed id has a test that names it and a change that breaks it, and the table says so. */
+/** Each listed id has a test that names it and a change that breaks it. */
 final class TraceabilityTest {
     // Put together, so that the scan of this very file finds no test in it.
     private static final String AT = "@";
@@ -57,7 +57,11 @@ final class TraceabilityTest {
 
     @Test
     void shouldAgreeWithTheTests() throws IOException {
-        assertThat(new Traceability(root()).complaints()).isEmpty();
+        Traceability traceability = new Traceability(root());
+        traceability.writeTable();
+
+        assertThat(traceability.complaints()).isEmpty();
+        assertThat(root().resolve(Traceability.TABLE)).content().contains("| I1 | ");
     }
 
     @Test
@@ -88,18 +92,16 @@ final class TraceabilityTest {
         Files.writeString(directory.resolve(Traceability.IDS), "# ids\nS1\nS2\nS7\nS8\n");
         Files.writeString(directory.resolve(Traceability.MISSING), "# No more than 1 lines\nS2\nS8\n");
         Files.writeString(directory.resolve(Traceability.MUTATIONS + "/S8.patch"), "");
-        Files.writeString(directory.resolve(Traceability.TABLE), "");
 
         // when
         List<String> complaints = new Traceability(directory).complaints();
 
         // then
-        assertThat(complaints).hasSize(5);
+        assertThat(complaints).hasSize(4);
         assertThat(complaints.get(0)).startsWith("S7: no test");
         assertThat(complaints.get(1)).startsWith("S2: is not missing");
         assertThat(complaints.get(2)).contains("may only shrink");
         assertThat(complaints.get(3)).contains("S8.patch");
-        assertThat(complaints.get(4)).contains(Traceability.COMMAND);
     }
 
     @Test

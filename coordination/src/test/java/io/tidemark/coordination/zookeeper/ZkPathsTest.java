@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.TopicPartition;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 final class ZkPathsTest {
@@ -15,6 +19,18 @@ final class ZkPathsTest {
         assertThat(ZkPaths.partitions("t")).isEqualTo("/topics/t/partitions");
         assertThat(ZkPaths.partitionState(new TopicPartition("t", 7))).isEqualTo("/topics/t/partitions/7/state");
         assertThat(ZkPaths.topicConfig("t")).isEqualTo("/config/topics/t");
+    }
+
+    @Test
+    void shouldHaveEveryNodeInTheProtocolPage() throws IOException, IllegalAccessException {
+        String page = Files.readString(Path.of("..", "docs", "protocol.md"));
+        String table = page.substring(page.indexOf("## ZooKeeper nodes"));
+
+        for (Field constant : ZkPaths.class.getFields()) {
+            if (constant.get(null) instanceof String path) {
+                assertThat(table).containsPattern("`" + path + "[`/<]");
+            }
+        }
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.logging.Logger;
 
 /**
  * What gRPC's transport reports by itself, through the JDK's logging: a message over the limit, with a stack. That is the
- * caller's fault and the caller is told, with RESOURCE_EXHAUSTED (KNOWN_BUGS 41); here it gets one line. Any client can cause
+ * caller's fault and the caller is told, with RESOURCE_EXHAUSTED; here it gets one line. Any client can cause
  * such reports, so at most one a second is logged.
  */
 final class TransportReports {

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Holds the history to the run's promises, with the checker of docs/histories.md. Pure. */
+/** Holds the history to the run's promises, with the checker of docs/testing/histories.md. Pure. */
 final class HistoryCheck {
     /** What cannot be told without a final read. */
     private static final Set<AnomalyKind> UNREAD = EnumSet.of(
