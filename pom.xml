@@ -43,7 +43,7 @@
     <tidemark.test.maxSeconds>1200</tidemark.test.maxSeconds>
     <tidemark.it.maxSeconds>1800</tidemark.it.maxSeconds>
     <tidemark.test.jvm>-Xmx768m -XX:+UseSerialGC ${tidemark.test.tiers} -Dfile.encoding=UTF-8</tidemark.test.jvm>
-    <tidemark.config>${maven.multiModuleProjectDirectory}/config</tidemark.config>
+    <tidemark.config>${maven.multiModuleProjectDirectory}/build-tools</tidemark.config>
     <!-- Shared sources that only some modules' tests take; the default adds nothing. -->
     <tidemark.test.sources>src/test/java</tidemark.test.sources>
   </properties>
@@ -456,7 +456,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
-              <include>config/tests/**/*.java</include>
+              <include>build-tools/tests/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.103.0</version>

@@ -2,8 +2,8 @@
 # Sourced by the commands of this directory, with $root set to the repository: builds the distribution and the benchmarks where
 # they are older than their sources, and resolves Kafka.
 
-# shellcheck source=config/setup.sh
-. "${root:?}/config/setup.sh"
+# shellcheck source=build-tools/setup.sh
+. "${root:?}/build-tools/setup.sh"
 
 readonly peer=$root/benchmarks/kafka-peer
 readonly simple_logging=(-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider -Dorg.slf4j.simpleLogger.defaultLogLevel=error)

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced with $root set to the repository, after config/setup.sh: provides the released version, which the compatibility tests
+# Sourced with $root set to the repository, after build-tools/setup.sh: provides the released version, which the compatibility tests
 # compare with, and buf. Both are kept in the user's cache, because neither changes.
 
 : "${root:?}"

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Sourced by the commands of deploy/, with $root set to the repository: the tools and the distribution that they need.
 
-# shellcheck source=config/setup.sh
-. "${root:?}/config/setup.sh"
+# shellcheck source=build-tools/setup.sh
+. "${root:?}/build-tools/setup.sh"
 
 # require_packages PACKAGE...: installs those that are missing; who is not root is told how, and the script ends with 69.
 require_packages() {

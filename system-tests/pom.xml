@@ -102,7 +102,7 @@
           <systemPropertyVariables>
             <!-- The installed processes that the tests start: the unpacked distribution. -->
             <tidemark.home>${maven.multiModuleProjectDirectory}/deploy/target/tidemark-${project.version}</tidemark.home>
-            <tidemark.examples>${maven.multiModuleProjectDirectory}/docs/examples</tidemark.examples>
+            <tidemark.examples>${maven.multiModuleProjectDirectory}/examples</tidemark.examples>
           </systemPropertyVariables>
         </configuration>
       </plugin>

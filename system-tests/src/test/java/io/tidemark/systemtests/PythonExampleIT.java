@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A program in another language, with stubs that a system's own protoc made of the {@code .proto} files and nothing else of
- * ours, publishes and subscribes while a leader is killed: docs/examples/python. Skipped where its packages are missing.
+ * ours, publishes and subscribes while a leader is killed: examples/python. Skipped where its packages are missing.
  */
 final class PythonExampleIT {
     private static final String TOPIC = "from-python";

@@ -66,7 +66,7 @@ install_tools() {
   logged apt.log apt-get install -yq --no-install-recommends "${packages[@]}"
 }
 
-readonly python_example=$root/docs/examples/python
+readonly python_example=$root/examples/python
 
 # Installs what the test of the Python example needs, if it can; never ends the script. That test is skipped if something is missing.
 offer_python_packages() {

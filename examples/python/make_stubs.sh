@@ -5,7 +5,7 @@
 set -euo pipefail
 
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
-ours=$here/../../../proto/src/main/protobuf
+ours=$here/../../proto/src/main/protobuf
 standard=/usr/share/grpc-proto
 
 check() {
