@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What every module promises: it sees only what lies below it, stops generated messages at its mappers, and takes time,
- * chance and order from outside (DESIGN section 2). Each module's {@code ArchitectureTest} names its own arrows and adds
+ * chance and order from outside. Each module's {@code ArchitectureTest} names its own arrows and adds
  * the rules that are its own.
  *
  * <p>The classes are read from the module's {@code target} folder, so the rules see what was compiled and nothing else.
@@ -48,7 +48,7 @@ public abstract class ArchitectureContract {
                         .or(GENERATED)
                         .or(resideInAnyPackage(SHARED))
                         .or(resideInAnyPackage(visiblePackages())))
-                .because("the arrows between the modules point one way (DESIGN section 2)"));
+                .because("the arrows between the modules point one way"));
     }
 
     @Test
@@ -57,7 +57,7 @@ public abstract class ArchitectureContract {
                 .that(not(mappers()))
                 .should()
                 .dependOnClassesThat(GENERATED)
-                .because("generated messages stop at the mappers (DESIGN section 2)"));
+                .because("generated messages stop at the mappers"));
     }
 
     @Test
@@ -66,7 +66,7 @@ public abstract class ArchitectureContract {
                 .that(not(Bans.SYSTEM_SHELLS))
                 .should()
                 .accessTargetWhere(Bans.CLOCK_READ.or(Bans.SLEEP))
-                .because("time, scheduling and randomness are passed in (DESIGN section 2, rule 2)"));
+                .because("time, scheduling and randomness are passed in"));
         check(noClasses()
                 .that(not(Bans.SYSTEM_SHELLS.or(resideInAPackage("io.tidemark.chaos.."))))
                 .should()
@@ -80,7 +80,7 @@ public abstract class ArchitectureContract {
                 .that(resideInAnyPackage(Bans.REPLAYED_PACKAGES))
                 .should()
                 .accessTargetWhere(Bans.UNSTABLE_ORDER)
-                .because("a simulated run is replayed byte for byte from its seed (DESIGN section 2, rule 3)"));
+                .because("a simulated run is replayed byte for byte from its seed"));
     }
 
     @Test
@@ -89,7 +89,7 @@ public abstract class ArchitectureContract {
                 .that(resideInAPackage(Bans.SIMULATOR_PACKAGE))
                 .should()
                 .accessTargetWhere(Bans.UNSTABLE_ORDER)
-                .because("a simulated run is replayed byte for byte from its seed (DESIGN section 2, rule 3)"));
+                .because("a simulated run is replayed byte for byte from its seed"));
     }
 
     /** The threads of the HTTP port and of probes touch no log; the scheduler cancels without an interrupt. */
@@ -175,13 +175,13 @@ public abstract class ArchitectureContract {
                 .dependOnClassesThat(Bans.MACHINERY)
                 .orShould()
                 .accessTargetWhere(Bans.MONITOR)
-                .because("deciders decide without doing (DESIGN section 2, rule 1)");
+                .because("deciders decide without doing");
         ArchRule noLock = noMethods()
                 .that()
                 .areDeclaredInClassesThat(deciders)
                 .should()
                 .haveModifier(JavaModifier.SYNCHRONIZED)
-                .because("deciders hold no lock (DESIGN section 2, rule 1)");
+                .because("deciders hold no lock");
         check(CompositeArchRule.of(noMachinery.allowEmptyShould(true)).and(noLock.allowEmptyShould(true)));
     }
 

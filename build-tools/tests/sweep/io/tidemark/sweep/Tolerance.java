@@ -10,7 +10,7 @@ import java.util.List;
 public record Tolerance(String pattern, String why) {
     /** Of operations that throw. */
     public static final List<Tolerance> ALL = List.of(
-            new Tolerance("delete .*\\.deleted", "a delayed unlink (S46): the next start sweeps it"),
+            new Tolerance("delete .*\\.deleted", "a delayed unlink: the next start sweeps it"),
             new Tolerance(
                     "(links|open-for-append|truncate|close) .*\\.deleted",
                     "a large file shrinks before its unlink: it is unlinked as it is"),

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Lets a person think again; mixed into each destructive command (OPERATIONS 1.1). Asks on standard error, and only at a terminal.
+ * Lets a person think again; mixed into each destructive command. Asks on standard error, and only at a terminal.
  * What is not confirmed fails the command with {@link ExitCode#REFUSED}.
  */
 public final class Confirmation {

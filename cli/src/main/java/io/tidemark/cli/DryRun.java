@@ -3,7 +3,7 @@ package io.tidemark.cli;
 import io.tidemark.client.net.Wire;
 import picocli.CommandLine.Option;
 
-/** {@code --dry-run} of commands that change the cluster (OPERATIONS 1.1). */
+/** {@code --dry-run} of commands that change the cluster. */
 public final class DryRun {
     @Option(names = "--dry-run", description = "check, say what would be done, and change nothing; default: do it")
     private boolean asked;

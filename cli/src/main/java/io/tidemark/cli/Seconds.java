@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a length of time such as {@code 10s}, {@code 5m} or {@code 2h} as seconds, which a bare number is too (OPERATIONS 1.2). */
+/** Reads a length of time such as {@code 10s}, {@code 5m} or {@code 2h} as seconds, which a bare number is too. */
 public final class Seconds implements ITypeConverter<Integer> {
     private static final Pattern TIME = Pattern.compile("(\\d{1,10})([smh]?)");
 

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code tidemark version} (OPERATIONS 1.2). */
+/** {@code tidemark version}. */
 @Command(
         name = "version",
         description = "Print the version of this command line.",

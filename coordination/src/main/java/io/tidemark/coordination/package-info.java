@@ -1,2 +1,2 @@
-/** The cluster's agreement: what ZooKeeper holds, who decides, and how brokers are told (DESIGN section 6). */
+/** The cluster's agreement: what ZooKeeper holds, who decides, and how brokers are told. */
 package io.tidemark.coordination;

@@ -1,6 +1,6 @@
 package io.tidemark.model;
 
-/** What an operator does to a broker (OPERATIONS 1.4). To do the same again changes nothing. */
+/** What an operator does to a broker. To do the same again changes nothing. */
 public enum BrokerAction {
     /** Moves its leaderships away, and keeps leaderships and new replicas off it. */
     DRAIN,

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /**
  * What operators have decided about brokers. Durable in ZooKeeper, written by the controller, complete in every push. Immutable.
  *
- * @param drained brokers that lead only where nobody else can and get no new replicas (OPERATIONS 1.4)
+ * @param drained brokers that lead only where nobody else can and get no new replicas
  * @param removed ids that cannot register again
  * @param configs overrides of the brokers' files, by broker id or {@link #CLUSTER}; none of the maps is empty
  */

@@ -13,7 +13,7 @@ import java.util.List;
  * @param http metrics and health
  * @param rack failure domain, or empty
  * @param directoryIds identities of its log directories, sorted
- * @param continuesEpoch the last broker epoch whose logs this registration can prove to hold, or -1 (DESIGN section 6)
+ * @param continuesEpoch the last broker epoch whose logs this registration can prove to hold, or -1
  * @param capacity what it can take; the only part that changes while the registration lasts
  */
 public record BrokerRegistration(

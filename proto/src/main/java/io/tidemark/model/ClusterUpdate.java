@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a controller pushes to a broker: the whole state, or what changed since the last push (DESIGN section 6).
+ * What a controller pushes to a broker: the whole state, or what changed since the last push.
  *
  * @param full whether this replaces everything the broker knew. Absence never deletes data: a replica that is not
  *     named stops and is reported as stray

@@ -3,7 +3,7 @@ package io.tidemark.model;
 import java.util.Optional;
 
 /**
- * A key of which a broker's file says something else now than when the broker started (OPERATIONS 1.2).
+ * A key of which a broker's file says something else now than when the broker started.
  *
  * @param running what the file said then; empty if it did not have the key
  * @param pending what it says now; empty if it does not have the key

@@ -179,7 +179,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I24), or a line of the log's own (S69). */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I24), or a line of the log's own. */
     public String rule() {
         return rule;
     }

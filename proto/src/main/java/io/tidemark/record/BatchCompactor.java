@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /**
  * Makes a batch with fewer records of a stored one, as compaction needs it and magic 2 allows it: offsets, leader epoch, producer
- * and sequence stay what they were, so the result takes the place of the original (S17). Pure.
+ * and sequence stay what they were, so the result takes the place of the original. Pure.
  */
 public final class BatchCompactor {
     private static final int ATTRIBUTES_BYTES = 1;

@@ -88,7 +88,7 @@ public final class BatchValidator {
         return new BatchValidation(ErrorCode.NONE, "", batchCount, at - start, recordCount);
     }
 
-    /** Entries of the magics 0 and 1 are short and laid out otherwise, so this is told before what else is wrong (S6). */
+    /** Entries of the magics 0 and 1 are short and laid out otherwise, so this is told before what else is wrong. */
     private static Fault frameFault(ByteBuffer view, int at, InvalidBatchException found) {
         boolean hasMagic = view.limit() - at > RecordBatch.MAGIC_AT;
         byte magic = hasMagic ? view.get(at + RecordBatch.MAGIC_AT) : RecordBatch.MAGIC;

@@ -1,7 +1,7 @@
 package io.tidemark.record;
 
 /**
- * What makes a batch of an idempotent producer recognisable when it is sent again (DESIGN section 5). Either all three
+ * What makes a batch of an idempotent producer recognisable when it is sent again. Either all three
  * are set or none is.
  *
  * @param producerId at least 0, or {@link RecordBatch#NO_PRODUCER_ID}

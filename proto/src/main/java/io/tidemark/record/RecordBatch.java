@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A read-only view of one batch inside a buffer: reads headers without touching records.
  *
- * <p>Layout, big-endian, compatible byte for byte with Kafka's magic 2 (DESIGN section 3):
+ * <p>Layout, big-endian, compatible byte for byte with Kafka's magic 2:
  *
  * <pre>
  *  0 baseOffset           int64     27 baseTimestamp   int64
@@ -31,7 +31,7 @@ public final class RecordBatch {
     /** Bytes before the first record. */
     public static final int HEADER_BYTES = 61;
 
-    /** The offset and the size that precede every entry: the seeds' 12 bytes (S1). */
+    /** The offset and the size that precede every entry: the seeds' 12 bytes. */
     public static final int ENTRY_OVERHEAD_BYTES = 12;
 
     /** The least that the length field of a batch can say: the header behind offset and size. */
@@ -255,7 +255,7 @@ public final class RecordBatch {
     }
 
     /**
-     * Writes offset and epoch into the header, as only the leader may (S2, S19). The CRC stays right.
+     * Writes offset and epoch into the header, as only the leader may. The CRC stays right.
      *
      * @throws java.nio.ReadOnlyBufferException if the underlying buffer is read-only
      */
@@ -296,7 +296,7 @@ public final class RecordBatch {
 
     /**
      * The records in offset order, decompressed as they are read; at most one batch's records are in memory. Each has
-     * its own offset (S3, S20). The CRC is not checked here. Use and abandon it on one thread.
+     * its own offset. The CRC is not checked here. Use and abandon it on one thread.
      *
      * @throws InvalidBatchException on use, if the records do not decode, do not add up with the header, or exceed
      *     {@code limits}; no record follows it

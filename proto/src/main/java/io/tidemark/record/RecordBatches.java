@@ -8,7 +8,7 @@ import java.util.NoSuchElementException;
  * The whole batches between position and limit of a buffer, in order; headers only, nothing is copied.
  *
  * <p>A torn batch at the end is not an error: iteration stops before it and {@link #wholeBytes()} tells where; without
- * one whole batch it is empty (S4). A batch whose header is malformed raises {@link InvalidBatchException} from {@code
+ * one whole batch it is empty. A batch whose header is malformed raises {@link InvalidBatchException} from {@code
  * next()}, never from {@code hasNext()}, and so does a length too small for a header (negative or zero, as in a file's
  * preallocated tail) even if the rest is torn: more bytes could not heal it. The iterator does not pass such a batch.
  */

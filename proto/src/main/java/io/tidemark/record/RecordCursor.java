@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>What must hold: each record ends where its length says; offset deltas rise, from 0 or more to the header's last
- * offset delta or less; there are as many records as the header counts, and no bytes behind them. Gaps are legal (S3).
+ * offset delta or less; there are as many records as the header counts, and no bytes behind them. Gaps are legal.
  * Anything else is an {@link InvalidBatchException} that names the record, after which the cursor is of no use. Not
  * thread-safe.
  */

@@ -1,5 +1,5 @@
 /**
- * The batch codec: the same bytes in memory, on the wire and on disk (DESIGN section 3).
+ * The batch codec: the same bytes in memory, on the wire and on disk.
  *
  * <p>Producers make batches with {@link io.tidemark.record.RecordBatchBuilder}; brokers check them with {@link
  * io.tidemark.record.BatchValidator} and from then on touch headers only, through {@link

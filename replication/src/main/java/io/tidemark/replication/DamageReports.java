@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the controller of replicas whose logs are damaged, so that leadership moves and nobody counts on them (DESIGN section
- * 3, CORRUPT). One report is on its way for a partition at a time. What becomes of it shows in the partition's next state;
+ * Tells the controller of replicas whose logs are damaged, so that leadership moves and nobody counts on them (CORRUPT). One report is on its way for a partition at a time. What becomes of it shows in the partition's next state;
  * whoever looks after the replicas comes back with those that are still damaged, so that nothing is remembered here.
  *
  * <p>Thread-safe; no call leaves while the lock is held.

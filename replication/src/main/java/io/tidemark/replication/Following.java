@@ -44,7 +44,7 @@ final class Following {
 
     /**
      * Tells the fetchers what is new: followers that have just begun, and leaders that have come, gone or registered again
-     * (so that they are tried at once, KNOWN_BUGS 44).
+     * (so that they are tried at once).
      */
     void connect(SortedMap<Integer, BrokerRegistration> brokers) {
         for (Entry entry : entries.values()) {

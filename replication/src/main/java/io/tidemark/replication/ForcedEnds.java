@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sync mode (DESIGN section 5): what the flushers make durable moves the high watermarks of leaders, and is waited for by followers
+ * Sync mode: what the flushers make durable moves the high watermarks of leaders, and is waited for by followers
  * before their next fetch. Holds nothing; called on flushers' threads and fetchers' loops, with no lock held.
  */
 final class ForcedEnds implements FollowerFlush {

@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 
 /**
  * The one writer of {@code replication-offset-checkpoint}: the high watermarks of all partitions of a log directory in one
- * file and one write (S55, S59; bytes in {@link OffsetCheckpointFile}).
+ * file and one write (bytes in {@link OffsetCheckpointFile}).
  *
  * <p>Each file is read once, before any log of its directory is used. From then on every write carries forward the entries
- * of logs that have no replica yet (S62, KAFKA-769); an entry goes only with its log. An entry that is missing, or a file
- * that was damaged, means 0, which the replica raises to its log start (S61, S63). Thread-safe.
+ * of logs that have no replica yet (KAFKA-769); an entry goes only with its log. An entry that is missing, or a file
+ * that was damaged, means 0, which the replica raises to its log start. Thread-safe.
  */
 public final class HighWatermarkCheckpointer {
     private final SortedMap<Path, OffsetCheckpointFile> files = new TreeMap<>();
@@ -59,7 +59,7 @@ public final class HighWatermarkCheckpointer {
         lowered.forEach(this::replace);
     }
 
-    /** What was written last for a log of that directory, in this process or an earlier one; 0 if nothing was (S60). */
+    /** What was written last for a log of that directory, in this process or an earlier one; 0 if nothing was. */
     public synchronized long read(Path directory, TopicPartition partition) {
         return content(directory).getOrDefault(partition, 0L);
     }

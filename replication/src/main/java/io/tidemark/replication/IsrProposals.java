@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries leaders' in-sync set proposals to the controller until they are released (DESIGN section 5): sends each again,
+ * Carries leaders' in-sync set proposals to the controller until they are released: sends each again,
  * unchanged, after an error, a timeout or an answer that does not release it, with growing pauses, and at once when there is
  * a new controller.
  *

@@ -45,13 +45,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives this broker's replicas the roles that the controller decides (DESIGN section 6, the push contract), and runs what is
+ * Gives this broker's replicas the roles that the controller decides (the push contract), and runs what is
  * periodic about them.
  *
  * <p>Nothing here removes data but a topic's deletion, a state that tells this broker to delete its copy, or an operator's
  * {@link #removeStrays}, all by topic id: a replica that a full update does not name stops, and its log
  * is reported as stray. A storage failure in one partition goes to the {@link StorageFailureHandler}; the update goes on
- * with the others (S14).
+ * with the others.
  *
  * <p>{@link #startup}, {@link #apply}, {@link #describeStrays}, {@link #removeStrays} and {@link #shutdown} are called one at a
  * time; everything else is thread-safe. No lock
@@ -81,7 +81,7 @@ public final class ReplicaManager {
      *
      * @param configs a log's settings from its topic's overrides
      * @param checkpointInterval between two checkpoints of the high watermarks ({@code
-     *     replica.high.watermark.checkpoint.interval.ms}, S58)
+     *     replica.high.watermark.checkpoint.interval.ms})
      */
     public record Storage(
             LogRegistry logs,
@@ -138,7 +138,7 @@ public final class ReplicaManager {
     }
 
     /**
-     * Stops all replicas and checkpoints their high watermarks (S59). The fetchers have been stopped before, or are told to
+     * Stops all replicas and checkpoints their high watermarks. The fetchers have been stopped before, or are told to
      * forget everything here; the logs are closed afterwards, by their owner.
      */
     public void shutdown() {
@@ -191,7 +191,7 @@ public final class ReplicaManager {
         deleteSetAside(isChosen);
     }
 
-    /** Truncations below a high watermark so far: none unless elections were unclean or recoveries (DESIGN section 5). */
+    /** Truncations below a high watermark so far: none unless elections were unclean or recoveries. */
     public long belowHighWatermarkCuts() {
         long live = partitions().stream()
                 .mapToLong(Partition::belowHighWatermarkCuts)
@@ -481,7 +481,7 @@ public final class ReplicaManager {
     }
 
     /**
-     * A storage failure is the process's, which hears of it before anybody is answered (S15); should it go on, the partition is out
+     * A storage failure is the process's, which hears of it before anybody is answered; should it go on, the partition is out
      * of the game. One that cannot take what was decided for another reason stops alone: those behind it are not to blame.
      */
     private void guarded(TopicPartition name, Runnable step) {

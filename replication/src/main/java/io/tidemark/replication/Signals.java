@@ -25,9 +25,9 @@ public interface Signals {
     /** These are the registered brokers, as the controller last said. */
     default void brokersAre(List<Follower> registered) {}
 
-    /** The log start rose: consumers' fetches that wait for an offset below it are answered now (S36). */
+    /** The log start rose: consumers' fetches that wait for an offset below it are answered now. */
     void startMoved(TopicPartition partition);
 
-    /** A role ended, the log was truncated, or the replica stopped: everyone who waits is answered with {@code error} now (S38). */
+    /** A role ended, the log was truncated, or the replica stopped: everyone who waits is answered with {@code error} now. */
     void ended(TopicPartition partition, ErrorCode error);
 }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Which values stand one behind the other: inside operations, and between those of one process (REQUIREMENTS section 3).
+ * Which values stand one behind the other: inside operations, and between those of one process.
  * Pairs of which one has no place in the log are left out: nothing is known about their order.
  */
 final class Successions {

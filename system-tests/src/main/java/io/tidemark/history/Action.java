@@ -17,7 +17,7 @@ public sealed interface Action {
      * @param mode what the producer was promised
      * @param rebalanced keys whose assignment moved during the operation
      * @param truncated for each key of which the client was told that the log had been cut below its position: the first
-     *     offset that is no longer what it was (DESIGN section 8)
+     *     offset that is no longer what it was
      */
     record Transfer(
             Function function,

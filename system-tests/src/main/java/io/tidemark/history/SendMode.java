@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * What a producer was promised: it decides which anomalies break a promise and which are the noise that was chosen
- * (REQUIREMENTS section 3, I13).
+ * (I13).
  *
  * @param acks whose copies an acknowledgement stands for
  * @param idempotence whether retries are recognised

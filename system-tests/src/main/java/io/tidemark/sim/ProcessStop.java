@@ -8,7 +8,7 @@ import io.tidemark.runtime.EventLoops;
 import java.time.Duration;
 
 /**
- * The clean stop of a process, in the order of the real one (DESIGN section 6): leaders are handed over, the registration is taken
+ * The clean stop of a process, in the order of the real one: leaders are handed over, the registration is taken
  * back, nobody is listened to any more, and everything is closed; the marker of a clean stop is written last. Stands for {@code
  * server.boot.HandOver} and the steps of {@code server.boot.Broker} backwards.
  */

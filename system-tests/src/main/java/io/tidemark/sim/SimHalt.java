@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Ends a simulated process after a storage failure as the real one ends (DESIGN section 5): the broker-epoch files go, the controller
+ * Ends a simulated process after a storage failure as the real one ends: the broker-epoch files go, the controller
  * is told, and the process halts, 200 ms later if there was somebody to tell. For that time the thread that met the failure does not come
  * back, and all others go on. Stands for {@code server.boot.StorageHalt}, behind the process's latch.
  */

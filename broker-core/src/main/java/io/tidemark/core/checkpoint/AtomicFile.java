@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A small file that is only ever replaced as a whole (S61): after a crash at any point, power loss included, it holds
+ * A small file that is only ever replaced as a whole: after a crash at any point, power loss included, it holds
  * the old content or the new one.
  *
  * <p>A write goes to {@code <name>.tmp}, which is forced, renamed to the name, and the directory forced: when {@link

@@ -4,7 +4,7 @@ import io.tidemark.core.config.FlushMode;
 import java.util.Optional;
 
 /**
- * Under which registration a log directory was last in use (DESIGN section 6, "Incarnation").
+ * Under which registration a log directory was last in use.
  *
  * @param brokerEpoch broker epoch of the last registration
  * @param directoryId directory id at that time: a stamp that was copied to another disk proves nothing

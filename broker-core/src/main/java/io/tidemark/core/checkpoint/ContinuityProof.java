@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a new process can prove that its log directories hold everything that its predecessor had
- * acknowledged under its last broker epoch (DESIGN section 6, "Incarnation").
+ * acknowledged under its last broker epoch.
  *
  * <p>Each directory has to prove it: its stamp is whole and names this directory, and the predecessor stopped cleanly,
  * or it ran on the same boot of the kernel (the page cache survived it), or it forced whatever it counted: its own {@code

@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param clusterId id of the cluster whose records it holds
  * @param brokerId broker whose directory it is
- * @param directoryId identity of the directory: another disk under the same path has another one (DESIGN section 6)
+ * @param directoryId identity of the directory: another disk under the same path has another one
  */
 public record MetaProperties(String clusterId, int brokerId, String directoryId) {
     public MetaProperties {

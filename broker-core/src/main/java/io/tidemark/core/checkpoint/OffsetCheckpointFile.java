@@ -10,19 +10,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One offset per partition of a log directory, in one file that is replaced as a whole (S55, S61).
+ * One offset per partition of a log directory, in one file that is replaced as a whole.
  *
- * <p>Each file has one writer, which passes the full map: the entries of logs that are not loaded yet are part of it
- * (S62), and an entry goes only with its log. I/O errors are {@link io.tidemark.core.runtime.KafkaStorageException}s. A
+ * <p>Each file has one writer, which passes the full map: the entries of logs that are not loaded yet are part of it, and an entry goes only with its log. I/O errors are {@link io.tidemark.core.runtime.KafkaStorageException}s. A
  * damaged file is moved aside and reported once; what it held is unknown, not zero, and the caller starts those logs
- * from a safe value (KNOWN_BUGS 24).
+ * from a safe value.
  */
 public final class OffsetCheckpointFile {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpointFile.class);
 
     /** The four checkpoints of a log directory. */
     public enum Kind {
-        /** High watermarks: the bytes of the seed, without a checksum (S56). */
+        /** High watermarks: the bytes of the seed, without a checksum. */
         HIGH_WATERMARK("replication-offset-checkpoint", OffsetCheckpointFormat.Trailer.NONE),
         /** Up to where each log is known to be on disk and needs no check after a crash. */
         RECOVERY_POINT("recovery-point-offset-checkpoint", OffsetCheckpointFormat.Trailer.CRC32C),

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of an offset checkpoint, all big-endian (S56):
+ * The bytes of an offset checkpoint, all big-endian:
  *
  * <pre>
  * int32   number of entries

@@ -1,6 +1,6 @@
 package io.tidemark.core.config;
 
-/** When appended records are forced to disk ({@code log.flush.mode}, DESIGN section 5). */
+/** When appended records are forced to disk ({@code log.flush.mode}). */
 public enum FlushMode {
     /** A record counts once it is in the page cache; the disk is forced in the background, if at all. */
     ASYNC,

@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param fetchBackoff pause after a fetch that failed ({@code replica.fetch.backoff.ms})
  * @param truncation where a new follower cuts its log ({@code replica.truncation})
  * @param highWatermarkCheckpointInterval between two writes of the high watermarks
- *     ({@code replica.high.watermark.checkpoint.interval.ms}, S58)
+ *     ({@code replica.high.watermark.checkpoint.interval.ms})
  */
 public record ReplicationConfig(
         Duration lagTimeMax,

@@ -9,7 +9,7 @@ import java.time.Duration;
  *     retention.ms})
  * @param maxBytes size of the log beyond which its oldest segments may go; {@link #UNLIMITED} for no limit ({@code
  *     retention.bytes})
- * @param deleteDelay time between the rename to {@code *.deleted} and the unlink (S45); zero allowed ({@code
+ * @param deleteDelay time between the rename to {@code *.deleted} and the unlink; zero allowed ({@code
  *     file.delete.delay.ms})
  */
 public record RetentionConfig(long maxAgeMs, long maxBytes, Duration deleteDelay) {

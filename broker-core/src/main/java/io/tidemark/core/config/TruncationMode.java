@@ -1,6 +1,6 @@
 package io.tidemark.core.config;
 
-/** Where a replica cuts its log when it becomes a follower ({@code replica.truncation}, DESIGN section 5). */
+/** Where a replica cuts its log when it becomes a follower ({@code replica.truncation}). */
 public enum TruncationMode {
     /** Where its history and the leader's part. Loses nothing that was acknowledged. */
     LEADER_EPOCH,

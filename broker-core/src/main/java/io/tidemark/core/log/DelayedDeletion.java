@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one way in which a segment goes (S43, S51): its files are renamed at once and {@linkplain Unlinking unlinked} after {@code
+ * The one way in which a segment goes: its files are renamed at once and {@linkplain Unlinking unlinked} after {@code
  * file.delete.delay.ms} on the scheduler. The task holds the renamed files, so that it cannot hit a new file of the old name
- * (KAFKA-12964). A task that never runs, or fails, leaves its files to the sweep of the next start (S54).
+ * (KAFKA-12964). A task that never runs, or fails, leaves its files to the sweep of the next start.
  */
 final class DelayedDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedDeletion.class);

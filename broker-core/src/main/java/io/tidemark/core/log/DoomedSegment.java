@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The renamed files of a segment. Its batches are cut off piece by piece before the unlink, unless somebody would miss them: a reader
- * inside the file (S44), or another name of it. For one thread at a time, without the log's lock.
+ * inside the file, or another name of it. For one thread at a time, without the log's lock.
  */
 final class DoomedSegment {
     private static final Logger LOG = LoggerFactory.getLogger(DoomedSegment.class);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the epoch file up with the history: whole, coalesced, on the scheduler; and at once when a recovery point is about to
- * pass what the file does not say (DESIGN section 3). Thread-safe.
+ * pass what the file does not say. Thread-safe.
  */
 final class EpochWriter {
     private static final Duration COALESCING_DELAY = Duration.ofMillis(200);

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The log of one partition: batches in offset order, in segments with sparse indexes (DESIGN sections 3 and 4).
+ * The log of one partition: batches in offset order, in segments with sparse indexes.
  *
  * <p>Writers (append, truncate, roll, force, start-offset changes) take the log's own lock, and no call leaves the log
  * while it is held. Readers take no lock: they see the last published {@link #end()}. An I/O error in any writing
@@ -71,7 +71,7 @@ public interface Log {
     AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch);
 
     /**
-     * Appends batches with the offsets and epochs that the leader gave them (S19). Of a {@link io.tidemark.record.Placeholder}
+     * Appends batches with the offsets and epochs that the leader gave them. Of a {@link io.tidemark.record.Placeholder}
      * in which the log ends it takes the rest.
      *
      * <p>Refuses, without writing anything: a bad CRC or torn batch (CORRUPT_MESSAGE), a batch whose last offset is below
@@ -83,7 +83,7 @@ public interface Log {
     /**
      * Reads whole batches from the one that holds {@code offset} (or the next after a gap) on.
      *
-     * <p>Batches of sealed segments are checked, CRC included, those of the active one by their headers (DESIGN section 3). A bad
+     * <p>Batches of sealed segments are checked, CRC included, those of the active one by their headers. A bad
      * batch is {@link ReadResult.Corrupt}, never an exception; what the read found in front of it is returned first. Once found
      * it is {@linkplain #damage() known}, and not read again. The bytes are a copy. At {@code offset == min(end, limit)} the
      * answer is empty, not an error.
@@ -92,7 +92,7 @@ public interface Log {
 
     /**
      * Bytes since the first segment at the start of the first batch whose last offset is at or above {@code offset}; the
-     * end position if there is none. Leader-local, never stored or sent (DESIGN section 4). Inside a damage it is where the
+     * end position if there is none. Leader-local, never stored or sent. Inside a damage it is where the
      * damage starts.
      */
     long positionOf(long offset);
@@ -125,7 +125,7 @@ public interface Log {
     LeaderEpochs epochs();
 
     /**
-     * Removes every record at or above {@code offset} (S10). A batch that straddles it goes whole, and the log ends at that
+     * Removes every record at or above {@code offset}. A batch that straddles it goes whole, and the log ends at that
      * batch's base; otherwise it ends at {@code offset}, also in a gap. Lowers the committed bound to the new end; an offset at
      * or above the end changes nothing, one below the start empties the log at {@code offset}. Epochs and producer states follow.
      *
@@ -154,10 +154,10 @@ public interface Log {
     /**
      * Takes away the segments at the head of the log that the settings let go, and raises the start offset to the first one
      * that stays ({@link LogRetention} has the rules). Never at or above the committed bound (I18); positions of what stays do
-     * not change (S36). If every record goes, the log is empty and goes on at its end.
+     * not change. If every record goes, the log is empty and goes on at its end.
      *
      * <p>The new start offset is durable before any file is touched. Files are renamed before this returns and unlinked after
-     * {@code file.delete.delay.ms} on the scheduler (S43, S45); the renames themselves need not be durable. Waits for the
+     * {@code file.delete.delay.ms} on the scheduler; the renames themselves need not be durable. Waits for the
      * disk: not for event loops. The caller tells those who wait for an offset that is gone.
      *
      * @param nowMs by the wall clock, as record times are

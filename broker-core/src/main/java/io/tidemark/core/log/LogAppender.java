@@ -68,7 +68,7 @@ final class LogAppender {
         return new Appended(end.offset(), nextOffset - 1, state.view().end());
     }
 
-    /** Appends with the offsets and epochs of the leader (S19). */
+    /** Appends with the offsets and epochs of the leader. */
     AppendResult asFollower(ByteBuffer batches, int leaderEpoch) throws IOException {
         RecordBatches view = RecordBatches.of(batches);
         Refused malformed = refuseUnlessWhole(view, batches);

@@ -142,7 +142,7 @@ final class LogCleaning implements CleanableLog {
                 state.config());
     }
 
-    /** What is cleaned lies below this, when a pass is planned and when it is swapped in (S69). */
+    /** What is cleaned lies below this, when a pass is planned and when it is swapped in. */
     private long cleanableBound() {
         return context.rules().keeps(SafetyRule.CLEAN_BELOW_HW) ? state.committedBound() : Long.MAX_VALUE;
     }

@@ -188,7 +188,7 @@ public final class LogDirectories implements LogRegistry {
 
     /**
      * Takes the directories and loads every log in them; returns when all are loaded. If a disk fails on the way the
-     * directories prove nothing any more about what they held (DESIGN section 6): their {@code broker-epoch} files go.
+     * directories prove nothing any more about what they held: their {@code broker-epoch} files go.
      *
      * @param loading runs the loading of logs, as many at a time as it likes; {@code Runnable::run} does it one by one
      * @throws KafkaStorageException if a directory is in use by somebody else, or any log cannot be loaded

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * One directory of {@code log.dirs}: its lock, its clean-shutdown marker, and where its logs start and are durable. Thread-safe;
  * calls no log while it holds its monitor.
  *
- * <p>Entries of logs that are not loaded are carried forward by every write (S62); an entry goes only with its log.
+ * <p>Entries of logs that are not loaded are carried forward by every write; an entry goes only with its log.
  */
 final class LogDirectory implements RecoveryPoints {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);

@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
 /**
  * {@code log-ends} of a log directory: where each of its logs ends, kept current by every append.
  *
- * <p>A killed broker keeps its incarnation because the page cache has survived it (DESIGN section 6). A file that has lost whole
+ * <p>A killed broker keeps its incarnation because the page cache has survived it. A file that has lost whole
  * batches since looks like one that never had them, and checkpoints lag by seconds; this record tells the two apart (I11). It is
  * never forced and counts on the same boot only. Each log has a slot, which is overwritten in place and never straddles a page:
  *

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 
 /**
  * The flushers of one broker: a thread for each log directory that forces logs in the background, so that nobody who handles
- * requests waits for a disk (DESIGN sections 5 and 7). Logs ask by themselves, by {@code log.flush.mode}, by count and by time;
+ * requests waits for a disk. Logs ask by themselves, by {@code log.flush.mode}, by count and by time;
  * followers in sync mode ask for what they have copied.
  *
  * <p>The first force that fails is the last: its log is fenced, the {@link StorageFailureHandler} is told, and nobody hears of a
- * forced end any more, of whatever directory (S15). Thread-safe; nothing waits.
+ * forced end any more, of whatever directory. Thread-safe; nothing waits.
  */
 public final class LogFlushers implements AutoCloseable {
     private final StorageFailureHandler failures;

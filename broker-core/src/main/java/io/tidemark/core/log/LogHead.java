@@ -16,13 +16,13 @@ import java.util.function.Predicate;
  *
  * <p>Order of a retention: decide without the lock; roll the active segment if it goes too; make the snapshots durable, which are
  * all that will be left of the producers and the last epoch of what goes; raise the start offset, so that
- * nobody reads what is about to go; record the start, durably and without the lock; rename the segments below it (S43). A crash
+ * nobody reads what is about to go; record the start, durably and without the lock; rename the segments below it. A crash
  * at any point, power loss included, leaves a log that begins at the recorded start or, before that was written, at the
  * old one: a start drops the segments below the recorded one before it looks at any other, whichever of the renames
  * survived.
  *
- * <p>The lock is held for as long as it takes to rename what goes; no file is read under it (S49). Safe beside every other use
- * of the log: what a truncation changes meanwhile ends the pass, and the next one decides again (S48).
+ * <p>The lock is held for as long as it takes to rename what goes; no file is read under it. Safe beside every other use
+ * of the log: what a truncation changes meanwhile ends the pass, and the next one decides again.
  */
 final class LogHead {
     private final LogState state;

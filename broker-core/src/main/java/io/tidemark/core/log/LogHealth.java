@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is known of a log's bad places, so that nobody reads them again, and whether offsets may be missing (DESIGN section 3).
+ * What is known of a log's bad places, so that nobody reads them again, and whether offsets may be missing.
  *
  * <p>Thread-safe; asking takes no lock. A damage belongs to the segment it was found in and goes with it: to retention, a cleaner
  * that writes the segment anew, a truncation.

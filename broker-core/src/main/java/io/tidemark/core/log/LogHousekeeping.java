@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * the other.
  *
  * <p>A log that cannot be tended for whatever reason is reported, counted and passed over. A storage failure is not: it ends
- * the pass and goes to the scheduler, which knows whom to tell (DESIGN section 5). A log that is deleted meanwhile is no failure.
+ * the pass and goes to the scheduler, which knows whom to tell. A log that is deleted meanwhile is no failure.
  */
 public final class LogHousekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogHousekeeping.class);
@@ -35,7 +35,7 @@ public final class LogHousekeeping implements AutoCloseable {
     /**
      * Tends the logs from now on.
      *
-     * @param startMoved told of each log whose start offset rose, for those who wait for an offset that is gone (S36); called
+     * @param startMoved told of each log whose start offset rose, for those who wait for an offset that is gone; called
      *     without any lock
      * @param interval between two passes ({@code log.retention.check.interval.ms})
      */

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens the log in a partition directory, whatever state a stop or a crash left it in; an empty directory becomes an empty log.
  *
- * <p>Sweeps leftovers (S46, S54); after an unclean stop {@linkplain LogRecovery recovers}; rebuilds indexes that are missing or
- * unsound (S8); refuses segments that overlap or hold others' offsets (S16); brings epochs and producer states in line with the
+ * <p>Sweeps leftovers; after an unclean stop {@linkplain LogRecovery recovers}; rebuilds indexes that are missing or
+ * unsound; refuses segments that overlap or hold others' offsets; brings epochs and producer states in line with the
  * batch headers. A log that does not end as was recorded is recovered after a clean stop too, and one that has lost what was durable,
  * or what its {@link EndWitness} saw, costs its directory the {@link BrokerEpochFile} (I11).
  */
@@ -197,7 +197,7 @@ final class LogLoader {
             Path file = space.directory().resolve(name);
             if (isOrphan(name, SegmentFiles.INDEX_SUFFIX, bases)
                     || isOrphan(name, SegmentFiles.TIME_INDEX_SUFFIX, bases)) {
-                // A live name: unlike what follows, somebody may take it for his (S13).
+                // A live name: unlike what follows, somebody may take it for his.
                 io.delete(file);
             } else if (name.endsWith(SegmentFiles.DELETED_SUFFIX) || name.endsWith(SegmentFiles.TEMPORARY_SUFFIX)) {
                 DelayedDeletion.unlink(io, List.of(file));
@@ -213,7 +213,7 @@ final class LogLoader {
 
     /**
      * Segments below the recorded start had gone; a power loss may have undone the renames of any of them. One that cannot be deleted
-     * stops the start: whatever forgot the start would find it in front of a hole (S13).
+     * stops the start: whatever forgot the start would find it in front of a hole.
      */
     private void removeBelowStart(NavigableSet<Long> bases) throws IOException {
         while (bases.size() > 1 && isBelowStart(bases)) {

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the part of a log that may not have reached the disk when its process ended (DESIGN section 3).
+ * Checks the part of a log that may not have reached the disk when its process ended.
  *
  * <p>From the segment of the recovery point on, every batch is checked: header, CRC, offsets that rise and fit the segment, an
  * epoch that does not fall, no gap above the {@link GapBound}.

@@ -9,7 +9,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which segments at the head of a log go, and why (S36, scenario 9). Pure.
+ * Decides which segments at the head of a log go, and why (scenario 9). Pure.
  *
  * <p>Segments go from the front on, up to the first for which there is no reason, so that a log never has a hole:
  *
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * (I18), for any reason.
  *
  * <p><b>The active segment</b> goes under the same rules as every other, which means as a whole or not at all, and never while
- * it is empty. It is rolled first, so that the log always has an active segment (S48): {@link Decision#takesActive()}.
+ * it is empty. It is rolled first, so that the log always has an active segment: {@link Decision#takesActive()}.
  *
  * <p><b>Times.</b> The time of a segment is that of its newest record, as {@link io.tidemark.core.log.segment.SegmentTimes} dates
  * it. A segment without any record is taken to be as old as the next one that has some. A segment of which some batches could not be

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Reads the sealed segments of all logs, slowly and for ever, so that a damage is found before somebody needs the records or the
- * last sound copy (DESIGN section 3). Only reads: appends never wait for it.
+ * last sound copy. Only reads: appends never wait for it.
  *
  * <p>The shell around {@link ScrubCursor}, on a loop of its own, which does nothing else and may wait for the disk. It reads in
  * slices, each of at most what the rate gives for its period and one batch; what a large batch takes too much is missing

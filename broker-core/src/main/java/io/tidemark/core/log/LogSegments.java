@@ -38,7 +38,7 @@ final class LogSegments {
     /**
      * Opens the segments of these bases, at least one.
      *
-     * @throws KafkaStorageException if segments overlap or hold others' offsets (S16)
+     * @throws KafkaStorageException if segments overlap or hold others' offsets
      */
     void open(NavigableSet<Long> bases) throws IOException {
         for (long base : bases) {

@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What the parts of one log share: the published view, the lock that every writer holds, and the fence.
  *
- * <p>What has to happen outside the log (scheduling, above all) is put off while the lock is held and done by {@link #unlock()}
- * (DESIGN section 2, rule 5).
+ * <p>What has to happen outside the log (scheduling, above all) is put off while the lock is held and done by {@link #unlock()}.
  */
 final class LogState {
     private static final Logger LOG = LoggerFactory.getLogger(LogState.class);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Removes the end of a log, or all of it.
  *
  * <p>A batch that straddles the offset goes whole, and the log then ends at its base, so that what was lost below the offset is
- * fetched again; in a gap the log ends at the offset itself (S10), and so it does in a {@link Placeholder}, which is written again, shorter.
+ * fetched again; in a gap the log ends at the offset itself, and so it does in a {@link Placeholder}, which is written again, shorter.
  *
  * <p>Order: record a lower recovery point (without the lock), publish the shorter view, count the truncation, change files from
  * the end towards the front, so that a crash at any point leaves a prefix.

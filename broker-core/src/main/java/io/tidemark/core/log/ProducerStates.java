@@ -14,8 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log knows of the idempotent producers that wrote to it: epoch and the last {@value ProducerState#WINDOW} batches of each
- * (DESIGN section 5). Guarded by the log's lock.
+ * What a log knows of the idempotent producers that wrote to it: epoch and the last {@value ProducerState#WINDOW} batches of each. Guarded by the log's lock.
  *
  * <p>It is a function of the batches in the log, so that leader and followers agree, and a new leader recognises what was
  * written through the old one. Bounded: at {@value #MAX_PRODUCERS} producers, or at the broker's {@link SharedLimit}, a new one evicts the one

@@ -9,12 +9,12 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees the space of the deleted segments of one log directory, one after the other, in small steps with a rest behind each (S49). To
+ * Frees the space of the deleted segments of one log directory, one after the other, in small steps with a rest behind each. To
  * unlink a large file at once keeps the disk busy, for hundreds of milliseconds if it discards, and an append that needs anything from
  * the disk waits as long.
  *
  * <p>Thread-safe; one step runs at a time, on the scheduler, without any lock. If the scheduler closes in between, the next start
- * sweeps what is left (S54).
+ * sweeps what is left.
  */
 final class Unlinking {
     private static final long MIN_STEP_BYTES = 1 << 20;

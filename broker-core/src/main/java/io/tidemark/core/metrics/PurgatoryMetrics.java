@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.IntSupplier;
 
-/** The waiting operations of one purgatory (S42). Thread-safe. */
+/** The waiting operations of one purgatory. Thread-safe. */
 public final class PurgatoryMetrics {
     private final MeterRegistry registry;
     private final String purgatory;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Something that waits until a number is reached, a time has passed, or there is no point in waiting any more. It holds
  * the numbers that it waits for, never the objects that move them.
  *
- * <p>It completes exactly once, whoever comes first (S25), and is used for one waiting only.
+ * <p>It completes exactly once, whoever comes first, and is used for one waiting only.
  */
 public abstract class DelayedOperation {
     /** Three centuries of nanoseconds overflow when they are added to a clock. */

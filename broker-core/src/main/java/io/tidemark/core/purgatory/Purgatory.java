@@ -15,13 +15,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Where operations wait until a number is reached (DESIGN section 4).
+ * Where operations wait until a number is reached.
  *
- * <p>No wake-up is lost (S23, I19): a waiter tests its numbers and enters the watch list in one step under the list's
+ * <p>No wake-up is lost (I19): a waiter tests its numbers and enters the watch list in one step under the list's
  * lock; a signaller first writes the number, which is volatile, and then calls {@link #signal}, which takes the lock.
- * Whichever comes second sees the other. Each operation completes exactly once (S25), with {@link
- * DelayedOperation#onComplete} called outside all locks, and leaves every list and the timer at once (S42, KNOWN_BUGS
- * 19). A key that nobody watches uses no memory.
+ * Whichever comes second sees the other. Each operation completes exactly once, with {@link
+ * DelayedOperation#onComplete} called outside all locks, and leaves every list and the timer at once. A key that nobody watches uses no memory.
  *
  * <p>Thread-safe; nothing here blocks. A callback that throws is handed to the {@link TaskFailureHandler} and stops
  * neither the signaller nor the other waiters.
@@ -51,7 +50,7 @@ public final class Purgatory<K, O extends DelayedOperation> {
 
     /**
      * Completes the operation at once if it is satisfied, else lets it wait under all {@code keys}, each distinct, and
-     * for no longer than its timeout (S22). With no keys it waits for its timeout or its cancellation alone.
+     * for no longer than its timeout. With no keys it waits for its timeout or its cancellation alone.
      *
      * @return whether it was completed before this returned, by this call or by somebody else
      */
@@ -74,7 +73,7 @@ public final class Purgatory<K, O extends DelayedOperation> {
         return operation.isCompleted();
     }
 
-    /** Takes all places; false if the operation turned out to be satisfied on the way (S24). */
+    /** Takes all places; false if the operation turned out to be satisfied on the way. */
     private boolean watchAll(List<K> keys, List<WatchList.Watch> watches) {
         for (int i = 0; i < keys.size(); i++) {
             WatchList.Outcome outcome = watch(keys.get(i), watches.get(i));
@@ -116,7 +115,7 @@ public final class Purgatory<K, O extends DelayedOperation> {
     }
 
     /**
-     * Fails all operations under {@code key}: leadership lost, partition stopped, log failed (S38, KNOWN_BUGS 20). The
+     * Fails all operations under {@code key}: leadership lost, partition stopped, log failed. The
      * caller has made {@link DelayedOperation#isSatisfied()} true for those that come later, or refuses them before.
      *
      * @return how many this call completed

@@ -74,7 +74,7 @@ final class WatchList {
         }
     }
 
-    /** Tests and adds in one step: no signal can fall between the two (S23). */
+    /** Tests and adds in one step: no signal can fall between the two. */
     synchronized Outcome addUnlessSatisfied(Watch watch) {
         if (dead) {
             return Outcome.DEAD;

@@ -1,2 +1,2 @@
-/** Operations that wait for a number to be reached (DESIGN section 4, S22-S42). */
+/** Operations that wait for a number to be reached. */
 package io.tidemark.core.purgatory;

@@ -3,7 +3,7 @@ package io.tidemark.core.runtime;
 import java.nio.file.Path;
 
 /**
- * A disk failed under a log, index or checkpoint: the broker ends rather than lie (S13-S15, DESIGN section 5).
+ * A disk failed under a log, index or checkpoint: the broker ends rather than lie.
  *
  * <p>Whoever meets it acknowledges nothing more; the process hands it to its {@link StorageFailureHandler}.
  */

@@ -3,7 +3,7 @@ package io.tidemark.core.runtime;
 /**
  * Whether this process has met a storage failure, on whatever thread: the one {@link StorageFailureHandler} that a broker's
  * parts are given. It is set before anything else is done about the failure, which takes its time, and never reset. Whoever
- * is about to acknowledge something asks first: no acknowledgement leaves a broker after the failure (S15, DESIGN section 5).
+ * is about to acknowledge something asks first: no acknowledgement leaves a broker after the failure.
  *
  * <p>Thread-safe; asking costs a volatile read.
  */

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * ManualClock}.
  *
  * <p>Tasks run in order of due time and at equal due times in the order in which they were scheduled; while a task runs
- * the clock shows its due time. A task may schedule further tasks, also with no delay: they run in the same call (S52).
+ * the clock shows its due time. A task may schedule further tasks, also with no delay: they run in the same call.
  * A periodic task is due again at the last due time + period, so that a jump over several periods runs it that many
- * times, in time order with the others (S53). Only monotonic time counts (KAFKA-4051).
+ * times, in time order with the others. Only monotonic time counts (KAFKA-4051).
  *
  * <p>A task that throws stops nobody: without a handler the first failure is thrown at the end of the run. Scheduling
  * and cancelling are thread-safe; running is for one thread.

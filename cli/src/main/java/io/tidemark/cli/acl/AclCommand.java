@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tidemark acl} (OPERATIONS 1.2). */
+/** {@code tidemark acl}. */
 @Command(
         name = "acl",
         description = "Show, change and test who may do what.",

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark broker can-stop} (OPERATIONS 1.4). */
+/** {@code tidemark broker can-stop}. */
 @Command(
         name = "can-stop",
         description = {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark broker describe} (OPERATIONS 1.4). */
+/** {@code tidemark broker describe}. */
 @Command(
         name = "describe",
         description = "Show a broker as the controller knows it, live or not.",

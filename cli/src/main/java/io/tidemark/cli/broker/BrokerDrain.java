@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark broker drain} (OPERATIONS 1.4). */
+/** {@code tidemark broker drain}. */
 @Command(
         name = "drain",
         description = {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark broker remove} (OPERATIONS 1.4). */
+/** {@code tidemark broker remove}. */
 @Command(
         name = "remove",
         description = {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark broker undrain} (OPERATIONS 1.4). */
+/** {@code tidemark broker undrain}. */
 @Command(
         name = "undrain",
         description = "End a drain: the broker leads again where it is preferred and in sync.",

@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code tidemark cluster controller} (OPERATIONS 1.2). */
+/** {@code tidemark cluster controller}. */
 @Command(
         name = "controller",
         description = "Show the controller, or have another broker take over.",

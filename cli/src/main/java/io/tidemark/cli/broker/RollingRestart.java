@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One broker's turn in a rolling restart (OPERATIONS 1.4): can-stop, drain, the operator's command, a new process that is in every
+ * One broker's turn in a rolling restart: can-stop, drain, the operator's command, a new process that is in every
  * in-sync set, good checks, undrain with the preferred leaders, good checks again. A failure leaves the broker drained, so the others go on serving.
  */
 final class RollingRestart {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tidemark broker rolling-restart} (OPERATIONS 1.4). */
+/** {@code tidemark broker rolling-restart}. */
 @Command(
         name = "rolling-restart",
         description = {

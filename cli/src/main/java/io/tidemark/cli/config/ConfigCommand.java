@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark config} (OPERATIONS 1.2). */
+/** {@code tidemark config}. */
 @Command(
         name = "config",
         description = {

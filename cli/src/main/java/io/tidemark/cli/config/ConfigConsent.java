@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Asks before a change of settings that can cost records, whichever command makes it (OPERATIONS 1.1). Blocks. */
+/** Asks before a change of settings that can cost records, whichever command makes it. Blocks. */
 public final class ConfigConsent {
     private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
 

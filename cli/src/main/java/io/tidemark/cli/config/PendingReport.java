@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** {@code tidemark config describe --pending-restart} (OPERATIONS 1.2). */
+/** {@code tidemark config describe --pending-restart}. */
 final class PendingReport {
     private static final Listing<Row> LISTING = Listing.<Row>of(
                     PendingReport::json, row -> row.setting().key())

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tidemark cluster health} (OPERATIONS 1.2). */
+/** {@code tidemark cluster health}. */
 @Command(
         name = "health",
         description = {

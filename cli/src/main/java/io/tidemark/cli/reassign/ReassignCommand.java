@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark reassign} (OPERATIONS 1.3). */
+/** {@code tidemark reassign}. */
 @Command(
         name = "reassign",
         description = "Move replicas between brokers.",

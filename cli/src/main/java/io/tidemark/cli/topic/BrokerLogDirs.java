@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark broker log-dirs} (OPERATIONS 1.2). */
+/** {@code tidemark broker log-dirs}. */
 @Command(
         name = "log-dirs",
         description = {

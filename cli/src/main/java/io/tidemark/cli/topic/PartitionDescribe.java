@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark partition describe} (OPERATIONS 1.2). */
+/** {@code tidemark partition describe}. */
 @Command(
         name = "describe",
         description = {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark partition elect} (OPERATIONS 1.2). */
+/** {@code tidemark partition elect}. */
 @Command(
         name = "elect",
         description = {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code tidemark partition list} (OPERATIONS 1.2). */
+/** {@code tidemark partition list}. */
 @Command(
         name = "list",
         description = {

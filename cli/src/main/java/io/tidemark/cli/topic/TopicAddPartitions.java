@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark topic add-partitions} (OPERATIONS 1.2). */
+/** {@code tidemark topic add-partitions}. */
 @Command(
         name = "add-partitions",
         description = {

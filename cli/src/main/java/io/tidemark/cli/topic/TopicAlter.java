@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark topic alter} (OPERATIONS 1.2). */
+/** {@code tidemark topic alter}. */
 @Command(
         name = "alter",
         description = {

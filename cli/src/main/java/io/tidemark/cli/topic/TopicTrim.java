@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tidemark topic trim} (OPERATIONS 1.2). */
+/** {@code tidemark topic trim}. */
 @Command(
         name = "trim",
         description = {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Whether a cluster is well, from what each of its live brokers says (OPERATIONS 1.2, {@code cluster health}). A function of
+ * Whether a cluster is well, from what each of its live brokers says ({@code cluster health}). A function of
  * what was said; immutable.
  *
  * <p>Partitions are judged by what the broker says that has heard most; brokers that know less, or something else, are

@@ -303,7 +303,7 @@ final class Fetcher {
 
     /**
      * No answer, or none that can be read. Of several partitions one holds a batch that is larger than an answer may be:
-     * they are asked for one by one, and reading fails where that is too much too (KNOWN_BUGS 41).
+     * they are asked for one by one, and reading fails where that is too much too.
      */
     private Set<TopicPartition> refused(
             int leader,

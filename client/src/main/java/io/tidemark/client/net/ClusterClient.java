@@ -311,7 +311,7 @@ public final class ClusterClient {
 
     /**
      * At once to the new ones, and now and then to all: a broker may have gone and come back between two answers. Not to all
-     * each time, for answers follow each other closely while a leader is missing (KNOWN_BUGS 44).
+     * each time, for answers follow each other closely while a leader is missing.
      */
     private void reconnectToListed(Metadata before) {
         long nowNs = clock.monotonicNs();

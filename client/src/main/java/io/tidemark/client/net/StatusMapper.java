@@ -13,7 +13,7 @@ import java.security.cert.CertificateException;
 import java.util.Optional;
 
 /**
- * What the status of a whole call says: failed for certain, or outcome unknown (DESIGN section 7). Pure.
+ * What the status of a whole call says: failed for certain, or outcome unknown. Pure.
  *
  * <pre>
  *   status                                                     error

@@ -257,7 +257,7 @@ final class Sender {
 
     /**
      * A request of several batches may be too large as a whole, or for one of them: from now on requests hold half as much,
-     * until one with a single batch is refused, which then is at fault (KNOWN_BUGS 41). Nothing of it was written.
+     * until one with a single batch is refused, which then is at fault. Nothing of it was written.
      */
     private ErrorCode wholeRequest(ErrorCode error, Collection<PendingBatch> batches) {
         if (error != ErrorCode.MESSAGE_TOO_LARGE || batches.size() == 1) {

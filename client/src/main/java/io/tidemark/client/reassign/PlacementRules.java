@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
- * The hard rules that every move keeps, whether the planner chose it or a person (OPERATIONS 1.3).
+ * The hard rules that every move keeps, whether the planner chose it or a person.
  *
  * <p>A disk's peak is what it holds now and all that it receives. What leaves it is not subtracted: an old copy goes only after its move and
  * {@code file.delete.delay.ms}, and any move may be blocked or cancelled while later ones go on. So the bound holds for every batch size and throttle.

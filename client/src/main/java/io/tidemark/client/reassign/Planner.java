@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Makes plans (OPERATIONS 1.3). The same layout gives the same plan, and one that meets the goal an empty plan. A replica that may stay stays, and at
+ * Makes plans. The same layout gives the same plan, and one that meets the goal an empty plan. A replica that may stay stays, and at
  * its position unless leaders are balanced. Partitions that cannot reach the goal under the {@link PlacementRules} are listed with the reason; a goal that
  * makes no sense for the cluster throws {@link IllegalArgumentException}. Immutable.
  */

@@ -6,7 +6,7 @@ import io.tidemark.model.ReassignmentStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether a reassignment that has ended left the cluster as it was planned, by the brokers' word and not the controller's (OPERATIONS 1.3). */
+/** Whether a reassignment that has ended left the cluster as it was planned, by the brokers' word and not the controller's. */
 public final class Verification {
     private Verification() {}
 

@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a broker registered in {@code /brokers/ids/<id>} for as long as its process lives (DESIGN section 6, KNOWN_BUGS
- * 45 and 46). Confined to the loop of its session; never blocks.
+ * Keeps a broker registered in {@code /brokers/ids/<id>} for as long as its process lives. Confined to the loop of its session; never blocks.
  *
  * <pre>
  * connected -> the cluster's id is ours -> our id is not removed -> beforeRegister -> recorded incarnation -> EXAMINE the node, watching it

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether anybody listens at a broker's peer address (DESIGN section 6, fast detection). Never blocks, never
+ * Finds out whether anybody listens at a broker's peer address (fast detection). Never blocks, never
  * throws; each answer is given exactly once, on any thread.
  */
 public interface PeerProbe {

@@ -2,7 +2,7 @@ package io.tidemark.coordination.broker;
 
 import io.tidemark.model.ClusterUpdate;
 
-/** The push contract's messages (DESIGN section 6). */
+/** The push contract's messages. */
 public final class Push {
     private Push() {}
 

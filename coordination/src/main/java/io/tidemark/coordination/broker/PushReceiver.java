@@ -10,7 +10,7 @@ import io.tidemark.model.SafetyRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving half of the push contract (DESIGN section 6, I9, I10). Pure; confined to one loop.
+ * The receiving half of the push contract (I9, I10). Pure; confined to one loop.
  *
  * <p>The first row that fits decides; <em>last</em> is the number applied last in the push's (controller epoch, broker
  * epoch), 0 if there was none:

@@ -13,7 +13,7 @@ public interface RegistrationListener {
     }
 
     /**
-     * The node stands. The broker forces the broker epoch and the boot id into every log directory (DESIGN section 6)
+     * The node stands. The broker forces the broker epoch and the boot id into every log directory
      * and calls {@code done}, from any thread; before that it does not count as registered. May be called again for the
      * same registration after a reconnection; a {@code done} that came too late is ignored.
      */

@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a broker may conclude from the node that stands under its id (KNOWN_BUGS 46). Pure.
+ * What a broker may conclude from the node that stands under its id. Pure.
  *
  * <pre>
  *   node                                                       verdict

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brokers that come, go, vanish and return (DESIGN section 6).
+ * Brokers that come, go, vanish and return.
  *
  * <pre>
  *   registered    node vanishes                      in question, asked    (lost, if it was shutting down or its disk failed)

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * What operators ask about brokers and do to them (OPERATIONS 1.4). Changes go into the {@link BrokerPolicy}; {@link Placement}
+ * What operators ask about brokers and do to them. Changes go into the {@link BrokerPolicy}; {@link Placement}
  * draws the consequences, now and at each later event.
  *
  * <pre>

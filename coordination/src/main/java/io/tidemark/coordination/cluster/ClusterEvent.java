@@ -72,7 +72,7 @@ public sealed interface ClusterEvent {
     record BrokerStorageFailed(int brokerId, long brokerEpoch) implements ClusterEvent {}
 
     /**
-     * A broker's process was proven to have ended: nobody listens at its address any more (DESIGN section 6, fast
+     * A broker's process was proven to have ended: nobody listens at its address any more (fast
      * detection).
      *
      * @param brokerEpoch of the registration that the process had

@@ -5,7 +5,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.SafetyRules;
 
 /**
- * The controller's mind: one state and one event in, one decision out (DESIGN section 2 rule 1, section 6). It keeps
+ * The controller's mind: one state and one event in, one decision out. It keeps
  * nothing between calls, so any thread may call it; equal arguments give equal decisions.
  *
  * <p>Each kind of change has a class of its own: {@link BrokerChange} and {@link Incarnations} for brokers, {@link

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 
-/** What pushes say of a state (DESIGN section 6, push contract). */
+/** What pushes say of a state (push contract). */
 public final class ClusterUpdates {
     private ClusterUpdates() {}
 

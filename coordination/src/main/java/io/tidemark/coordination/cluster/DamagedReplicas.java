@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A broker has found that its copy of a partition is damaged (DESIGN section 3, CORRUPT). It is freed to cut its log and to
+ * A broker has found that its copy of a partition is damaged (CORRUPT). It is freed to cut its log and to
  * fetch what is missing again: nobody is to count on what it has.
  *
  * <pre>

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The one place where the eligible set comes from (DESIGN section 6, I12, KIP-966). An eligible member left the ISR while
+ * The one place where the eligible set comes from (I12, KIP-966). An eligible member left the ISR while
  * that was below min ISR; the high watermark stands still meanwhile, so it holds every acknowledged record.
  *
  * <pre>

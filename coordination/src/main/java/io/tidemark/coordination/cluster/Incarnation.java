@@ -5,7 +5,7 @@ import io.tidemark.model.Member;
 
 /**
  * What {@code /brokers/incarnations/<id>} records: the life of a broker's logs, and the registration that was last taken
- * account of (DESIGN section 6, I11).
+ * account of (I11).
  *
  * @param number the incarnation; an ISR or eligible entry is valid while it carries this number
  * @param registration the last one taken account of: its broker epoch and directory ids decide whether the next one keeps

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a registration says about the life of a broker's logs (DESIGN section 6, I11).
+ * What a registration says about the life of a broker's logs (I11).
  *
  * <pre>
  *   the recorded broker epoch                                     known already

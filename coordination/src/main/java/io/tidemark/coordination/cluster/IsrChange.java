@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A leader's wish for another in-sync set (DESIGN sections 5 and 6, I8, I11). The leader is released only by a state whose
+ * A leader's wish for another in-sync set (I8, I11). The leader is released only by a state whose
  * partition epoch is greater than the proposal's; an error is no answer, and it proposes again.
  *
  * <pre>

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Who leads a partition whose leader is gone, from what is on record (DESIGN section 6). In this order, each in the order
+ * Who leads a partition whose leader is gone, from what is on record. In this order, each in the order
  * of the assignment, drained and impaired brokers last:
  *
  * <ol>

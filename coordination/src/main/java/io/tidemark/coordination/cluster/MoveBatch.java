@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Counts the moves of one reassignment that are under way, in all and for each broker, against its caps (OPERATIONS 1.3). Made
+ * Counts the moves of one reassignment that are under way, in all and for each broker, against its caps. Made
  * anew for each decision.
  */
 final class MoveBatch {

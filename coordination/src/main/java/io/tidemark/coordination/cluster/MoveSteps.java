@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is next for one move (I21, OPERATIONS 1.3). It is found from the partition's state and the move's mark alone, so a new
+ * What is next for one move (I21). It is found from the partition's state and the move's mark alone, so a new
  * controller goes on wherever the last one stopped. The first row that fits decides:
  *
  * <pre>

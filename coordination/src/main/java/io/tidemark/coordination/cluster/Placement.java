@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What the state of the brokers makes of one partition: who leaves the ISR, and whether the leader changes (DESIGN section
- * 6). Applied twice with the same view it changes nothing the second time.
+ * What the state of the brokers makes of one partition: who leaves the ISR, and whether the leader changes. Applied twice with the same view it changes nothing the second time.
  *
  * <ul>
  *   <li>A lost broker leaves the ISR, and so does a live one whose entry is void; never the last member.

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** What speaks against a new reassignment. One objection to one move refuses all of them (OPERATIONS 1.3). */
+/** What speaks against a new reassignment. One objection to one move refuses all of them. */
 final class ReassignmentAdmission {
     /** All nodes are created in one ZooKeeper request, which must stay below 1 MiB. */
     private static final int MAX_CHUNKS = 14;

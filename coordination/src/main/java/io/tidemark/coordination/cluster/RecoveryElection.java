@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The election of last resort that loses as little as can be (DESIGN section 6, I12): when no valid member is left but
+ * The election of last resort that loses as little as can be (I12): when no valid member is left but
  * every broker of ISR + eligible is here, each is asked under its current broker epoch how far its log goes, and the
  * greatest (last epoch, end offset) wins. ISR = {winner} with its current incarnation; the losers become eligible with
  * their recorded, void entries until the ISR reaches min ISR. One replica is the case of one member.

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A recovery election that is under way for one partition (DESIGN section 6): every broker of ISR + eligible was asked,
+ * A recovery election that is under way for one partition: every broker of ISR + eligible was asked,
  * under its current broker epoch, how far its log goes.
  *
  * @param round number of the round; answers to another one do not count

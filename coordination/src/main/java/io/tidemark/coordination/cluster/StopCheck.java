@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * Whether brokers can be stopped together (OPERATIONS 1.4): each of their partitions keeps its min ISR of live valid members, and
+ * Whether brokers can be stopped together: each of their partitions keeps its min ISR of live valid members, and
  * is not having its leader switched by a reassignment, and every other broker is live, in sync and not drained. A broker that is
  * not registered counts as down until it is removed. A controller that has not settled yet answers no request, so neither this one.
  */

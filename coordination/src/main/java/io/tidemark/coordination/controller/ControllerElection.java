@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who is the controller: one multi on two nodes, no recipe (DESIGN section 6).
+ * Who is the controller: one multi on two nodes, no recipe.
  *
  * <pre>
  *   READING    epoch node, then controller node      -> STANDING (absent or our own), WATCHING (another's)

@@ -9,7 +9,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a broker whose stream broke is dead: the steps to that verdict (DESIGN section 6, fast detection). Pure; for one
+ * Whether a broker whose stream broke is dead: the steps to that verdict (fast detection). Pure; for one
  * suspicion, on one loop.
  *
  * <pre>

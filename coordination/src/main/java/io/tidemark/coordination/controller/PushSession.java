@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one broker still has to be told by one controller: the sending half of the push contract (DESIGN section 6).
+ * What one broker still has to be told by one controller: the sending half of the push contract.
  * Pure; used on the controller's loop alone.
  *
  * <p>One push is outstanding at a time; what changes meanwhile is remembered by name and sent as one update when the

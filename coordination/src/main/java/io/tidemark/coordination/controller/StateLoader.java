@@ -31,7 +31,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all that a new controller starts from: ZooKeeper and nothing else (DESIGN section 6). Reads are pipelined: first
+ * Reads all that a new controller starts from: ZooKeeper and nothing else. Reads are pipelined: first
  * the lists, then the topics and incarnations, then the partitions. Used once, on the session's loop.
  */
 final class StateLoader {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Kind#CONNECTION_LOST}; while suspended they wait for the next attempt to connect, which takes at most the session
  * timeout. {@code EXPIRED} is told when ZooKeeper's client says so: the server ended the session, or the client has not
  * heard from any server for 4/3 of the session timeout. In the second case a server that comes back may still hold the old
- * session for a while, and its nodes stand beside the new session (KNOWN_BUGS 45, 46).
+ * session for a while, and its nodes stand beside the new session.
  */
 public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(CuratorZkSession.class);

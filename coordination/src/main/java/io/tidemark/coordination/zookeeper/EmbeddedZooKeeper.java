@@ -16,7 +16,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 
 /**
- * A single real ZooKeeper server (DESIGN section 6): data on disk, every transaction forced, old snapshots purged, no
+ * A single real ZooKeeper server: data on disk, every transaction forced, old snapshots purged, no
  * admin server. Meant for a process of its own, {@link ZooKeeperMain}; integration tests run it in theirs.
  *
  * <p>Loading ZooKeeper's server sets the JVM's default uncaught-exception handler; a test that cares restores it.

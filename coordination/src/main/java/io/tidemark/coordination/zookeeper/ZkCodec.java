@@ -41,7 +41,7 @@ import java.util.function.Function;
 
 /**
  * Between records and the text of nodes: one line of JSON as {@code store.proto} describes it, with defaults printed, so
- * that a person with a ZooKeeper shell can read it (DESIGN section 6). Pure.
+ * that a person with a ZooKeeper shell can read it. Pure.
  *
  * <p>A decoder answers a {@link Decoded}, never throws. Whoever rewrites a node hands {@link Decoded#carry} of what was
  * read to the encoder, so that fields of a newer version survive; for a new node that is {@link #NOTHING_CARRIED}.

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protobuf messages as one line of JSON that prints defaults (DESIGN section 6).
+ * Protobuf messages as one line of JSON that prints defaults.
  *
  * <p>JsonFormat drops fields that it does not know. Here they survive a rewrite: {@link #merge} copies them from the
  * text that was read, at each level. An element of a list has no name, so it keeps its unknown fields only while its

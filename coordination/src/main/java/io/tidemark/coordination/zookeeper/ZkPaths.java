@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Where things stand in ZooKeeper (DESIGN section 6). All paths are absolute below the chroot; the last column names
+ * Where things stand in ZooKeeper. All paths are absolute below the chroot; the last column names
  * the writer.
  *
  * <pre>

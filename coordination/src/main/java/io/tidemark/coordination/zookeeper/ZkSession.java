@@ -5,7 +5,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A ZooKeeper session as a port: everything is asynchronous, nothing blocks, nothing is retried (DESIGN section 6).
+ * A ZooKeeper session as a port: everything is asynchronous, nothing blocks, nothing is retried.
  *
  * <p>Paths are absolute below the chroot; contents are UTF-8 text. Operations are sent in the order of the calls and answered in that order. Each
  * answer is given exactly once, on the loop that the session was made for and never inside the call, also after a loss

@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 
 /**
  * {@code tidemark-zookeeper}: one real ZooKeeper server in a process of its own, for development and demos. Production
- * uses an external ensemble (DESIGN section 6).
+ * uses an external ensemble.
  *
  * <p>Prints one line when it listens. SIGTERM and SIGINT stop it cleanly, with the JVM's exit codes for them (143, 130).
  * Otherwise it ends with 1 if the server cannot start or go on, or 64 if the command line cannot be used.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A deletion of records that waits until every live replica's log starts at its offset or above. Holds a number and compares it
- * with what the leader has published (DESIGN section 4):
+ * with what the leader has published:
  *
  * <pre>
  * lowest log start of the leader and the live replicas | outcome

@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Runs reads that may have to wait for a disk on few loops of their own, off those that serve the network (KNOWN_BUGS 42, DESIGN
- * section 7). These loops do nothing else, so that one may wait. Bounded: beyond so many reads a caller is sent away.
+ * Runs reads that may have to wait for a disk on few loops of their own, off those that serve the network. These loops do nothing else, so that one may wait. Bounded: beyond so many reads a caller is sent away.
  *
  * <p>Thread-safe. In the simulator the loops are on its queue, and the order is the same in every run.
  */

@@ -13,7 +13,7 @@ public final class ConsumerFetch {
     private ConsumerFetch() {}
 
     /**
-     * @param minBytes sum over the entries of high watermark position - fetch position (S33)
+     * @param minBytes sum over the entries of high watermark position - fetch position
      * @param maxBytes limit of the whole answer; the first partition with data gives one whole batch whatever it is
      */
     public record Request(int maxWaitMs, int minBytes, int maxBytes, List<Entry> entries) {}

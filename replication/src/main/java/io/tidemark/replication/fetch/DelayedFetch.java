@@ -11,8 +11,7 @@ import java.util.function.Supplier;
 
 /**
  * A consumer's fetch that waits until enough is readable: the sum of high watermark position - fetch position reaches the
- * minimum (S31, S33). It ends at once when a partition's role ends, its log is truncated (S38), or the offset is deleted
- * (S36). Holds numbers and compares them with what is published; never counts by itself (S40).
+ * minimum. It ends at once when a partition's role ends, its log is truncated, or the offset is deleted. Holds numbers and compares them with what is published; never counts by itself.
  */
 final class DelayedFetch extends DelayedOperation {
     private final List<Wait> waits;

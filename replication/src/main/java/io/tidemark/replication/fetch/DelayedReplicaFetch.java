@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * A follower's fetch that waits, on its session's key alone, until the leader's logs have grown enough beyond it (S32) or
- * something ended (S38). A moved high watermark does not end the wait: it rides on the next answer (DESIGN section 5).
+ * A follower's fetch that waits, on its session's key alone, until the leader's logs have grown enough beyond it or
+ * something ended. A moved high watermark does not end the wait: it rides on the next answer.
  */
 final class DelayedReplicaFetch extends DelayedOperation {
     private final FetchSession session;

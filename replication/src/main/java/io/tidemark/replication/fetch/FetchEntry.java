@@ -4,7 +4,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 
 /**
- * One partition's part of a follower's fetch (DESIGN section 5).
+ * One partition's part of a follower's fetch.
  *
  * @param currentLeaderEpoch of the follower's role
  * @param fetchOffset its log end offset: it proves that the follower has everything below

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Answers fetches, now or when there is enough (DESIGN sections 4 and 5, walk (b)). Thread-safe; never blocks: what may
+ * Answers fetches, now or when there is enough. Thread-safe; never blocks: what may
  * have to wait for a disk is handed to {@link ColdReads}, and refused with THROTTLED if there is no room. Answers are given exactly
  * once, with no lock held, on the calling thread, that of whoever ended the wait, or that of a cold read.
  */
@@ -30,7 +30,7 @@ public final class FetchHandler {
 
     /**
      * A consumer's fetch: whole batches below the high watermark. Waits until the sum over all entries of high watermark
-     * position - fetch position reaches {@code minBytes} (S31, S33), at most {@code maxWaitMs}; an error or a
+     * position - fetch position reaches {@code minBytes}, at most {@code maxWaitMs}; an error or a
      * divergence is answered at once. An offset between a new leader's high watermark and its log end waits like one at
      * the end (I16).
      *
@@ -50,7 +50,7 @@ public final class FetchHandler {
      * with something to say: data, a high watermark or log start that was not told yet, a divergence, an error.
      *
      * <p>Waits, in its session alone, until the sum over the partitions of log end position - fetch position reaches {@code
-     * minBytes} (S32), at most {@code maxWaitMs}. A high watermark that moves does not end the wait.
+     * minBytes}, at most {@code maxWaitMs}. A high watermark that moves does not end the wait.
      *
      * @param answer given the answer; FETCH_SESSION_ID_NOT_FOUND also when the session ends while this waits
      * @return for a connection that is gone: ends the session if the fetch waits; {@code answer} is then not called

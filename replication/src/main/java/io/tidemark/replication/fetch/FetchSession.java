@@ -310,7 +310,7 @@ final class FetchSession {
 
     /**
      * Whether the request that waits is to be answered: the sum of log end position - fetch position over the marked
-     * partitions is enough (S32, S33), something ended, or the session did. Reads volatiles only.
+     * partitions is enough, something ended, or the session did. Reads volatiles only.
      */
     synchronized boolean isReady(int minBytes) {
         if (closed || urgent) {

@@ -30,7 +30,7 @@ public final class PurgatorySignals implements Signals {
      * @param deletions where deletions of records wait, by partition
      * @param proposals given each proposal to send; returns at once
      * @param wakeUps runs followers' wake-ups: {@code Runnable::run} for at once, a loop's {@code execute} to collect
-     *     what one pass of it appends into one exchange per follower (DESIGN section 5)
+     *     what one pass of it appends into one exchange per follower
      */
     public PurgatorySignals(
             FetchWaits fetches,
@@ -54,7 +54,7 @@ public final class PurgatorySignals implements Signals {
         }
     }
 
-    /** Followers are not woken: the session only remembers that there is something to tell (DESIGN section 4). */
+    /** Followers are not woken: the session only remembers that there is something to tell. */
     @Override
     public void advanced(TopicPartition partition, Advance advance) {
         if (advance.committed()) {

@@ -139,7 +139,7 @@ final class ReplicaFetches {
         }
     }
 
-    /** All that the follower has proved counts before anything is read for it (DESIGN section 5). */
+    /** All that the follower has proved counts before anything is read for it. */
     private List<ReplicaFetch.Result> count(FetchSession session, ReplicaFetch.Request request) {
         long nowNs = clock.monotonicNs();
         List<ReplicaFetch.Result> refused = new ArrayList<>();

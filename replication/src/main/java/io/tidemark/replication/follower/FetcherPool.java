@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The fetchers of this broker: one for each leader and fetcher id, the id by the partition's name (S76). A fetcher lives
+ * The fetchers of this broker: one for each leader and fetcher id, the id by the partition's name. A fetcher lives
  * while it has partitions.
  *
  * <p>Thread-safe: everything happens on a loop, in the order in which it was asked for; nothing waits.

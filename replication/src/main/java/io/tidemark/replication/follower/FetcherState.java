@@ -26,8 +26,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions that one fetcher copies from one leader: what to ask next and what to do with each answer (S76, DESIGN
- * section 5). Pure: time is an argument. Not thread-safe; lives on its fetcher's loop.
+ * The partitions that one fetcher copies from one leader: what to ask next and what to do with each answer. Pure: time is an argument. Not thread-safe; lives on its fetcher's loop.
  *
  * <p>At most one request is out. All partitions share one incremental session: a request names only entries that differ
  * from what the session has, so an idle partition costs nothing. A part of an answer counts only if the partition still

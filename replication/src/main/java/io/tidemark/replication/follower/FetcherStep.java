@@ -52,6 +52,6 @@ sealed interface FetcherStep {
         }
     }
 
-    /** Leaves the partition out of fetches until {@code untilNs}; the others go on (S76). */
+    /** Leaves the partition out of fetches until {@code untilNs}; the others go on. */
     record Pause(TopicPartition partition, long untilNs, ErrorCode reason) implements FetcherStep {}
 }

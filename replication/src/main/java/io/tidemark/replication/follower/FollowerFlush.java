@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * What must happen to copied records before the next fetch proves them to the leader: in {@code log.flush.mode=sync} they are
- * forced, since a follower counts with its forced end (DESIGN section 5).
+ * forced, since a follower counts with its forced end.
  */
 @FunctionalInterface
 public interface FollowerFlush {

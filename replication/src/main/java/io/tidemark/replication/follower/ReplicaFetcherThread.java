@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies partitions from one leader: the shell around {@link FetcherState}, on a loop of its own (S76). One request is out at
+ * Copies partitions from one leader: the shell around {@link FetcherState}, on a loop of its own. One request is out at
  * a time, and the next is sent as soon as what the last one brought is appended and, in sync mode, forced.
  *
  * <p>Public methods return at once and may be called from any thread; what they ask for happens on the loop, in order.

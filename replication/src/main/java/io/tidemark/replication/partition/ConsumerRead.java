@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 /** What a leader answers to a consumer about one partition: below the high watermark only (I15). */
 public sealed interface ConsumerRead {
     /**
-     * @param fetchPosition the consumer waits for high watermark position - this (S31)
+     * @param fetchPosition the consumer waits for high watermark position - this
      * @param leaderEpoch in which the waiter must stay
      */
     record Data(ByteBuffer batches, long highWatermark, long logStartOffset, long fetchPosition, int leaderEpoch)

@@ -4,7 +4,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 
 /**
- * What the controller is told about a damaged log (DESIGN section 3).
+ * What the controller is told about a damaged log.
  *
  * @param leaderEpoch in which this replica leads or follows
  */

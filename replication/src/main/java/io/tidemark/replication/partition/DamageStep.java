@@ -4,7 +4,7 @@ import io.tidemark.core.log.LogDamage;
 import io.tidemark.core.log.LogEnd;
 
 /**
- * What a replica does about a damage of its own log (DESIGN section 3).
+ * What a replica does about a damage of its own log.
  *
  * <p>A follower cuts at the bad batch and fetches again, also below its high watermark: the leader has what was committed. But
  * a replica that the controller counts as in sync or eligible may be elected before it has fetched everything again, and would

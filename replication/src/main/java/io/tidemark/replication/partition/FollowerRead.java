@@ -10,7 +10,7 @@ public sealed interface FollowerRead {
      * @param batches whole batches up to the log's end, possibly none; a copy
      * @param highWatermark of the leader when this was read
      * @param logStartOffset of the leader
-     * @param fetchPosition of the fetch offset: the follower waits for log end position - this (S32)
+     * @param fetchPosition of the fetch offset: the follower waits for log end position - this
      */
     record Data(ByteBuffer batches, long highWatermark, long logStartOffset, long fetchPosition)
             implements FollowerRead {}

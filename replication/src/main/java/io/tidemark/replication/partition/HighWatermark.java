@@ -6,7 +6,7 @@ import io.tidemark.core.runtime.Invariant;
  * The high watermark of one replica: the first offset that consumers may not read, and its position. Pure.
  *
  * <p>It survives role changes and falls only when the replica's own log is cut (I17). A cut below it is counted: on a
- * clean election that cannot happen (DESIGN section 5).
+ * clean election that cannot happen.
  */
 final class HighWatermark {
     private long offset;
@@ -17,7 +17,7 @@ final class HighWatermark {
         this.offset = offset;
     }
 
-    /** The checkpointed value, held within the bounds of the loaded log (S63). */
+    /** The checkpointed value, held within the bounds of the loaded log. */
     static HighWatermark loaded(long checkpointed, long logStart, long logEnd) {
         return new HighWatermark(Math.max(logStart, Math.min(checkpointed, logEnd)));
     }
@@ -41,7 +41,7 @@ final class HighWatermark {
         position = positionOfOffset;
     }
 
-    /** Moves offset and position together (S29) if {@code to} is higher; whether it was. */
+    /** Moves offset and position together if {@code to} is higher; whether it was. */
     boolean raiseTo(LogOffset to) {
         if (to.offset() <= offset) {
             return false;

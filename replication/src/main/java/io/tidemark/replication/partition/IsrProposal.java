@@ -5,7 +5,7 @@ import io.tidemark.model.TopicPartition;
 import java.util.List;
 
 /**
- * The in-sync set that a leader asks the controller for (DESIGN section 5). One per partition is under way; it is sent
+ * The in-sync set that a leader asks the controller for. One per partition is under way; it is sent
  * again unchanged until a state with a greater partition epoch releases it.
  *
  * @param topicId of the topic

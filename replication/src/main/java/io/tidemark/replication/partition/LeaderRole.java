@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a leader decides in one leader epoch: the followers' progress, the high watermark, and the in-sync set that it
- * asks for (DESIGN section 5). Pure: events come in with their time, what moved goes out. Not thread-safe.
+ * asks for. Pure: events come in with their time, what moved goes out. Not thread-safe.
  *
  * <p>Two sets, two uses; mixing them loses acknowledged records:
  *

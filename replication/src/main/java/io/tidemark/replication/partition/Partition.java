@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * One replica of this broker: a log, at most one role, and the high watermark, which outlives roles (DESIGN section 5).
+ * One replica of this broker: a log, at most one role, and the high watermark, which outlives roles.
  *
  * <p>A shell around the pure {@link LeaderRole} and {@link FollowerRole}. Its one lock guards role and high watermark;
  * while it is held nothing is called but the log. Every method returns what happened, for the caller to act on. Appends
@@ -64,7 +64,7 @@ public final class Partition {
      * A replica without a role.
      *
      * @param localBrokerEpoch under which this broker is registered now; a plain read
-     * @param initialHighWatermark the checkpointed one; held within the log's bounds (S63)
+     * @param initialHighWatermark the checkpointed one; held within the log's bounds
      * @param checkpoint records the high watermark durably; run without the lock, after a cut has lowered it
      */
     public Partition(

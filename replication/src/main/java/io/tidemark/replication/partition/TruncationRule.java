@@ -8,7 +8,7 @@ import io.tidemark.model.SafetyRules;
 import java.util.OptionalLong;
 
 /**
- * Where a follower cuts its log (DESIGN section 5, the recovery rule). Pure.
+ * Where a follower cuts its log (the recovery rule). Pure.
  *
  * <p>{@link TruncationMode#LEADER_EPOCH}: nothing is cut before the leader has answered. It names its largest epoch at or
  * below the follower's last one, and that epoch's end; the follower cuts there or, if its own records of that history

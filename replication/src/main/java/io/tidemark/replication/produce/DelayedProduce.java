@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A produce with acks=all that waits for its in-sync replicas. Holds numbers and compares them with each partition's
- * published view (DESIGN section 4):
+ * published view:
  *
  * <pre>
  * view                                           | outcome of the part
  * -----------------------------------------------+------------------------------------------------------------
  * not the leader in the epoch of the append, or  | NOT_LEADER_OR_FOLLOWER: the new leader may have it or not
- *   the log was truncated since                  |   (S38, KAFKA-9198)
+ *   the log was truncated since                  |   (KAFKA-9198)
  * min-ISR gate closed                            | NOT_ENOUGH_REPLICAS_AFTER_APPEND, at once (I13)
  * gate open, high watermark above the last offset| NONE
  * otherwise                                      | undecided; REQUEST_TIMED_OUT at the end of the wait

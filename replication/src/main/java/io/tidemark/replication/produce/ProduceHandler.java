@@ -33,10 +33,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends what producers send and answers when they asked to be answered (DESIGN sections 4 and 5, walk (a)).
+ * Appends what producers send and answers when they asked to be answered.
  *
  * <p>Thread-safe; never blocks. What has reached a log is never undone, also not when the caller vanishes. After a storage
- * failure, on whatever thread, nothing is acknowledged any more (S15).
+ * failure, on whatever thread, nothing is acknowledged any more.
  */
 public final class ProduceHandler {
     private static final Cancellable NOTHING_WAITS = () -> {};

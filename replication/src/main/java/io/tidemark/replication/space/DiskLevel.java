@@ -1,6 +1,6 @@
 package io.tidemark.replication.space;
 
-/** How full a log directory is (OPERATIONS 2). */
+/** How full a log directory is. */
 public enum DiskLevel {
     /** Above both floors. */
     OK,

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Sets a broker's throttle from the states that the controller pushes: for exactly the adding replicas out of sync that this
- * broker leads or holds (OPERATIONS 1.3). Where reassignments of different rates meet on a broker, the lowest rate holds for all
+ * broker leads or holds. Where reassignments of different rates meet on a broker, the lowest rate holds for all
  * of them. One caller at a time.
  */
 public final class PushedThrottle {

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * One broker's limit for copying given replicas (REQUIREMENTS scenario 52, OPERATIONS 1.3): a rate for all that it sends to
+ * One broker's limit for copying given replicas: a rate for all that it sends to
  * throttled followers together, and the same rate for all that its own throttled replicas receive. It belongs to a
  * reassignment and ends with it; there are no configuration keys for it.
  *

@@ -9,8 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The replicas that are copied at a limited rate: those that a reassignment adds, never a member of an in-sync set
- * (OPERATIONS 1.3).
+ * The replicas that are copied at a limited rate: those that a reassignment adds, never a member of an in-sync set.
  *
  * @param followers by partition, the brokers that copy it under the throttle
  */

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A file that only takes up space, so that an operator has something safe to delete from a full disk (OPERATIONS 2). */
+/** A file that only takes up space, so that an operator has something safe to delete from a full disk. */
 final class Ballast {
     static final String FILE_NAME = "ballast";
 

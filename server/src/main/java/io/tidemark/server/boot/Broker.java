@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One broker, put together. The start is a list of steps, the stop runs them backwards: listen first, then register;
- * hand leaders over and deregister, then close (DESIGN section 6).
+ * hand leaders over and deregister, then close.
  */
 public final class Broker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);

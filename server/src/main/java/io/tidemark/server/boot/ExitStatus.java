@@ -8,7 +8,7 @@ final class ExitStatus {
     /** Could not start or stop cleanly, or met a broken invariant. */
     static final int FAILED = 1;
 
-    /** A disk failed: the last line on standard error names file and cause (S15). A restart needs an operator first. */
+    /** A disk failed: the last line on standard error names file and cause. A restart needs an operator first. */
     static final int STORAGE_FAILURE = 3;
 
     /** The command line is wrong. */

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** <code>${env:NAME}</code> and <code>${file:PATH}</code> in the values of a broker's file (OPERATIONS 2). */
+/** <code>${env:NAME}</code> and <code>${file:PATH}</code> in the values of a broker's file. */
 final class Placeholders {
     private static final int MAX_FILE_BYTES = 65_536;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(?:(env|file):([^{}]+)})?");

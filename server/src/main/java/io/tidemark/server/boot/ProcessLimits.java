@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Limits of the kernel that a broker with many segments reaches long after its start (OPERATIONS 2, KAFKA-6343). */
+/** Limits of the kernel that a broker with many segments reaches long after its start (KAFKA-6343). */
 final class ProcessLimits {
     private static final long ADVISED_OPEN_FILES = 100_000;
     private static final long ADVISED_MAPPINGS = 262_144;

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd how far the start has come (sd_notify(3); OPERATIONS 2). Does nothing in a process that no unit of
+ * Tells systemd how far the start has come (sd_notify(3)). Does nothing in a process that no unit of
  * {@code Type=notify} has started. Thread-safe; blocks for the life of a short process, since Java 17 has no datagram sockets
  * of the Unix domain and {@code systemd-notify} sends the message.
  */

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the log directories from filling up: runs retention, and measures free space against the floors (OPERATIONS 2). Below a
+ * Keeps the log directories from filling up: runs retention, and measures free space against the floors. Below a
  * floor retention runs every few seconds, because it is also what gives back the segments of trimmed records.
  *
  * <p>Measures on a loop of its own, which may wait for a disk. Thread-safe.

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process after a storage failure (DESIGN section 5): the broker-epoch files go, so that the next process cannot
+ * Ends the process after a storage failure: the broker-epoch files go, so that the next process cannot
  * claim that its logs are what they were; the controller is told, which takes 200 ms at most; one line names file and
  * cause; the process halts with status 3. Nothing is closed in an orderly way: that could acknowledge something.
  */

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Takes the controller's pushes and applies them: metadata first, then replicas, then fetchers (DESIGN section 6). Confined to
+ * Takes the controller's pushes and applies them: metadata first, then replicas, then fetchers. Confined to
  * one loop, the same in a broker process and in the simulator.
  *
  * <p>A push whose application fails is not applied, whatever its repetition would be answered: nothing is taken any more but a
@@ -56,7 +56,7 @@ public final class PushApplication {
         receiver.registered(brokerEpoch);
     }
 
-    /** Applies the push, or says why not. Confirms nothing after a storage failure (S15). Throws what an application throws. */
+    /** Applies the push, or says why not. Confirms nothing after a storage failure. Throws what an application throws. */
     public Push.Answer onPush(Push.Request push) {
         PushReceiver.Received received = receiver.receive(push);
         ClusterUpdate update = received.update();
@@ -84,7 +84,7 @@ public final class PushApplication {
         }
     }
 
-    /** A leader that registered again can be reached again, whatever the fetchers' pause has grown to (KNOWN_BUGS 44). */
+    /** A leader that registered again can be reached again, whatever the fetchers' pause has grown to. */
     private void tellFetchers(SortedMap<Integer, BrokerRegistration> brokers) {
         brokers.forEach((id, registration) -> {
             BrokerRegistration before = known.get(id);

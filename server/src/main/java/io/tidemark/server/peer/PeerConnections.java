@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * One connection for each address of a peer, shared by everything that talks to it; opened at the first call. Thread-safe; never blocks.
  *
  * <p>A broken connection is tried again with a pause of at most {@link PeerSettings#reconnectPause}, with jitter, and at once
- * on the news of a registration: gRPC's own pauses grow to two minutes (KNOWN_BUGS 44, grpc/grpc-java#6473). A connection that
+ * on the news of a registration: gRPC's own pauses grow to two minutes (grpc/grpc-java#6473). A connection that
  * nobody uses is closed by itself and opened again by the next call.
  */
 public final class PeerConnections implements AutoCloseable {

@@ -60,7 +60,7 @@ public record PeerSettings(
                 Duration.ofSeconds(30));
     }
 
-    /** The usual settings; a peer may send whatever the peers' listener takes (KNOWN_BUGS 41). */
+    /** The usual settings; a peer may send whatever the peers' listener takes. */
     public static PeerSettings of(MessageLimits limits) {
         return new PeerSettings(2, limits.peerMaxBytes(), 8 << 20, Duration.ofSeconds(1), Timeouts.DEFAULTS, Map.of());
     }

@@ -14,8 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A unary call with exactly one outcome. The deadline is counted from the call, never from when a stub was made (KNOWN_BUGS 43,
- * grpc/grpc-java#1849).
+ * A unary call with exactly one outcome. The deadline is counted from the call, never from when a stub was made (grpc/grpc-java#1849).
  */
 final class UnaryCall<A> implements StreamObserver<A> {
     private final Consumer<A> answered;

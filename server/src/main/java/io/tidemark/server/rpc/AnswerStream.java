@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's side of one long-lived stream, and the only writer to it (DESIGN section 7). Thread-safe; never blocks.
+ * The server's side of one long-lived stream, and the only writer to it. Thread-safe; never blocks.
  *
  * <p><b>Out:</b> answers come from any thread into a queue, which one thread at a time empties while the transport is
  * ready; the ready callback goes on (grpc/grpc-java#7584). No lock is held while a message is handed to the transport.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>End:</b> the caller's half-close and the listener's stop let open requests be answered first; a failure and the
  * caller's cancellation do not. However it ends, what still waits is called off at once. After a storage failure it ends
- * in place of its next answer, which may be an acknowledgement from before (S15): the caller is left with an unknown outcome.
+ * in place of its next answer, which may be an acknowledgement from before: the caller is left with an unknown outcome.
  *
  * @param <T> the answers
  */

@@ -66,7 +66,7 @@ public final class BrokerCommandService extends BrokerCommandServiceGrpc.BrokerC
 
     /**
      * Tells every controller that has a stream open that this broker's storage failed and that it is about to halt. Returns
-     * at once; the caller gives the message a moment (200 ms at most, DESIGN section 5) if anybody was told.
+     * at once; the caller gives the message a moment (200 ms at most) if anybody was told.
      *
      * @return how many were told
      */

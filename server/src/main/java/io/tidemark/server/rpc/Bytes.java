@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches between messages and buffers without a copy of our own (DESIGN section 7: at most one user-space copy each way,
+ * Batches between messages and buffers without a copy of our own (at most one user-space copy each way,
  * and the transport already makes it).
  */
 public final class Bytes {

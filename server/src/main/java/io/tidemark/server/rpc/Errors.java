@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * How a whole request fails: the one place where an exception becomes a status, and where it is decided how loudly that is
- * logged (DESIGN section 7). Each status carries a {@code google.rpc.ErrorInfo} of domain {@code tidemark} whose reason is
+ * logged. Each status carries a {@code google.rpc.ErrorInfo} of domain {@code tidemark} whose reason is
  * the name of an {@link ErrorCode}, which tells certain failure from unknown outcome.
  *
  * <pre>

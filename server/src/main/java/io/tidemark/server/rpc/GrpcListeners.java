@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The two listeners of a broker, each with its own threads: clients; and peers with the controller, which never waits for
- * client load (DESIGN section 7). Health and reflection are on both.
+ * client load. Health and reflection are on both.
  */
 public final class GrpcListeners {
     private final Listening clients;

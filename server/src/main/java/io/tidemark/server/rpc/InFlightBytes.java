@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory that requests of one listener hold from their receipt to the end of {@code Log.append} (DESIGN section 7).
+ * The memory that requests of one listener hold from their receipt to the end of {@code Log.append}.
  * Thread-safe; never blocks.
  *
  * <p>A request is let in while there is any room at all, whatever its size, so a budget smaller than one batch slows

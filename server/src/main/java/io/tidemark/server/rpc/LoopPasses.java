@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Puts work off to the end of the pass of the listener's loop that asks for it (DESIGN section 5): after everything that was
+ * Puts work off to the end of the pass of the listener's loop that asks for it: after everything that was
  * ready to be read has been handled, and before the loop waits for more. What one read brings thus costs its followers one
  * exchange, and a single message is not held up. On any other thread the work is done at once.
  *

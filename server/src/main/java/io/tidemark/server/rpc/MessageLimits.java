@@ -1,7 +1,7 @@
 package io.tidemark.server.rpc;
 
 /**
- * The largest messages, for both sides of each listener (KNOWN_BUGS 41, grpc/grpc-java#3996): set from the sizes of
+ * The largest messages, for both sides of each listener (grpc/grpc-java#3996): set from the sizes of
  * batches and answers, so that what one side may send the other takes.
  *
  * @param clientMaxBytes of one message on the clients' listener; a client that is to receive what it asked for allows as

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Records in, records out, for programs that have nothing but generated stubs (DESIGN section 7; {@code plain.proto} is the
+ * Records in, records out, for programs that have nothing but generated stubs ({@code plain.proto} is the
  * reference, docs/decisions/0004 the reason for the two ports).
  *
  * <p><b>Memory.</b> Records to publish are charged, from their receipt to their answer, to a budget of this service: at the

@@ -12,7 +12,7 @@ import io.tidemark.wire.v1.ProduceServiceGrpc;
 import java.util.List;
 
 /**
- * Takes what producers send (walk (a)). Requests of a stream are appended in the order of receipt, on the transport's
+ * Takes what producers send. Requests of a stream are appended in the order of receipt, on the transport's
  * thread; each is answered exactly once, those without acknowledgement right after the append.
  */
 public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplBase {

@@ -10,7 +10,7 @@ record StreamBounds(int maxOpenRequests, long maxQueuedBytes) {
     /** Many small answers, most of which wait for replicas. */
     static final StreamBounds PRODUCE = new StreamBounds(1_000, 1 << 20);
 
-    /** Few large answers, for a reader that may be slow (KNOWN_BUGS 40). */
+    /** Few large answers, for a reader that may be slow. */
     static final StreamBounds FETCH = new StreamBounds(64, 8 << 20);
 
     /** One request at a time, and a spare for the change from one session to the next. */

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
  * @param streams of the listener
  * @param budget of memory for requests; produce charges it
  * @param meters of requests
- * @param storageFailed whether this broker met a storage failure: then its long-lived streams send no further answer (S15)
+ * @param storageFailed whether this broker met a storage failure: then its long-lived streams send no further answer
  */
 public record StreamContext(
         OpenStreams streams, InFlightBytes budget, RequestMeters meters, BooleanSupplier storageFailed) {

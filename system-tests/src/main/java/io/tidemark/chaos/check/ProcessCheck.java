@@ -27,7 +27,7 @@ final class ProcessCheck {
     private static final int MAX_ERRORS_PER_BROKER = 10_000;
     private static final Pattern ERROR = Pattern.compile("^(\\S+ ERROR |Exception in thread )");
 
-    /** A broker's own warning (DESIGN section 5). It also tells of cuts that are made good between two samples. */
+    /** A broker's own warning. It also tells of cuts that are made good between two samples. */
     private static final Pattern CUT = Pattern.compile("^\\S+ WARN .* was cut below its high watermark");
 
     /** The line that follows an entry and names its exception. */

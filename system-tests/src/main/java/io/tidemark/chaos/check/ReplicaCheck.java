@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the files that the stopped brokers left (DESIGN section 9). The last samples say who is in sync and up to which high
+ * Compares the files that the stopped brokers left. The last samples say who is in sync and up to which high
  * watermark; the workload's logs all start at offset 0. One partition is in memory at a time.
  */
 final class ReplicaCheck {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The kinds of faults (REQUIREMENTS section 3). */
+/** The kinds of faults. */
 public enum Nemesis {
     KILL(Family.PROCESS, "kill -9, and a start when it is healed"),
     PAUSE(Family.PROCESS, "SIGSTOP for longer than the ZooKeeper session"),

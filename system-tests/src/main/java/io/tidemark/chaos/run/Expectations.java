@@ -62,7 +62,7 @@ final class Expectations {
         return complaints.flatMap(Optional::stream).toList();
     }
 
-    /** The broker's first exit under the fault has status 3 (S14). */
+    /** The broker's first exit under the fault has status 3. */
     static Optional<String> halts(FaultSpan fault, List<ProcessExit> exits) {
         boolean halted = exits.stream()
                 .filter(exit -> fault.hosts().contains(exit.host())
@@ -85,7 +85,7 @@ final class Expectations {
         return unless(!fault.detail().contains(" lost 0 "), fault, "had nothing to lose");
     }
 
-    /** The broker finds the damage and cuts it out: at its start, or later as a follower outside the ISR (S5). */
+    /** The broker finds the damage and cuts it out: at its start, or later as a follower outside the ISR. */
     static Optional<String> isCutOut(FaultSpan fault, String log) {
         Pattern cut = Pattern.compile("[ /]" + Pattern.quote(damaged(fault))
                 + "(/\\d+\\.log is cut|: a hole between| ends at| was committed up to| is fetched again from)");

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Draws rounds of up to three faults; one round in every four has none (REQUIREMENTS section 3). Nemeses are dealt from a
+ * Draws rounds of up to three faults; one round in every four has none. Nemeses are dealt from a
  * shuffled deck, so each strikes once before any strikes twice. No mix exceeds what three replicas with min ISR 2 survive.
  */
 final class RandomMix {

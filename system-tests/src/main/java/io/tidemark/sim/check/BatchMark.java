@@ -15,7 +15,7 @@ public record BatchMark(long baseOffset, long lastOffset, int epoch, long crc, L
         records = List.copyOf(records);
     }
 
-    /** Whether it is the same batch, as replicas that never compact hold it (DESIGN section 9). */
+    /** Whether it is the same batch, as replicas that never compact hold it. */
     public boolean isSame(BatchMark other) {
         return baseOffset == other.baseOffset
                 && lastOffset == other.lastOffset

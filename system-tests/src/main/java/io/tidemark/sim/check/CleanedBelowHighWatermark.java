@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** No log is cleaned further than the highest high watermark that this replica ever had (DESIGN section 3). */
+/** No log is cleaned further than the highest high watermark that this replica ever had. */
 final class CleanedBelowHighWatermark implements Invariant {
     private final SortedMap<TopicPartition, SortedMap<Integer, Long>> highest = new TreeMap<>();
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether replicas of one partition hold the same (DESIGN section 9), from the highest log start to the lowest high watermark:
+ * Whether replicas of one partition hold the same, from the highest log start to the lowest high watermark:
  *
  * <pre>
  *   never compacted   (base, last, epoch, crc) of each batch are equal

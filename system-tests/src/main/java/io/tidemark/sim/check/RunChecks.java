@@ -246,7 +246,7 @@ public final class RunChecks {
         return false;
     }
 
-    /** Compares all replicas that run, as they are on disk (DESIGN section 9); for the end of a run, when all have caught up. */
+    /** Compares all replicas that run, as they are on disk; for the end of a run, when all have caught up. */
     public void compareReplicas() {
         for (TopicPartition partition : states.partitions()) {
             if (settings.cleanup().apply(partition) == Cleanup.COMPACT

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Each state that is written follows from the one before by the rules of DESIGN section 6, stated here again without looking at the
+ * Each state that is written follows from the one before by the controller's rules, stated here again without looking at the
  * code that decides:
  *
  * <pre>

@@ -132,7 +132,7 @@ public final class SimRun {
                 () -> checks.isLastCopyDamaged() || (workload.isIdle() && checks.isAtRest() && striker.areMovesDone()),
                 LONGEST_DRAIN);
         if (checks.isLastCopyDamaged()) {
-            // Nobody gets past the damage until an operator acts (DESIGN section 3).
+            // Nobody gets past the damage until an operator acts.
             return;
         }
         checks.compareReplicas();

@@ -49,7 +49,7 @@ public interface CleanableLog {
 
     /**
      * Puts one segment in the place of several, in one step for readers and for a crash; who reads the old ones finishes. Later
-     * segments keep their start positions (S37).
+     * segments keep their start positions.
      *
      * @return {@link Replaced#ABORTED}, and nothing changed, if the log was closed or truncated since the pass began, or one
      *     of the segments went

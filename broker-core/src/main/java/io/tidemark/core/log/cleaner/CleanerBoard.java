@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * tombstones. Thread-safe; takes no log's lock while it holds its monitor.
  *
  * <p>A log whose cleaning failed is set aside until a damage may have gone: until it is cut, loses its first segment or is deleted,
- * or the broker starts again. It costs its disk space, and the others are cleaned on (S74, KAFKA-7215).
+ * or the broker starts again. It costs its disk space, and the others are cleaned on (KAFKA-7215).
  */
 final class CleanerBoard {
     private static final Logger LOG = LoggerFactory.getLogger(CleanerBoard.class);

@@ -14,13 +14,13 @@ import java.util.OptionalLong;
  *
  * <ul>
  *   <li>first dirty: the checkpoint; where that is below the start of the log or above its end it says nothing, then the start,
- *       and the checkpoint has to be set right at once (S68, KAFKA-9826). A checkpoint that is missing needs no setting;
- *   <li>first uncleanable: the base of the first segment of which anything must be left alone (S69): the active one, the one that
+ *       and the checkpoint has to be set right at once (KAFKA-9826). A checkpoint that is missing needs no setting;
+ *   <li>first uncleanable: the base of the first segment of which anything must be left alone: the active one, the one that
  *       holds the committed bound, the first dirty one with a record younger than {@code min.compaction.lag.ms}.
  * </ul>
  *
- * <p>Either may lie anywhere, the second below the first too (S66): then nothing is cleanable, and a log of which nothing is
- * cleanable is never chosen for being dirty (S71).
+ * <p>Either may lie anywhere, the second below the first too: then nothing is cleanable, and a log of which nothing is
+ * cleanable is never chosen for being dirty.
  */
 final class CleanerPlanner {
     private static final Comparator<CleaningPlan> DIRTIEST_FIRST =
@@ -68,7 +68,7 @@ final class CleanerPlanner {
 
     /**
      * Those of {@code segments} from the one that holds {@code from} up to the one that holds {@code to - 1}; none if the two are
-     * equal, wherever they lie (S67).
+     * equal, wherever they lie.
      *
      * @throws IllegalArgumentException if {@code to} is below {@code from}
      */

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One thread of the cleaner: takes the next piece of work from the board, does it step by step on its loop and rests in between as
- * the throttle says; sleeps when there is none (S74). Lives through everything but an {@link Error} (KAFKA-7215).
+ * the throttle says; sleeps when there is none. Lives through everything but an {@link Error} (KAFKA-7215).
  */
 final class CleanerThread {
     private static final Logger LOG = LoggerFactory.getLogger(CleanerThread.class);

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * One pass over one log: maps the dirty part, then copies group after group of segments up to its end and swaps each in, then
  * records how far the log is clean. A pass for tombstones alone copies the clean part with an empty map. For one thread.
  *
- * <p>What retention takes meanwhile is passed over. To begin anew instead would never end on a busy log, and starve all others (S74).
+ * <p>What retention takes meanwhile is passed over. To begin anew instead would never end on a busy log, and starve all others.
  */
 final class CleaningPass implements CleanerWork {
     private static final Logger LOG = LoggerFactory.getLogger(CleaningPass.class);
@@ -237,7 +237,7 @@ final class CleaningPass implements CleanerWork {
         CleaningPlan made = planned();
         tools.map().clear();
         if (made.hasDirtyPart()) {
-            // Never below where the pass began (S72), whatever the map says.
+            // Never below where the pass began, whatever the map says.
             long cleanTo = Math.max(endOffset, made.firstDirty());
             if (!target.checkpoint().record(log.partition(), cleanTo, stamp)) {
                 return Outcome.ABORTED;

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * <p>If the map gets full, the dirty part ends behind the last batch that fitted whole; if not even the first one does, inside
  * that one: there is always some progress. A map that is empty at the end says that there is no key, and nothing about
- * offsets (S72). Keys of a batch that did not fit whole may be in the map: their records are behind the end and stay.
+ * offsets. Keys of a batch that did not fit whole may be in the map: their records are behind the end and stay.
  */
 final class DirtyMapper {
     private final OffsetMap map;

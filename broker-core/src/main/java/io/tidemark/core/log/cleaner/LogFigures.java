@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  * What the planner knows of a log.
  *
  * @param segments in order; the last one is active
- * @param startOffset first offset that may be read; it may lie inside any segment (S66)
+ * @param startOffset first offset that may be read; it may lie inside any segment
  * @param endOffset where the log ends
  * @param committedBound never passed
  * @param checkpoint up to where the log was cleaned; empty if never

@@ -1,2 +1,2 @@
-/** Compaction: keeps of each key the latest record, in place of whole old segments (DESIGN section 3). */
+/** Compaction: keeps of each key the latest record, in place of whole old segments. */
 package io.tidemark.core.log.cleaner;

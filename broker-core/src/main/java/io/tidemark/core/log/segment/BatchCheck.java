@@ -4,7 +4,7 @@ import io.tidemark.record.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether stored batches are what was written (S5, DESIGN section 3). What a flipped bit hits is found by:
+ * Whether stored batches are what was written. What a flipped bit hits is found by:
  *
  * <pre>
  * base offset          | offsets that do not rise, a gap, an epoch that the history does not have there

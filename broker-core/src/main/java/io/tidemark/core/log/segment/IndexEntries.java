@@ -33,7 +33,7 @@ record IndexEntries(ByteBuffer bytes, int entryBytes, int count) {
         return bytes.getLong(slot * entryBytes + at);
     }
 
-    /** The middle of two slots, also where their sum exceeds 2^31-1 (S11). */
+    /** The middle of two slots, also where their sum exceeds 2^31-1. */
     static int middle(int low, int high) {
         return (low + high) >>> 1;
     }

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sparse offset index of one segment (S8, DESIGN section 3).
+ * The sparse offset index of one segment.
  *
  * <p>Layout, big-endian, rising, nothing but entries:
  *

@@ -7,8 +7,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Bounds how many resources of one kind are open at once, over all logs of a broker: hosts cap descriptors and mappings
- * (DESIGN section 3). Who was not used since the last look goes first. Thread-safe.
+ * Bounds how many resources of one kind are open at once, over all logs of a broker: hosts cap descriptors and mappings. Who was not used since the last look goes first. Thread-safe.
  *
  * <p>Resources that somebody is inside of are closed when the last user leaves, so the bound may be passed by the number of
  * concurrent readers. The active segments' descriptors are pinned, and have a bound of their own.

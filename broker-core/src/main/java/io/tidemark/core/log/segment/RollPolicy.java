@@ -2,7 +2,7 @@ package io.tidemark.core.log.segment;
 
 import io.tidemark.core.config.LogConfig;
 
-/** Decides whether the next batch needs a new segment (S12). Pure. */
+/** Decides whether the next batch needs a new segment. Pure. */
 public final class RollPolicy {
     private RollPolicy() {}
 

@@ -73,8 +73,7 @@ public final class Segment {
     }
 
     /**
-     * An existing segment, sealed. Its indexes are checked and rebuilt from the batch headers if one is missing or unsound
-     * (S8); the caller has made sure that the file holds whole batches.
+     * An existing segment, sealed. Its indexes are checked and rebuilt from the batch headers if one is missing or unsound; the caller has made sure that the file holds whole batches.
      *
      * @throws InvalidBatchException if the indexes have to be rebuilt and the file holds anything else
      */
@@ -127,7 +126,7 @@ public final class Segment {
      * Looks at each of its bytes for what is damaged; before anybody reads it.
      *
      * @param upperOffset all its offsets are below this
-     * @throws KafkaStorageException if it holds batches that are sound and belong elsewhere (S16)
+     * @throws KafkaStorageException if it holds batches that are sound and belong elsewhere
      */
     public void survey(long upperOffset) throws IOException {
         List<BadStretch> found = log.use(file -> new SegmentSurvey(files, file, sizeBytes, upperOffset).run());
@@ -157,7 +156,7 @@ public final class Segment {
         return files;
     }
 
-    /** Bytes of the log before this segment; kept when earlier segments shrink or go (S36, S37). */
+    /** Bytes of the log before this segment; kept when earlier segments shrink or go. */
     public long startPosition() {
         return startPosition;
     }
@@ -349,7 +348,7 @@ public final class Segment {
     }
 
     /**
-     * Takes it out of service (S43): renames its files; readers inside finish, the next find it gone.
+     * Takes it out of service: renames its files; readers inside finish, the next find it gone.
      *
      * @return the renamed files, to be unlinked later
      * @throws KafkaStorageException if a file could not be renamed

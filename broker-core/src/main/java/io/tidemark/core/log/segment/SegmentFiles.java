@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The names of a segment's files: its base offset in 20 digits, then {@code .log}, {@code .index} and {@code
  * .timeindex}.
  *
- * <p>A file to be deleted is renamed to {@code *.deleted} first and unlinked later (S43); {@code *.tmp} is a file that was not
+ * <p>A file to be deleted is renamed to {@code *.deleted} first and unlinked later; {@code *.tmp} is a file that was not
  * finished. A start sweeps both. Files of a segment that is being put together have a further ending of their own.
  */
 public final class SegmentFiles {
@@ -120,10 +120,10 @@ public final class SegmentFiles {
     }
 
     /**
-     * Renames every file of the segment to {@code *.deleted}. A missing file is no error (S50).
+     * Renames every file of the segment to {@code *.deleted}. A missing file is no error.
      *
      * @return the renamed files, to be unlinked
-     * @throws KafkaStorageException that names the file whose renaming failed, after all were tried (S13)
+     * @throws KafkaStorageException that names the file whose renaming failed, after all were tried
      */
     List<Path> markDeleted(Files io) {
         List<Path> renamed = new ArrayList<>();
@@ -153,7 +153,7 @@ public final class SegmentFiles {
 
     /**
      * {@code X.deleted}, or {@code X.2.deleted} and so on while earlier segments of the same base wait for their unlink, as they do
-     * when the cleaner comes by twice within the delay. A rename onto such a file would free all its blocks under the log's lock (S43).
+     * when the cleaner comes by twice within the delay. A rename onto such a file would free all its blocks under the log's lock.
      */
     private static Path unusedDeletedName(Files io, Path file) {
         Path target = file.resolveSibling(file.getFileName() + DELETED_SUFFIX);

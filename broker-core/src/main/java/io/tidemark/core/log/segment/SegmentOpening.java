@@ -6,8 +6,7 @@ import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 
 /**
- * Gives a segment whose files are there its indexes: those on disk if they match its batches, else new ones, from the batches
- * (S8). For one segment, once.
+ * Gives a segment whose files are there its indexes: those on disk if they match its batches, else new ones, from the batches. For one segment, once.
  */
 final class SegmentOpening {
     private final Segment segment;
@@ -104,7 +103,7 @@ final class SegmentOpening {
         });
     }
 
-    /** An index has no room for offsets of others (S16), and a timestamp counts only if the bytes are as they were written. */
+    /** An index has no room for offsets of others, and a timestamp counts only if the bytes are as they were written. */
     private void requireOwn(BatchScan scan) throws IOException {
         RecordBatch batch = scan.header();
         long last = batch.lastOffset();

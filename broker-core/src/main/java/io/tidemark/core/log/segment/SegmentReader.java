@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * read, headers are read first. Buffers are sized by what is there, never by what a header claims: a batch that is larger than
  * the log takes is read through in pieces before there is a buffer for it, so a damaged length costs time and no memory.
  *
- * <p>Batches that are returned are checked on the way, each once (DESIGN section 3). Nothing is returned from a bad one on;
+ * <p>Batches that are returned are checked on the way, each once. Nothing is returned from a bad one on;
  * if the first one is bad, or one before it, that is an {@link InvalidBatchException}.
  */
 final class SegmentReader {

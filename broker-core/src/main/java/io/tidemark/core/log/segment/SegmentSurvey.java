@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Finds all that is damaged in one segment, with a look at each byte: for a start whose walk by headers leads nowhere. Bounded
  * memory; behind {@value #MAX_STRETCHES} bad places the rest of the segment is given up. Not thread-safe.
  *
- * <p>What is sound in itself but belongs elsewhere is no damage: a file that is stale or has another's name (S16), which only a
+ * <p>What is sound in itself but belongs elsewhere is no damage: a file that is stale or has another's name, which only a
  * person can settle. Base offsets are not under the CRC, so a single batch may have a wrong one by accident; two that follow
  * each other have not, nor has one that continues what is in front of it.
  */

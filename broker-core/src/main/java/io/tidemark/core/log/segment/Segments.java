@@ -17,7 +17,7 @@ public final class Segments {
     private final Segment active;
 
     private Segments(NavigableMap<Long, Segment> byBase) {
-        Invariant.check(!byBase.isEmpty(), "a log has at least one segment (S48)");
+        Invariant.check(!byBase.isEmpty(), "a log has at least one segment");
         this.byBase = Collections.unmodifiableNavigableMap(byBase);
         this.active = byBase.lastEntry().getValue();
     }

@@ -3,7 +3,7 @@ package io.tidemark.core.log.segment;
 import io.tidemark.record.Placeholder;
 import java.io.IOException;
 
-/** Looks whether the indexes of a segment that was opened or cut match its batches (S8): by their last entries, with a read or two. */
+/** Looks whether the indexes of a segment that was opened or cut match its batches: by their last entries, with a read or two. */
 final class StoredIndexCheck {
     private final Segment segment;
     private final SegmentIndexes indexes;

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sparse time index of one segment (DESIGN section 3).
+ * The sparse time index of one segment.
  *
  * <p>Layout, big-endian, rising in both fields, nothing but entries:
  *
