@@ -167,7 +167,7 @@ public abstract class ArchitectureContract {
         rule.allowEmptyShould(true).check(MAIN);
     }
 
-    /** Holds the classes that decide to rule 1 of DESIGN section 2: they do nothing themselves. */
+    /** Checks that deciders are pure: no I/O, threads or locks. */
     protected static void checkDeciders(DescribedPredicate<JavaClass> deciders) {
         ArchRule noMachinery = noClasses()
                 .that(deciders)

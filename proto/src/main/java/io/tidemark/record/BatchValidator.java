@@ -56,8 +56,7 @@ public final class BatchValidator {
      * batch at all is valid.
      *
      * @param minOffset what the first base offset must not be below, at least 0: the end of the log before
-     * @param maxEpoch the leader epoch of the fetch, or of the history's end; a batch above it is refused (DESIGN
-     *     section 5)
+     * @param maxEpoch the leader epoch of the fetch, or of the history's end; a batch above it is refused
      */
     public static BatchValidation validateReplicated(ByteBuffer batches, long minOffset, int maxEpoch) {
         return validate(batches, new ReplicatedCheck(minOffset, maxEpoch));

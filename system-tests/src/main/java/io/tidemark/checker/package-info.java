@@ -4,7 +4,7 @@
  * breaks a promise. Everything is a pure function of the history, in time linear in it but for sorting, and comes out in
  * the same order each time.
  *
- * <p>The anomalies of {@code Origin.KAFKA} are those of Jepsen's Kafka workload checker, to the letter: REQUIREMENTS
- * section 3. Those of {@code Origin.TIDEMARK} are our own, which that checker cannot see.
+ * <p>The anomalies of {@code Origin.KAFKA} are those of Jepsen's Kafka workload checker, to the letter.
+ * Those of {@code Origin.TIDEMARK} are our own, which that checker cannot see.
  */
 package io.tidemark.checker;

@@ -19,10 +19,10 @@ public final class Broker {
 
     private final Lifecycle lifecycle;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final Rooms rooms;
+    private final BrokerAssembly rooms;
     private boolean stoppedCleanly;
 
-    private Broker(Lifecycle lifecycle, Rooms rooms) {
+    private Broker(Lifecycle lifecycle, BrokerAssembly rooms) {
         this.lifecycle = lifecycle;
         this.rooms = rooms;
     }
@@ -45,7 +45,7 @@ public final class Broker {
     /** @param file that {@code config} was read from, if any */
     static Broker start(BrokerConfig config, Optional<Path> file, Platform platform, IntConsumer halt)
             throws StartFailure, InterruptedException {
-        Rooms rooms = new Rooms(config, file, platform, halt);
+        BrokerAssembly rooms = new BrokerAssembly(config, file, platform, halt);
         Lifecycle lifecycle = new Lifecycle()
                 .step("foundation", () -> {}, rooms::closeFoundation)
                 .step("ZooKeeper session", rooms::openSession, rooms::closeSession)

@@ -16,7 +16,7 @@ final class CleanerRoom {
 
     private final LogCleaner cleaner;
 
-    CleanerRoom(BrokerConfig config, Foundation foundation, LogDirectories logs) {
+    CleanerRoom(BrokerConfig config, BrokerRuntime foundation, LogDirectories logs) {
         cleaner = new LogCleaner(
                 config.cleaner(),
                 new LogCleaner.World(foundation.clock(), foundation.loops(), foundation.storageFailures()),

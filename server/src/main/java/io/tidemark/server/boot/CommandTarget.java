@@ -6,11 +6,11 @@ import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.replication.ReplicaManager;
 import io.tidemark.replication.follower.FetcherPool;
+import io.tidemark.server.api.PushTarget;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.PushApplication;
 import io.tidemark.server.peer.PeerConnections;
-import io.tidemark.server.rpc.PushTarget;
 
 /** Takes the controller's pushes, on the loop of commands; connections learn of brokers before replicas do. */
 final class CommandTarget implements PushTarget {

@@ -56,7 +56,7 @@ public final class Main {
             }
             if (checkOnly) {
                 Security.readFiles(config);
-                Agreement.sessionSettings(config.zooKeeper());
+                ZkCoordination.sessionSettings(config.zooKeeper());
                 System.out.println(file + " is valid for broker " + config.brokerId());
                 return ExitStatus.STOPPED;
             }

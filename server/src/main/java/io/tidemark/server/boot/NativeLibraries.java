@@ -1,7 +1,7 @@
 package io.tidemark.server.boot;
 
 import io.tidemark.record.Codec;
-import io.tidemark.server.rpc.NettyLoops;
+import io.tidemark.server.grpc.NettyLoops;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

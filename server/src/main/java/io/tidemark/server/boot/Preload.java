@@ -24,7 +24,7 @@ final class Preload {
     private static final List<Class<?>> ONE_OF_EACH_JAR =
             List.of(RecordBatch.class, Log.class, ReplicaManager.class, Preload.class);
     private static final Pattern WANTED = Pattern.compile("(io/tidemark/("
-            + "(record|core/log|core/log/segment|core/purgatory|replication|replication/\\w+|server/rpc)/"
+            + "(record|core/log|core/log/segment|core/purgatory|replication|replication/\\w+|server/api|server/grpc|server/grpc/data)/"
             + "|wire/[\\w/]+/(Acks|LeaderHint|ReplicaDivergence|\\w*Produce|\\w*Fetch)"
             + ")[\\w$]*)\\.class");
 

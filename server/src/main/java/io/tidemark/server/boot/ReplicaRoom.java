@@ -24,7 +24,7 @@ final class ReplicaRoom {
     /** What replication is built from. */
     record Parts(
             BrokerConfig config,
-            Foundation foundation,
+            BrokerRuntime foundation,
             LogRegistry logs,
             LogFlushers flushers,
             TopicSettings topics,
@@ -34,7 +34,7 @@ final class ReplicaRoom {
             DamageChannel damages) {}
 
     static ReplicationAssembly assemble(Parts parts) {
-        Foundation foundation = parts.foundation();
+        BrokerRuntime foundation = parts.foundation();
         BrokerConfig config = parts.config();
         ReplicationConfig replication = config.replication();
         return new ReplicationAssembly(

@@ -17,14 +17,14 @@ import java.util.Optional;
 
 /** Starts and stops the watchdog and the health monitor, and shows what they find in readiness and metrics. */
 final class Responsiveness {
-    private final Foundation foundation;
-    private final Standing standing;
+    private final BrokerRuntime foundation;
+    private final BrokerReadiness standing;
     private final int brokerId;
     private final Duration timeout;
     private final List<Runnable> stops = new ArrayList<>();
     private volatile int unresponsiveBrokers;
 
-    Responsiveness(BrokerConfig config, Foundation foundation, Standing standing) {
+    Responsiveness(BrokerConfig config, BrokerRuntime foundation, BrokerReadiness standing) {
         this.foundation = foundation;
         this.standing = standing;
         this.brokerId = config.brokerId();

@@ -6,8 +6,8 @@ import io.tidemark.core.config.SecurityConfig;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Endpoint;
+import io.tidemark.server.grpc.ListenerGuard;
 import io.tidemark.server.metrics.CapacityMeters;
-import io.tidemark.server.rpc.ListenerGuard;
 import io.tidemark.server.security.BrokerCredentials;
 import io.tidemark.server.security.Refusals;
 import java.io.IOException;
@@ -25,13 +25,13 @@ final class Security {
     private static final Duration ACL_PATIENCE = Duration.ofSeconds(60);
 
     private final SecurityConfig config;
-    private final Foundation foundation;
+    private final BrokerRuntime foundation;
     private final Optional<BrokerCredentials> credentials;
     private final CountDownLatch aclsRead = new CountDownLatch(1);
     private volatile AclPolicy policy;
     private volatile int aclCount;
 
-    Security(BrokerConfig broker, Foundation foundation) throws StartFailure {
+    Security(BrokerConfig broker, BrokerRuntime foundation) throws StartFailure {
         this.config = broker.security();
         this.foundation = foundation;
         this.policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), List.of());

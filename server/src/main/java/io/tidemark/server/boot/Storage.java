@@ -43,7 +43,7 @@ final class Storage {
     private static final int PROGRESS_EVERY = 100;
 
     private final BrokerConfig config;
-    private final Foundation foundation;
+    private final BrokerRuntime foundation;
     private final Files files;
     private final List<Path> paths;
     private final BootId bootId;
@@ -53,7 +53,7 @@ final class Storage {
     private final List<String> directoryIds = new ArrayList<>();
     private long continuedEpoch = BrokerRegistration.PROVES_NOTHING;
 
-    Storage(BrokerConfig config, Foundation foundation) {
+    Storage(BrokerConfig config, BrokerRuntime foundation) {
         this.config = config;
         this.foundation = foundation;
         this.budget = ReplicaBudget.of(config);

@@ -6,7 +6,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.LeaderChannel;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.runtime.Scheduler;
-import io.tidemark.server.rpc.ReplicaFetchMapper;
+import io.tidemark.server.grpc.data.ReplicaFetchMapper;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
 import io.tidemark.wire.internal.v1.ReplicaFetchResponse;
 import io.tidemark.wire.internal.v1.ReplicaFetchServiceGrpc;

@@ -8,7 +8,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
-import io.tidemark.server.rpc.Health;
+import io.tidemark.server.grpc.Health;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

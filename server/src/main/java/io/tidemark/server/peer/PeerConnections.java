@@ -12,7 +12,7 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.Principal;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.runtime.Scheduler;
-import io.tidemark.server.rpc.NettyLoops;
+import io.tidemark.server.grpc.NettyLoops;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.tidemark.server.peer;
 
 import io.tidemark.model.Endpoint;
-import io.tidemark.server.rpc.MessageLimits;
+import io.tidemark.server.grpc.MessageLimits;
 import java.time.Duration;
 import java.util.Map;
 

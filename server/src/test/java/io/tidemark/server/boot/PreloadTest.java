@@ -6,7 +6,7 @@ import io.tidemark.core.log.AppendResult;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.replication.produce.ProduceHandler;
-import io.tidemark.server.rpc.ProduceService;
+import io.tidemark.server.grpc.data.ProduceService;
 import io.tidemark.wire.internal.v1.ReplicaFetchResponse;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.PartitionProduce;

@@ -2,7 +2,7 @@ package io.tidemark.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.server.rpc.MessageLimits;
+import io.tidemark.server.grpc.MessageLimits;
 import org.junit.jupiter.api.Test;
 
 /** What a broker takes from its peers. */

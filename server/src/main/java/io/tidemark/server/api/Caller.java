@@ -1,0 +1,91 @@
+package io.tidemark.server.api;
+
+import io.grpc.Context;
+import io.tidemark.model.Access;
+import io.tidemark.model.AclPolicy;
+import io.tidemark.model.Principal;
+import io.tidemark.server.grpc.Errors;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Who makes a call. Each answer comes from the ACLs of that moment, also on a stream that is long open. Thread-safe. */
+public final class Caller {
+    /** Where nobody is authenticated. */
+    public static final Caller ANONYMOUS = new Caller(new Principal("anonymous"), null, why -> {});
+
+    private static final Context.Key<Caller> KEY = Context.key("tidemark-caller");
+
+    private final Principal principal;
+    private final @Nullable Supplier<AclPolicy> policy;
+    private final Consumer<String> onRefusal;
+
+    /** @param policy null if ACLs do not apply to this caller */
+    public Caller(Principal principal, @Nullable Supplier<AclPolicy> policy, Consumer<String> onRefusal) {
+        this.principal = principal;
+        this.policy = policy;
+        this.onRefusal = onRefusal;
+    }
+
+    /** To be asked on the call's own thread; throws {@link IllegalStateException} elsewhere, so that a mistake allows nothing. */
+    public static Caller current() {
+        Caller caller = KEY.get();
+        if (caller == null) {
+            throw new IllegalStateException("no call is under way on this thread");
+        }
+        return caller;
+    }
+
+    /** The thread's context with this caller as the {@link #current} one. */
+    public Context context() {
+        return Context.current().withValue(KEY, this);
+    }
+
+    public Principal principal() {
+        return principal;
+    }
+
+    /** Whether ACLs apply to it. */
+    public boolean isRestricted() {
+        return policy != null;
+    }
+
+    /** Whether a listing may show the topic; to leave it out is no refusal. */
+    public boolean sees(String topic) {
+        return policy == null
+                || policy.get()
+                        .objection(principal, Access.toTopic(Access.Operation.DESCRIBE, topic))
+                        .isEmpty();
+    }
+
+    /** Why the operation on the topic is refused, if it is. Like those below, it reports the refusal. */
+    public Optional<String> refusal(Access.Operation operation, String topic) {
+        return policy == null ? Optional.empty() : refusal(Access.toTopic(operation, topic));
+    }
+
+    public Optional<String> refusal(Access needed) {
+        return policy == null
+                ? Optional.empty()
+                : policy.get().objection(principal, needed).flatMap(this::refuse);
+    }
+
+    /** Refuses a caller that may do nothing at all. */
+    public Optional<String> refusalOfStranger() {
+        return policy == null || policy.get().allowsAnything(principal)
+                ? Optional.empty()
+                : refuse("no ACL allows principal " + principal + " anything");
+    }
+
+    /** Refuses a caller that is not that broker. */
+    public Optional<String> refusalToSpeakFor(int brokerId) {
+        return principal.isBroker(brokerId)
+                ? Optional.empty()
+                : refuse(principal + " may not speak for broker " + brokerId);
+    }
+
+    public Optional<String> refuse(String why) {
+        onRefusal.accept(why);
+        return Optional.of(Errors.brief(why));
+    }
+}

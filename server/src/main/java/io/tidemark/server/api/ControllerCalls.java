@@ -1,0 +1,239 @@
+package io.tidemark.server.api;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.tidemark.coordination.cluster.Answer;
+import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.coordination.cluster.TopicSpec;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.mapping.BrokersMapper;
+import io.tidemark.mapping.ElectionMapper;
+import io.tidemark.mapping.ReassignmentMapper;
+import io.tidemark.mapping.StraysMapper;
+import io.tidemark.model.BrokerAction;
+import io.tidemark.model.BrokerStrays;
+import io.tidemark.model.ConfigChange;
+import io.tidemark.model.ElectionType;
+import io.tidemark.model.ReassignmentAction;
+import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.TopicAdoption;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.wire.v1.AddPartitionsResponse;
+import io.tidemark.wire.v1.AdminServiceGrpc;
+import io.tidemark.wire.v1.AdoptTopicRequest;
+import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
+import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
+import io.tidemark.wire.v1.AlterBrokerRequest;
+import io.tidemark.wire.v1.AlterReassignmentRequest;
+import io.tidemark.wire.v1.AlterTopicResponse;
+import io.tidemark.wire.v1.CreateTopicRequest;
+import io.tidemark.wire.v1.CreateTopicResponse;
+import io.tidemark.wire.v1.DeleteTopicResponse;
+import io.tidemark.wire.v1.ElectLeadersRequest;
+import io.tidemark.wire.v1.ReassignmentsResponse;
+import io.tidemark.wire.v1.RemoveStraysRequest;
+import io.tidemark.wire.v1.RemoveStraysResponse;
+import io.tidemark.wire.v1.ResignControllerResponse;
+import io.tidemark.wire.v1.StartReassignmentRequest;
+import io.tidemark.wire.v1.TransferLeaderRequest;
+import io.tidemark.wire.v1.TransferLeaderResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongFunction;
+
+/**
+ * The admin calls that the controller decides. Both listeners, the way between brokers and the simulator work from this table: a
+ * new rpc of {@code admin.proto} needs a row here and nothing else in the broker.
+ */
+public final class ControllerCalls {
+    /** The controller's half of the call: what is assigned. The broker that has the replicas removes them ({@link StrayCalls}). */
+    public static final ControllerCall<RemoveStraysRequest, RemoveStraysResponse> REMOVE_STRAYS = ControllerCall.of(
+            AdminServiceGrpc.getRemoveStraysMethod(),
+            (request, context) -> {
+                TopicId id = TopicId.parse(request.getTopicId());
+                return token -> new ClusterEvent.AssignmentAsked(token, request.getBrokerId(), id);
+            },
+            Answer.AssignedPartitions.class,
+            assigned -> RemoveStraysResponse.newBuilder()
+                    .addAllAssignedPartitions(assigned.partitions())
+                    .build());
+
+    public static final List<ControllerCall<?, ?>> ALL = List.of(
+            ControllerCall.of(
+                    AdminServiceGrpc.getCreateTopicMethod(),
+                    ControllerCalls::createTopic,
+                    Answer.TopicCreated.class,
+                    created -> CreateTopicResponse.newBuilder()
+                            .setTopicId(created.topicId().toString())
+                            .build()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getAddPartitionsMethod(),
+                    (request, context) -> token -> new ClusterEvent.PartitionsRequested(
+                            token,
+                            request.getName(),
+                            request.getTotal(),
+                            AdminMapper.assignment(request.getAssignmentList()),
+                            effect(request.getValidateOnly())),
+                    Answer.PartitionsAdded.class,
+                    added -> AddPartitionsResponse.newBuilder()
+                            .addAllAssignment(AdminMapper.replicaLists(added.assignment()))
+                            .build()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getDeleteTopicMethod(),
+                    (request, context) -> {
+                        Optional<TopicId> id = Optional.of(request.getTopicId())
+                                .filter(text -> !text.isEmpty())
+                                .map(TopicId::parse);
+                        return token -> new ClusterEvent.TopicDeletionRequested(token, request.getName(), id);
+                    },
+                    Answer.Done.class,
+                    done -> DeleteTopicResponse.getDefaultInstance()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getAdoptTopicMethod(),
+                    (request, context) -> adoptTopic(request),
+                    Answer.TopicAdopted.class,
+                    adopted -> StraysMapper.toWire(adopted.topic())),
+            REMOVE_STRAYS,
+            ControllerCall.of(
+                    AdminServiceGrpc.getAlterTopicMethod(),
+                    (request, context) -> token -> new ClusterEvent.TopicConfigsRequested(
+                            token,
+                            request.getName(),
+                            new TreeMap<>(request.getSetMap()),
+                            new TreeSet<>(request.getUnsetList()),
+                            effect(request.getValidateOnly())),
+                    Answer.TopicConfigs.class,
+                    altered -> AlterTopicResponse.newBuilder()
+                            .putAllConfigs(altered.configs())
+                            .build()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getElectLeadersMethod(),
+                    (request, context) -> electLeaders(request),
+                    Answer.Elections.class,
+                    held -> ElectionMapper.toWire(held.results())),
+            ControllerCall.of(
+                    AdminServiceGrpc.getTransferLeaderMethod(),
+                    (request, context) -> transferLeader(request),
+                    Answer.LeaderTransferred.class,
+                    moved -> TransferLeaderResponse.newBuilder()
+                            .setLeaderEpoch(moved.leaderEpoch())
+                            .build()),
+            ofReassignments(AdminServiceGrpc.getStartReassignmentMethod(), ControllerCalls::startReassignment),
+            ofReassignments(
+                    AdminServiceGrpc.getAlterReassignmentMethod(), (request, context) -> alterReassignment(request)),
+            ofReassignments(
+                    AdminServiceGrpc.getListReassignmentsMethod(),
+                    (request, context) -> token -> new ClusterEvent.ReassignmentsAsked(token, request.getId())),
+            ControllerCall.of(
+                    AdminServiceGrpc.getDescribeBrokersMethod(),
+                    (request, context) -> ClusterEvent.BrokersAsked::new,
+                    Answer.Brokers.class,
+                    told -> BrokersMapper.brokersToWire(told.statuses())),
+            ControllerCall.of(
+                    AdminServiceGrpc.getAlterBrokerMethod(),
+                    (request, context) -> alterBroker(request),
+                    Answer.Brokers.class,
+                    told -> BrokersMapper.brokersToWire(told.statuses())),
+            ControllerCall.of(
+                    AdminServiceGrpc.getCheckStopMethod(),
+                    (request, context) -> token -> new ClusterEvent.StopAsked(token, request.getBrokerIdsList()),
+                    Answer.StopObstacles.class,
+                    told -> BrokersMapper.obstaclesToWire(told.obstacles())),
+            ControllerCall.of(
+                    AdminServiceGrpc.getResignControllerMethod(),
+                    (request, context) ->
+                            token -> new ClusterEvent.ResignationRequested(token, request.getControllerEpoch()),
+                    Answer.Done.class,
+                    done -> ResignControllerResponse.getDefaultInstance()),
+            ControllerCall.of(
+                    AdminServiceGrpc.getAlterBrokerConfigsMethod(),
+                    (request, context) -> alterBrokerConfigs(request),
+                    Answer.BrokerConfigs.class,
+                    altered -> AlterBrokerConfigsResponse.newBuilder()
+                            .putAllConfigs(altered.configs())
+                            .build()));
+
+    private ControllerCalls() {}
+
+    /** The row of a method; empty if the controller does not decide it. */
+    @SuppressWarnings("unchecked") // A row has the types of its method.
+    public static <Q, A extends Message> Optional<ControllerCall<Q, A>> find(MethodDescriptor<Q, A> method) {
+        return ALL.stream()
+                .filter(call -> call.method().equals(method))
+                .findFirst()
+                .map(call -> (ControllerCall<Q, A>) call);
+    }
+
+    private static LongFunction<ClusterEvent.Request> createTopic(
+            CreateTopicRequest request, ControllerCall.Context context) {
+        TopicSpec spec = new TopicSpec(
+                request.getName(),
+                request.getPartitions(),
+                request.getReplicationFactor(),
+                new TreeMap<>(request.getConfigsMap()),
+                AdminMapper.assignment(request.getAssignmentList()));
+        TopicId drawn = TopicId.random(context.randomness());
+        // Half of the id stays random: no caller, and no late attempt, can give a topic the id of another.
+        TopicId id = request.getRequestId() == 0 ? drawn : new TopicId(drawn.high(), request.getRequestId());
+        long start = context.randomness().nextLong();
+        return token ->
+                new ClusterEvent.TopicCreationRequested(token, spec, id, start, effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> adoptTopic(AdoptTopicRequest request) {
+        TopicAdoption adoption = StraysMapper.fromWire(request);
+        List<BrokerStrays> lists =
+                request.getListsList().stream().map(StraysMapper::fromWire).toList();
+        return token -> new ClusterEvent.AdoptionRequested(token, adoption, lists, effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> transferLeader(TransferLeaderRequest request) {
+        TopicPartition partition = AdminMapper.fromWire(request.getPartition());
+        return token -> new ClusterEvent.LeaderTransferRequested(
+                token, partition, request.getToBroker(), effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> electLeaders(ElectLeadersRequest request) {
+        ElectionType type = ElectionMapper.type(request);
+        SortedSet<TopicPartition> partitions = ElectionMapper.partitions(request);
+        return token -> new ClusterEvent.ElectionRequested(token, type, partitions, effect(request.getValidateOnly()));
+    }
+
+    private static <Q> ControllerCall<Q, ReassignmentsResponse> ofReassignments(
+            MethodDescriptor<Q, ReassignmentsResponse> method, ControllerCall.EventMapper<Q> event) {
+        return ControllerCall.of(
+                method, event, Answer.Reassignments.class, told -> ReassignmentMapper.toWire(told.statuses()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> startReassignment(
+            StartReassignmentRequest request, ControllerCall.Context context) {
+        ReassignmentSpec spec = ReassignmentMapper.fromWire(request);
+        return token ->
+                new ClusterEvent.ReassignmentRequested(token, spec, context.nowMs(), effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> alterReassignment(AlterReassignmentRequest request) {
+        ReassignmentAction action = ReassignmentMapper.fromWire(request);
+        return token ->
+                new ClusterEvent.ReassignmentAltered(token, request.getId(), action, effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> alterBroker(AlterBrokerRequest request) {
+        BrokerAction action = BrokersMapper.action(request);
+        return token ->
+                new ClusterEvent.BrokerAltered(token, request.getBrokerId(), action, effect(request.getValidateOnly()));
+    }
+
+    private static LongFunction<ClusterEvent.Request> alterBrokerConfigs(AlterBrokerConfigsRequest request) {
+        ConfigChange change = BrokersMapper.change(request);
+        return token -> new ClusterEvent.BrokerConfigsRequested(token, change, effect(request.getValidateOnly()));
+    }
+
+    private static ClusterEvent.Effect effect(boolean validateOnly) {
+        return validateOnly ? ClusterEvent.Effect.SAID : ClusterEvent.Effect.APPLIED;
+    }
+}

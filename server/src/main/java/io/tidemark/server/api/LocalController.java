@@ -1,0 +1,89 @@
+package io.tidemark.server.api;
+
+import com.google.protobuf.Message;
+import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.coordination.cluster.IsrProposal;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.Randomness;
+import io.tidemark.server.grpc.control.ControllerMapper;
+import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
+import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
+import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
+import io.tidemark.wire.internal.v1.ControlledShutdownResponse;
+import io.tidemark.wire.internal.v1.ProposeIsrRequest;
+import io.tidemark.wire.internal.v1.ProposeIsrResponse;
+import io.tidemark.wire.internal.v1.ReportDamageRequest;
+import io.tidemark.wire.internal.v1.ReportDamageResponse;
+import java.util.function.Consumer;
+
+/**
+ * This broker's own controller in the words of the wire: what peers and this broker's own services ask of it alike. Never
+ * blocks, never throws; each answer is given exactly once, on any thread.
+ */
+public final class LocalController {
+    private final ControllerPort controller;
+    private final Clock clock;
+    private final Randomness randomness;
+
+    /** @param randomness for topic ids, and where assignments start */
+    public LocalController(ControllerPort controller, Clock clock, Randomness randomness) {
+        this.clock = clock;
+        this.controller = controller;
+        this.randomness = randomness;
+    }
+
+    /** Has an operator's call decided. */
+    public <Q, A extends Message> void decide(ControllerCall<Q, A> call, Q request, Consumer<A> answer) {
+        call.ask(controller, request, new ControllerCall.Context(clock.wallMs(), randomness), answer);
+    }
+
+    public void proposeIsr(ProposeIsrRequest request, Consumer<ProposeIsrResponse> answer) {
+        IsrProposal proposal;
+        try {
+            proposal = ControllerMapper.fromWire(request);
+        } catch (IllegalArgumentException e) {
+            answer.accept(ControllerMapper.isrRefused(ErrorCode.INVALID_REQUEST));
+            return;
+        }
+        controller.request(
+                token -> new ClusterEvent.IsrProposed(token, request.getBrokerId(), request.getBrokerEpoch(), proposal),
+                result -> answer.accept(ControllerMapper.isrDecided(result)));
+    }
+
+    public void reportDamage(ReportDamageRequest request, Consumer<ReportDamageResponse> answer) {
+        TopicId topicId;
+        TopicPartition partition;
+        try {
+            topicId = TopicId.parse(request.getTopicId());
+            partition = new TopicPartition(request.getTopic(), request.getPartition());
+        } catch (IllegalArgumentException e) {
+            answer.accept(ControllerMapper.damageRefused(ErrorCode.INVALID_REQUEST));
+            return;
+        }
+        controller.request(
+                token -> new ClusterEvent.DamageReported(
+                        token,
+                        request.getBrokerId(),
+                        request.getBrokerEpoch(),
+                        topicId,
+                        partition,
+                        request.getLeaderEpoch()),
+                result -> answer.accept(ControllerMapper.damageTaken(result)));
+    }
+
+    public void controlledShutdown(ControlledShutdownRequest request, Consumer<ControlledShutdownResponse> answer) {
+        controller.request(
+                token -> new ClusterEvent.ControlledShutdownRequested(
+                        token, request.getBrokerId(), request.getBrokerEpoch()),
+                result -> answer.accept(ControllerMapper.shutdownProgress(result)));
+    }
+
+    public void allocateProducerIds(AllocateProducerIdsRequest request, Consumer<AllocateProducerIdsResponse> answer) {
+        controller.request(
+                token -> new ClusterEvent.ProducerIdsRequested(token, request.getBrokerId(), request.getBrokerEpoch()),
+                result -> answer.accept(ControllerMapper.idsAllocated(result)));
+    }
+}

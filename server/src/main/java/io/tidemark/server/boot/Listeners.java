@@ -1,0 +1,266 @@
+package io.tidemark.server.boot;
+
+import io.micrometer.core.instrument.Gauge;
+import io.tidemark.coordination.broker.AclStore;
+import io.tidemark.coordination.broker.ProducerIds;
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.model.Endpoint;
+import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.runtime.EventLoops;
+import io.tidemark.server.api.AdminRoute;
+import io.tidemark.server.api.FileComparisons;
+import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.api.LeaderRoute;
+import io.tidemark.server.api.LocalController;
+import io.tidemark.server.api.LocalLeader;
+import io.tidemark.server.api.OffsetsPort;
+import io.tidemark.server.api.RequestMeters;
+import io.tidemark.server.api.StrayCalls;
+import io.tidemark.server.api.TimeSearches;
+import io.tidemark.server.grpc.ClientLimits;
+import io.tidemark.server.grpc.GrpcListeners;
+import io.tidemark.server.grpc.Health;
+import io.tidemark.server.grpc.ListenerSettings;
+import io.tidemark.server.grpc.MessageLimits;
+import io.tidemark.server.grpc.OpenStreams;
+import io.tidemark.server.grpc.StreamContext;
+import io.tidemark.server.grpc.control.AclService;
+import io.tidemark.server.grpc.control.AdminService;
+import io.tidemark.server.grpc.control.BrokerCommandService;
+import io.tidemark.server.grpc.control.ControllerService;
+import io.tidemark.server.grpc.control.LeaderService;
+import io.tidemark.server.grpc.data.FetchService;
+import io.tidemark.server.grpc.data.MetadataService;
+import io.tidemark.server.grpc.data.ProduceService;
+import io.tidemark.server.grpc.data.ReplicaFetchService;
+import io.tidemark.server.grpc.plain.PlainService;
+import io.tidemark.server.grpc.plain.StoppablePublishes;
+import io.tidemark.server.http.HttpEndpoint;
+import io.tidemark.server.http.JvmMeters;
+import io.tidemark.server.http.PageSource;
+import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.metadata.TopicSettings;
+import io.tidemark.server.metrics.LoadMeters;
+import io.tidemark.server.metrics.TopicMeters;
+import io.tidemark.server.plain.PlainAccess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** The three listeners: clients, peers and control, HTTP. */
+final class Listeners {
+    private static final Duration GRACE = Duration.ofSeconds(2);
+    /** Records of plain publishes between their receipt and their answer. */
+    private static final long PLAIN_BUDGET_BYTES = 32L << 20;
+
+    private final PlainAccess plainAccess;
+    private final StoppablePublishes publishes;
+    private final PlainService plain;
+    private final ClientLimits limits;
+    private final Health health;
+    private final GrpcListeners listeners;
+    private final HttpEndpoint http;
+    private final JvmMeters jvmMeters;
+    private final TimeSearches timeSearches;
+    private final FileComparisons fileComparisons;
+    private final EventLoops.Loop describer;
+
+    /** What the services answer from. */
+    record Inside(
+            String clusterId,
+            Security security,
+            AclStore acls,
+            ReplicationAssembly replicas,
+            MetadataCache metadata,
+            ProducerIds producerIds,
+            AdminRoute route,
+            LeaderRoute leaders,
+            LocalLeader leader,
+            LocalController controller,
+            BrokerCommandService commands,
+            StrayCalls strays,
+            StreamContext peers,
+            Health health,
+            TopicMeters topics,
+            SortedMap<String, PageSource> pages) {}
+
+    Listeners(BrokerConfig config, Optional<Path> configFile, BrokerRuntime foundation, Inside inside)
+            throws IOException {
+        StreamContext clients = new StreamContext(
+                new OpenStreams(),
+                new InFlightBytes(config.requests().clientBudgetBytes()),
+                meters(foundation),
+                foundation.storageFailures()::isTripped);
+        limits = new ClientLimits(
+                ClientLimits.Sizes.ofThisProcess(), clients.streams(), foundation.registry(), foundation.clock());
+        timeSearches = timeSearches(foundation, inside);
+        fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
+        describer = foundation.loops().open("describe-replicas");
+        health = inside.health();
+        plainAccess = new PlainAccess(
+                plainLimits(config, foundation, inside.metadata()),
+                new PlainAccess.Cluster(
+                        inside.clusterId(), config.brokerId(), inside.metadata(), config.peerOverrides()),
+                inside.security().credentials(),
+                foundation.registry());
+        publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
+        plain = plainService(foundation, clients);
+        GrpcListeners.Services forClients = forClients(config, foundation, inside, clients);
+        listeners = GrpcListeners.start(
+                ListenerSettings.of(
+                        config.clientListener().bind(), config.peerListener().bind(), messageLimits(config)),
+                forClients,
+                forPeers(inside).withDataPathOf(forClients),
+                inside.health(),
+                foundation.registry());
+        listeners.collectIn(foundation.passes());
+        plainAccess.listening(
+                new Endpoint(config.clientListener().bind().host(), listeners.clientPort()),
+                config.clientListener().advertisedWith(listeners.clientPort()));
+        jvmMeters = new JvmMeters(foundation.registry());
+        LoadMeters.sampleBackpressure(
+                foundation.registry(), foundation.scheduler(), "clients", clients.budget()::hasRoom);
+        LoadMeters.sampleBackpressure(
+                foundation.registry(),
+                foundation.scheduler(),
+                "peers",
+                inside.peers().budget()::hasRoom);
+        http = HttpEndpoint.start(config.httpListener().bind(), inside.pages());
+    }
+
+    private static TimeSearches timeSearches(BrokerRuntime foundation, Inside inside) {
+        TimeSearches started = TimeSearches.start(inside.replicas().local(), foundation.clock());
+        Gauge.builder("tidemark.executor.queue.size", started, TimeSearches::underWay)
+                .description("tasks that wait for a thread")
+                .tag("pool", "tidemark-time-search")
+                .register(foundation.registry());
+        return started;
+    }
+
+    private GrpcListeners.Services forClients(
+            BrokerConfig config, BrokerRuntime foundation, Inside inside, StreamContext clients) {
+        ReplicationAssembly replicas = inside.replicas();
+        return new GrpcListeners.Services(
+                List.of(
+                        new ProduceService(
+                                inside.topics().produces(replicas.produces()::produce),
+                                inside.producerIds()::allocate,
+                                clients),
+                        new FetchService(
+                                inside.topics().fetches(limits.fetches(replicas.fetches()::fetch)),
+                                OffsetsPort.of(replicas.local()),
+                                timeSearches,
+                                config.requests().fetchMaxBytes(),
+                                clients),
+                        new MetadataService(
+                                inside.metadata(),
+                                inside.clusterId(),
+                                config.brokerId(),
+                                config.texts(),
+                                fileComparisons,
+                                clients),
+                        new AdminService(
+                                inside.route(),
+                                inside.leaders(),
+                                () -> replicas.inventory().take(foundation.files()),
+                                describer,
+                                inside.strays(),
+                                foundation.scheduler(),
+                                clients),
+                        new AclService(inside.acls(), inside.security()::policy, clients),
+                        plain),
+                clients,
+                inside.security().clientGuard(),
+                Optional.of(limits));
+    }
+
+    private static GrpcListeners.Services forPeers(Inside inside) {
+        StreamContext peers = inside.peers();
+        ControllerService controller = new ControllerService(inside.controller(), peers);
+        return new GrpcListeners.Services(
+                List.of(
+                        new ReplicaFetchService(
+                                inside.topics().replicaFetches(inside.replicas().fetches()::fetchAsReplica), peers),
+                        inside.commands(),
+                        controller,
+                        controller.adminCalls(),
+                        new LeaderService(inside.leader(), peers)),
+                peers,
+                inside.security().peerGuard());
+    }
+
+    private static PlainAccess.Limits plainLimits(
+            BrokerConfig config, BrokerRuntime foundation, MetadataCache metadata) {
+        TopicSettings topics = new TopicSettings(config.brokerId(), config.log(), metadata);
+        return new PlainAccess.Limits(
+                messageLimits(config).clientMaxBytes(),
+                config.log().messages().maxBytes(),
+                topic -> topics.messages(topic)
+                        .latestTimestampMs(foundation.clock().wallMs()),
+                topic -> topics.messages(topic)
+                        .earliestTimestampMs(foundation.clock().wallMs()));
+    }
+
+    /** With the clients' streams, and a budget of its own: see there why. */
+    private PlainService plainService(BrokerRuntime foundation, StreamContext clients) {
+        PlainService service = new PlainService(
+                publishes,
+                limits.subscriptions(plainAccess.subscriptions()),
+                new StreamContext(clients.streams(), new InFlightBytes(PLAIN_BUDGET_BYTES), clients.meters()),
+                foundation.scheduler());
+        service.meter(foundation.registry());
+        return service;
+    }
+
+    /** For both ends of every connection of this broker: what listens, and what calls peers. */
+    static MessageLimits messageLimits(BrokerConfig config) {
+        return MessageLimits.fitting(
+                config.log().messages().maxBytes(), config.requests().fetchMaxBytes());
+    }
+
+    /** What the services for peers share; one for them all, so that a stop ends every stream. */
+    static StreamContext peerContext(BrokerConfig config, BrokerRuntime foundation) {
+        return new StreamContext(
+                new OpenStreams(), new InFlightBytes(config.requests().peerBudgetBytes()), meters(foundation));
+    }
+
+    private static RequestMeters meters(BrokerRuntime foundation) {
+        return new RequestMeters(foundation.registry(), foundation.clock());
+    }
+
+    int clientPort() {
+        return listeners.clientPort();
+    }
+
+    int peerPort() {
+        return listeners.peerPort();
+    }
+
+    int httpPort() {
+        return http.port();
+    }
+
+    /**
+     * Publishes first, while the listener still takes what they send: then the rest. Subscribers are told that the broker stops.
+     */
+    void closeClients() {
+        health.stopping();
+        plain.stopPublishing(GRACE);
+        publishes.stop();
+        listeners.stopClients(GRACE);
+        plainAccess.close();
+    }
+
+    void close() {
+        closeClients();
+        listeners.stopPeers(GRACE);
+        timeSearches.close();
+        fileComparisons.close();
+        describer.close();
+        http.close();
+        jvmMeters.close();
+    }
+}

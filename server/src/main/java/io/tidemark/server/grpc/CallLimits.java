@@ -1,0 +1,180 @@
+package io.tidemark.server.grpc;
+
+import io.grpc.ForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.tidemark.runtime.Clock;
+import io.tidemark.server.api.Limit;
+import io.tidemark.wire.v1.FetchServiceGrpc;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the number of open calls, and the large responses that the transport holds for clients that read slowly or not at all.
+ * Responses pass here as the streams that {@link UnreadableMessages} makes of them.
+ *
+ * <p>While the memory for responses is full, a large response ends its call instead, and connections that have left one unread for
+ * {@link #STALL} are closed. Fetches are exempt from the first: {@code LimitedFetches} refuses them without ending their stream.
+ */
+final class CallLimits implements ServerInterceptor {
+    static final Duration STALL = Duration.ofSeconds(10);
+
+    /** gRPC calls a stream ready while it holds less than this. Smaller responses are bounded by the number of calls. */
+    private static final int LARGE_BYTES = 32 << 10;
+
+    private static final String FETCH = FetchServiceGrpc.getFetchMethod().getFullMethodName();
+
+    private final Limit calls;
+    private final Limit responseBytes;
+    private final Clock clock;
+    private final Set<Call<?, ?>> sending = ConcurrentHashMap.newKeySet();
+
+    CallLimits(Limit calls, Limit responseBytes, Clock clock) {
+        this.calls = calls;
+        this.responseBytes = responseBytes;
+        this.clock = clock;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (!calls.tryAdd(1)) {
+            refuse(call, calls.refusal());
+            return new ServerCall.Listener<>() {};
+        }
+        Call<Q, A> limited = new Call<>(call);
+        try {
+            return new Events<>(limited, next.startCall(limited, headers));
+        } catch (RuntimeException e) {
+            limited.ended();
+            throw e;
+        }
+    }
+
+    /** Frees the memory of clients that do not read, for those that do. */
+    void closeStalled() {
+        long nowNs = clock.monotonicNs();
+        for (Call<?, ?> call : sending) {
+            if (nowNs - call.unsentSinceNs >= STALL.toNanos()) {
+                ConnectionLimits.disconnect(call.getAttributes());
+            }
+        }
+    }
+
+    private static void refuse(ServerCall<?, ?> call, StatusRuntimeException why) {
+        call.close(why.getStatus(), why.getTrailers());
+    }
+
+    private static int sizeOf(Object response) {
+        try {
+            return ((InputStream) response).available();
+        } catch (IOException e) {
+            throw new UncheckedIOException("a response in memory knows its size", e);
+        }
+    }
+
+    /** Sent to by one thread at a time; its events come on the transport's. */
+    private final class Call<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
+        private final AtomicLong unsentBytes = new AtomicLong();
+        private volatile long unsentSinceNs;
+        private volatile boolean refused;
+        private volatile boolean ended;
+
+        Call(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public void sendMessage(A response) {
+            if (refused) {
+                return;
+            }
+            int sizeBytes = sizeOf(response);
+            if (sizeBytes < LARGE_BYTES) {
+                super.sendMessage(response);
+            } else if (responseBytes.isFull()
+                    && !getMethodDescriptor().getFullMethodName().equals(FETCH)) {
+                refused = true;
+                refuse(delegate(), responseBytes.refusal());
+                closeStalled();
+            } else {
+                sendLarge(response, sizeBytes);
+            }
+        }
+
+        private void sendLarge(A response, int sizeBytes) {
+            super.sendMessage(response);
+            unsentSinceNs = clock.monotonicNs();
+            sending.add(this);
+            responseBytes.add(sizeBytes);
+            unsentBytes.addAndGet(sizeBytes);
+            // The event that would release it may have come already.
+            releaseIfSent();
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (!refused) {
+                super.close(status, trailers);
+            }
+        }
+
+        void releaseIfSent() {
+            // A lone response is not flushed before its call is closed, so readiness says nothing about it.
+            boolean streaming = !getMethodDescriptor().getType().serverSendsOneMessage();
+            if (unsentBytes.get() > 0 && (ended || (streaming && isReady()))) {
+                sending.remove(this);
+                responseBytes.add(-unsentBytes.getAndSet(0));
+            }
+        }
+
+        void ended() {
+            ended = true;
+            calls.add(-1);
+            releaseIfSent();
+        }
+    }
+
+    /** Exactly one of onComplete and onCancel comes, when the transport holds nothing of the call any more. */
+    private static final class Events<Q> extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
+        private final Call<Q, ?> call;
+
+        Events(Call<Q, ?> call, ServerCall.Listener<Q> service) {
+            super(service);
+            this.call = call;
+        }
+
+        @Override
+        public void onReady() {
+            call.releaseIfSent();
+            super.onReady();
+        }
+
+        @Override
+        public void onComplete() {
+            call.ended();
+            if (call.refused) {
+                // The service did not end the call, and releases what it holds as for any client that has gone.
+                super.onCancel();
+            } else {
+                super.onComplete();
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            call.ended();
+            super.onCancel();
+        }
+    }
+}

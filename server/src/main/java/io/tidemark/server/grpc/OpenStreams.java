@@ -1,0 +1,39 @@
+package io.tidemark.server.grpc;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The long-lived streams of one listener, so that a stop can end them: a server waits for its calls. Thread-safe. */
+public final class OpenStreams {
+    private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
+    private final AtomicLong unsentBytes = new AtomicLong();
+    private volatile boolean finishing;
+
+    /** How many there are. */
+    public int count() {
+        return streams.size();
+    }
+
+    /** Bytes of responses that wait in the streams' queues, to which {@link CallLimits} adds those in the transport. */
+    AtomicLong unsentBytes() {
+        return unsentBytes;
+    }
+
+    /** Ends each stream, and each that comes, once it has answered what it took; nothing new is read. Idempotent. */
+    public void finishAll() {
+        finishing = true;
+        streams.forEach(stream -> stream.finish(Errors.shuttingDown()));
+    }
+
+    public void add(OpenStream stream) {
+        streams.add(stream);
+        if (finishing) {
+            stream.finish(Errors.shuttingDown());
+        }
+    }
+
+    public void remove(OpenStream stream) {
+        streams.remove(stream);
+    }
+}

@@ -1,0 +1,80 @@
+package io.tidemark.server.grpc.control;
+
+import com.google.protobuf.Message;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.server.api.ControllerCall;
+import io.tidemark.server.api.ControllerCalls;
+import io.tidemark.server.api.LocalController;
+import io.tidemark.server.api.RequestMeters;
+import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.grpc.StreamContext;
+import io.tidemark.server.grpc.UnaryAnswer;
+import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
+import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
+import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
+import io.tidemark.wire.internal.v1.ControlledShutdownResponse;
+import io.tidemark.wire.internal.v1.ControllerServiceGrpc;
+import io.tidemark.wire.internal.v1.ProposeIsrRequest;
+import io.tidemark.wire.internal.v1.ProposeIsrResponse;
+import io.tidemark.wire.internal.v1.ReportDamageRequest;
+import io.tidemark.wire.internal.v1.ReportDamageResponse;
+import io.tidemark.wire.v1.AdminServiceGrpc;
+
+/** What brokers ask of the controller, if this one is it; else the answer is NOT_CONTROLLER. On the peers' listener only. */
+public final class ControllerService extends ControllerServiceGrpc.ControllerServiceImplBase {
+    private final LocalController controller;
+    private final RequestMeters meters;
+
+    public ControllerService(LocalController controller, StreamContext context) {
+        this.controller = controller;
+        this.meters = context.meters();
+    }
+
+    @Override
+    public void proposeIsr(ProposeIsrRequest request, StreamObserver<ProposeIsrResponse> observer) {
+        UnaryAnswer<ProposeIsrResponse> answer = answer(observer, "ProposeIsr");
+        controller.proposeIsr(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+    }
+
+    @Override
+    public void controlledShutdown(
+            ControlledShutdownRequest request, StreamObserver<ControlledShutdownResponse> observer) {
+        UnaryAnswer<ControlledShutdownResponse> answer = answer(observer, "ControlledShutdown");
+        controller.controlledShutdown(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+    }
+
+    @Override
+    public void reportDamage(ReportDamageRequest request, StreamObserver<ReportDamageResponse> observer) {
+        UnaryAnswer<ReportDamageResponse> answer = answer(observer, "ReportDamage");
+        controller.reportDamage(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+    }
+
+    @Override
+    public void allocateProducerIds(
+            AllocateProducerIdsRequest request, StreamObserver<AllocateProducerIdsResponse> observer) {
+        UnaryAnswer<AllocateProducerIdsResponse> answer = answer(observer, "AllocateProducerIds");
+        controller.allocateProducerIds(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+    }
+
+    /** The operators' calls that other brokers pass on; they go no further from here. */
+    public BindableService adminCalls() {
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(AdminServiceGrpc.SERVICE_NAME);
+        ControllerCalls.ALL.forEach(call -> bind(service, call));
+        return service::build;
+    }
+
+    private <Q, A extends Message> void bind(ServerServiceDefinition.Builder service, ControllerCall<Q, A> call) {
+        service.addMethod(call.method(), ServerCalls.asyncUnaryCall((request, observer) -> {
+            UnaryAnswer<A> answer = answer(observer, "Controller" + call.name());
+            controller.decide(call, request, reply -> answer.answer(reply, AdminMapper.error(reply)));
+        }));
+    }
+
+    private <A> UnaryAnswer<A> answer(StreamObserver<A> observer, String rpc) {
+        return new UnaryAnswer<>(observer, meters.of(rpc));
+    }
+}
