@@ -11,6 +11,7 @@
     <module>replication</module>
     <module>coordination</module>
     <module>client</module>
+    <module>kafka-wire</module>
     <module>server</module>
     <module>cli</module>
     <module>deploy</module>
@@ -24,6 +25,7 @@
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <tidemark.kafka.version>3.9.1</tidemark.kafka.version>
+    <tidemark.kafka.newest>4.4.0</tidemark.kafka.newest>
     <jmh.version>1.37</jmh.version>
     <!-- What a module adds to the options of ErrorProne. -->
     <tidemark.errorprone.more/>
@@ -248,6 +250,11 @@
       <dependency>
         <groupId>io.tidemark</groupId>
         <artifactId>coordination</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>kafka-wire</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,0 +1,37 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.model.ErrorCode;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.api.Caller;
+
+/**
+ * One Kafka request that waits for its response. Thread-safe. The handler ends it once, with {@link #respond},
+ * {@link #respondNothing} or {@link #close}; after the connection has closed, these do nothing.
+ *
+ * @param <R> the response
+ */
+public interface Exchange<R> {
+    /** The request's API version. */
+    int version();
+
+    /** Who is authenticated on the connection. */
+    Caller caller();
+
+    /** @param outcome the first error of the request's parts, or NONE; a label of the request metrics */
+    void respond(R response, ErrorCode outcome);
+
+    /** Ends a Produce with acks=0, which has no response. */
+    void respondNothing();
+
+    /** Closes the connection and logs the reason. */
+    void close(String reason);
+
+    /** Whether the connection is still open. */
+    boolean isWanted();
+
+    /** Whether the broker is stopping, so that the handler should not start to wait or retry. */
+    boolean isStopping();
+
+    /** Cancels {@code wait} if the connection closes before the response; replaces the one given before. */
+    void cancelOnClose(Cancellable wait);
+}
