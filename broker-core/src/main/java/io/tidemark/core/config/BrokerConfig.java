@@ -68,7 +68,7 @@ public final class BrokerConfig {
 
     private void checkSecurity(List<String> errors) {
         try {
-            SecurityKeys.read(config);
+            KafkaKeys.read(config, security());
         } catch (IllegalArgumentException e) {
             errors.add(String.valueOf(e.getMessage()));
         }
@@ -126,6 +126,11 @@ public final class BrokerConfig {
     /** TLS and ACLs. */
     public SecurityConfig security() {
         return SecurityKeys.read(config);
+    }
+
+    /** The listener for Kafka's clients. */
+    public KafkaConfig kafka() {
+        return KafkaKeys.read(config, security());
     }
 
     public ZooKeeperConfig zooKeeper() {

@@ -70,10 +70,14 @@ final class SecurityKeys {
                 config.value(SUPER_USERS));
     }
 
-    /** Java's TLS refuses a name with an underscore, and gRPC takes the name to verify from a URI. */
     private static void requireCertifiable(
             Config config, ConfigKey<Endpoint> bind, ConfigKey<Optional<Endpoint>> advertised) {
-        String host = config.value(advertised).orElse(config.value(bind)).host();
+        requireCertifiable(new Listener(config.value(bind), config.value(advertised)), advertised);
+    }
+
+    /** Java's TLS refuses a name with an underscore, and gRPC takes the name to verify from a URI. */
+    static void requireCertifiable(Listener listener, ConfigKey<?> advertised) {
+        String host = listener.advertised().orElse(listener.bind()).host();
         try {
             var unused = new URI(null, host, null, null);
         } catch (URISyntaxException e) {
@@ -92,12 +96,16 @@ final class SecurityKeys {
             return SecurityConfig.Protocol.MTLS;
         }
         for (ConfigKey<Endpoint> listener : List.of(BrokerKeys.LISTENERS, BrokerKeys.PEER_LISTENERS)) {
-            require(
-                    LOOPBACK.matcher(config.value(listener).host()).matches(),
-                    listener,
-                    "tls.cert.file beyond loopback, or security.protocol=plaintext to let in whoever reaches it");
+            requireLoopback(config.value(listener), listener);
         }
         return SecurityConfig.Protocol.PLAINTEXT;
+    }
+
+    static void requireLoopback(Endpoint bind, ConfigKey<?> key) {
+        require(
+                LOOPBACK.matcher(bind.host()).matches(),
+                key,
+                "tls.cert.file to listen beyond loopback, or security.protocol=plaintext to accept anyone who can connect");
     }
 
     private static Optional<TlsFiles> files(Config config, ConfigKey<Optional<Path>> certificate, Optional<Path> key) {
@@ -108,7 +116,7 @@ final class SecurityKeys {
         return config.value(CA_FILE).map(ca -> new TlsFiles(ca, config.value(certificate), key));
     }
 
-    private static void require(boolean holds, ConfigKey<?> key, String what) {
+    static void require(boolean holds, ConfigKey<?> key, String what) {
         if (!holds) {
             throw new IllegalArgumentException("\"" + key + "\" needs " + what);
         }
