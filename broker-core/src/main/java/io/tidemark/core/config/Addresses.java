@@ -3,6 +3,7 @@ package io.tidemark.core.config;
 import io.tidemark.model.Endpoint;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -17,13 +18,8 @@ final class Addresses {
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
     private static final Pattern NUMERIC = Pattern.compile("[\\d.]+");
 
-    /** The keys of one listener. */
-    private record Keys(ConfigKey<Endpoint> bind, ConfigKey<Optional<Endpoint>> advertised) {}
-
-    private static final List<Keys> LISTENERS = List.of(
-            new Keys(BrokerKeys.LISTENERS, BrokerKeys.ADVERTISED_LISTENERS),
-            new Keys(BrokerKeys.PEER_LISTENERS, BrokerKeys.PEER_ADVERTISED_LISTENERS),
-            new Keys(BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_ADVERTISED_LISTENERS));
+    /** The keys of one listener, and their values. */
+    private record Keys(ConfigKey<?> bind, ConfigKey<?> advertised, Listener values) {}
 
     private final Config config;
     private final List<String> errors;
@@ -36,10 +32,16 @@ final class Addresses {
     /** Adds a line to {@code errors} for each fault. */
     static void check(Config config, List<String> errors) {
         Addresses addresses = new Addresses(config, errors);
-        for (int i = 0; i < LISTENERS.size(); i++) {
-            Keys listener = LISTENERS.get(i);
+        List<Keys> listeners = new ArrayList<>(List.of(
+                addresses.keys(BrokerKeys.LISTENERS, BrokerKeys.ADVERTISED_LISTENERS),
+                addresses.keys(BrokerKeys.PEER_LISTENERS, BrokerKeys.PEER_ADVERTISED_LISTENERS),
+                addresses.keys(BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_ADVERTISED_LISTENERS)));
+        KafkaKeys.listener(config)
+                .ifPresent(kafka -> listeners.add(new Keys(KafkaKeys.LISTENERS, KafkaKeys.ADVERTISED_LISTENERS, kafka)));
+        for (int i = 0; i < listeners.size(); i++) {
+            Keys listener = listeners.get(i);
             addresses.checkListener(listener);
-            LISTENERS.subList(0, i).forEach(earlier -> addresses.checkApart(listener, earlier));
+            listeners.subList(0, i).forEach(earlier -> addresses.checkApart(listener, earlier));
         }
         config.value(BrokerKeys.PEER_ENDPOINTS_OVERRIDE)
                 .values()
@@ -49,9 +51,13 @@ final class Addresses {
                 .forEach(server -> addresses.checkDialed(BrokerKeys.ZOOKEEPER_CONNECT, Endpoint.parse(server.trim())));
     }
 
+    private Keys keys(ConfigKey<Endpoint> bind, ConfigKey<Optional<Endpoint>> advertised) {
+        return new Keys(bind, advertised, new Listener(config.value(bind), config.value(advertised)));
+    }
+
     private void checkListener(Keys keys) {
-        Endpoint bind = config.value(keys.bind());
-        Optional<Endpoint> advertised = config.value(keys.advertised());
+        Endpoint bind = keys.values().bind();
+        Optional<Endpoint> advertised = keys.values().advertised();
         checkHost(keys.bind(), bind.host());
         if (advertised.isPresent()) {
             checkHost(keys.advertised(), advertised.get().host());
@@ -65,9 +71,9 @@ final class Addresses {
     }
 
     private void checkApart(Keys one, Keys other) {
-        Endpoint bind = config.value(one.bind());
-        Endpoint otherBind = config.value(other.bind());
-        Endpoint advertised = config.value(one.advertised()).orElse(bind);
+        Endpoint bind = one.values().bind();
+        Endpoint otherBind = other.values().bind();
+        Endpoint advertised = one.values().advertised().orElse(bind);
         boolean samePort = bind.port() != 0 && bind.port() == otherBind.port();
         if (samePort && bind.equals(otherBind)) {
             errors.add("\"" + one.bind() + "\" and \"" + other.bind() + "\" are both " + bind);
@@ -75,7 +81,7 @@ final class Addresses {
             errors.add("\"" + one.bind() + "\" and \"" + other.bind() + "\" both need port " + bind.port()
                     + ", and one listens at all addresses");
         } else if (advertised.port() != 0
-                && advertised.equals(config.value(other.advertised()).orElse(otherBind))) {
+                && advertised.equals(other.values().advertised().orElse(otherBind))) {
             errors.add("\"" + one.advertised() + "\" and \"" + other.advertised() + "\" are both " + advertised);
         }
     }
