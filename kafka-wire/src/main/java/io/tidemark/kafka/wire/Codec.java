@@ -1,0 +1,65 @@
+package io.tidemark.kafka.wire;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * An API made of two functions for the fields of its messages. Headers, framing and the last tagged fields are handled here.
+ *
+ * @param firstFlexibleVersion from this version on, lengths are varints and structures end with tagged fields (KIP-482)
+ */
+public record Codec<Q, R>(
+        int key, String name, int minVersion, int maxVersion, int firstFlexibleVersion,
+        Function<WireReader, Q> reader, BiConsumer<R, WireWriter> writer) implements Api<Q, R> {
+    /** The {@code firstFlexibleVersion} of an API that has none. */
+    public static final int NEVER_FLEXIBLE = Integer.MAX_VALUE;
+
+    private static final int PRODUCE = 0;
+    private static final int API_VERSIONS = 18;
+
+    /** librdkafka stops compressing unless Produce is advertised from version 0 (KAFKA-18659). */
+    @Override
+    public int minAdvertisedVersion() {
+        return key == PRODUCE ? 0 : minVersion;
+    }
+
+    /** Ignores bytes after the request, as Kafka does. */
+    @Override
+    public Q readRequest(ByteBuffer frame, int version) {
+        if (version < minVersion || version > maxVersion) {
+            throw new MalformedRequestException(unsupported(version));
+        }
+        WireReader in = new WireReader(frame, version, version >= firstFlexibleVersion);
+        in.skipTags(); // The header's.
+        Q request = reader.apply(in);
+        in.skipTags();
+        return request;
+    }
+
+    @Override
+    public List<ByteBuffer> writeResponse(int correlationId, int version, R response) {
+        if (version < minVersion || version > maxVersion) {
+            throw new IllegalArgumentException(unsupported(version));
+        }
+        WireWriter out = new WireWriter(version, version >= firstFlexibleVersion);
+        out.int32(0).int32(correlationId);
+        // A client reads the header of ApiVersions before it knows which versions the broker has.
+        if (key != API_VERSIONS) {
+            out.endStruct();
+        }
+        List<ByteBuffer> pieces = out.struct(response, writer).finish();
+        pieces.get(0).putInt(0, out.size() - Integer.BYTES);
+        return pieces;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+
+    private String unsupported(int version) {
+        return name + " version " + version + " is not supported, only " + minVersion + " to " + maxVersion;
+    }
+}
