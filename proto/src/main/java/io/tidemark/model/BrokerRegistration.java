@@ -1,6 +1,7 @@
 package io.tidemark.model;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A registered broker: the content of {@code /brokers/ids/<id>} together with what ZooKeeper and the controller add.
@@ -15,6 +16,7 @@ import java.util.List;
  * @param directoryIds identities of its log directories, sorted
  * @param continuesEpoch the last broker epoch whose logs this registration can prove to hold, or -1
  * @param capacity what it can take; the only part that changes while the registration lasts
+ * @param kafka where Kafka clients connect; empty if the broker has no such listener
  */
 public record BrokerRegistration(
         int id,
@@ -26,12 +28,39 @@ public record BrokerRegistration(
         String rack,
         List<String> directoryIds,
         long continuesEpoch,
-        BrokerCapacity capacity) {
+        BrokerCapacity capacity,
+        Optional<Endpoint> kafka) {
     /** The value of {@link #continuesEpoch} when nothing is proven. */
     public static final long PROVES_NOTHING = -1;
 
     public BrokerRegistration {
         directoryIds = List.copyOf(directoryIds);
+    }
+
+    /** One without a listener for Kafka clients. */
+    public BrokerRegistration(
+            int id,
+            long brokerEpoch,
+            long processNonce,
+            Endpoint client,
+            Endpoint peer,
+            Endpoint http,
+            String rack,
+            List<String> directoryIds,
+            long continuesEpoch,
+            BrokerCapacity capacity) {
+        this(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                Optional.empty());
     }
 
     /** One that publishes no capacity. */
@@ -61,18 +90,40 @@ public record BrokerRegistration(
     /** The same registration with another capacity. */
     public BrokerRegistration withCapacity(BrokerCapacity next) {
         return new BrokerRegistration(
-                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, next);
+                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, next, kafka);
     }
 
     /** The same registration with other log directories. */
     public BrokerRegistration withDirectoryIds(List<String> ids) {
         return new BrokerRegistration(
-                id, brokerEpoch, processNonce, client, peer, http, rack, ids, continuesEpoch, capacity);
+                id, brokerEpoch, processNonce, client, peer, http, rack, ids, continuesEpoch, capacity, kafka);
     }
 
     /** The same registration as created under {@code epoch}. */
     public BrokerRegistration withBrokerEpoch(long epoch) {
         return new BrokerRegistration(
-                id, epoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity);
+                id, epoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka);
+    }
+
+    /** The same registration, holding the logs of the broker epoch {@code epoch}. */
+    public BrokerRegistration withContinuesEpoch(long epoch) {
+        return new BrokerRegistration(
+                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, epoch, capacity, kafka);
+    }
+
+    /** The same registration with a listener for Kafka clients. */
+    public BrokerRegistration withKafka(Endpoint endpoint) {
+        return new BrokerRegistration(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                Optional.of(endpoint));
     }
 }

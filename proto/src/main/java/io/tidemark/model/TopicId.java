@@ -2,12 +2,31 @@ package io.tidemark.model;
 
 import io.tidemark.runtime.Randomness;
 import java.util.HexFormat;
+import java.util.UUID;
 
 /** The 128-bit identity of a topic: a topic that is deleted and created again under its old name has a new one. */
 public record TopicId(long high, long low) implements Comparable<TopicId> {
-    /** A new random id. */
+    /** The value of six bits that URL-safe base64 writes as a dash. */
+    private static final int BASE64_DASH = 62;
+
+    /**
+     * A new random id that Kafka clients can use, whatever replaces its low half: it is not one of the reserved ids 0 and 1, and its
+     * base64 form does not start with a dash, which command-line tools would read as an option (KAFKA-13741).
+     */
     public static TopicId random(Randomness randomness) {
-        return new TopicId(randomness.nextLong(), randomness.nextLong());
+        long high = randomness.nextLong();
+        boolean isUnusable = high == 0 || high >>> 58 == BASE64_DASH;
+        return new TopicId(isUnusable ? high ^ Long.MIN_VALUE : high, randomness.nextLong());
+    }
+
+    /** The id with the same 128 bits. */
+    public static TopicId of(UUID uuid) {
+        return new TopicId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
+    }
+
+    /** The same 128 bits, as the Kafka protocol carries them. */
+    public UUID toUuid() {
+        return new UUID(high, low);
     }
 
     /** Reads the 32 hexadecimal digits that {@link #toString()} writes; throws {@link IllegalArgumentException} on others. */

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The values of the keys of one {@link ConfigDef}. Immutable. */
 final class Config {
-    private final Map<ConfigKey<?>, Object> given;
+    private final Map<String, Object> given;
 
-    Config(Map<ConfigKey<?>, Object> given) {
+    Config(Map<String, Object> given) {
         this.given = new HashMap<>(given);
     }
 
@@ -27,7 +27,7 @@ final class Config {
     /** The value that was given; empty if there was none, whatever the default. */
     @SuppressWarnings("unchecked") // each value was made by the parser of its key
     <T> Optional<T> given(ConfigKey<T> key) {
-        @Nullable Object value = given.get(key);
+        @Nullable Object value = given.get(key.name());
         return Optional.ofNullable((T) value);
     }
 }

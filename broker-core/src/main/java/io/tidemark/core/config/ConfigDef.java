@@ -21,6 +21,18 @@ public final class ConfigDef {
         return keys.values().stream().filter(key -> !key.isHidden()).toList();
     }
 
+    /** The key of that name, hidden or not. */
+    Optional<ConfigKey<?>> find(String name) {
+        return Optional.ofNullable(keys.get(name));
+    }
+
+    /** These keys and {@code more}, which documentation and suggestions leave out. */
+    ConfigDef withHidden(List<ConfigKey<?>> more) {
+        List<ConfigKey<?>> all = new ArrayList<>(keys.values());
+        more.forEach(key -> all.add(key.hidden()));
+        return new ConfigDef(all);
+    }
+
     /** Reads the values; adds a line to {@code errors} for each that is unknown, missing or wrong. */
     Config parse(Map<String, String> texts, List<String> errors) {
         Config values = parseGiven(texts, errors);
@@ -34,7 +46,7 @@ public final class ConfigDef {
 
     /** Reads some of the values; adds a line to {@code errors} for each that is unknown or wrong. */
     Config parseGiven(Map<String, String> texts, List<String> errors) {
-        Map<ConfigKey<?>, Object> values = new HashMap<>();
+        Map<String, Object> values = new HashMap<>();
         for (Map.Entry<String, String> entry : new TreeMap<>(texts).entrySet()) {
             ConfigKey<?> key = keys.get(entry.getKey());
             if (key == null) {
@@ -54,9 +66,9 @@ public final class ConfigDef {
     }
 
     private static void parseValue(
-            ConfigKey<?> key, String text, Map<ConfigKey<?>, Object> values, List<String> errors) {
+            ConfigKey<?> key, String text, Map<String, Object> values, List<String> errors) {
         try {
-            values.put(key, key.parse(text));
+            values.put(key.name(), key.parse(text));
         } catch (IllegalArgumentException e) {
             errors.add("\"" + key.name() + "\" is \"" + text + "\": " + e.getMessage());
         }

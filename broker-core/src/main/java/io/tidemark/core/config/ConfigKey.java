@@ -195,6 +195,15 @@ public final class ConfigKey<T> {
         return parser.apply(text.trim());
     }
 
+    boolean accepts(String text) {
+        try {
+            var unused = parse(text);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
     @Override
     public String toString() {
         return name;

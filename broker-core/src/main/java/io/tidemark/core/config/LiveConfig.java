@@ -54,12 +54,18 @@ public final class LiveConfig {
             BrokerKeys.LOG_CLEANUP_POLICY,
             BrokerKeys.LOG_TIMESTAMP_TYPE);
 
+    /** What overrides of brokers and of the cluster are read with. */
+    static final ConfigDef OVERRIDES = BrokerKeys.ALL.withHidden(ReplicationThrottle.KEYS.keys());
+
     private LiveConfig() {}
 
     /** The narrowest source at which a broker's key can be set: BROKER, CLUSTER or FILE. */
     public static Source scope(String key) {
         if (CLUSTER_ONLY.stream().anyMatch(each -> each.name().equals(key))) {
             return Source.CLUSTER;
+        }
+        if (ReplicationThrottle.KEYS.find(key).isPresent()) {
+            return Source.BROKER;
         }
         return TOPIC_KEYS.containsKey(key) && !key.equals(BrokerKeys.MESSAGE_MAX_BYTES.name())
                 ? Source.BROKER
@@ -82,7 +88,7 @@ public final class LiveConfig {
     /** What is wrong with the values of overrides, each alone and together; empty if nothing is. */
     public static Optional<String> valueRefusal(Map<String, String> overrides) {
         List<String> errors = new ArrayList<>();
-        var unused = BrokerKeys.ALL.parseGiven(overrides, errors);
+        var unused = OVERRIDES.parseGiven(overrides, errors);
         if (errors.isEmpty()
                 && TopicConfig.parse(asTopicOverrides(overrides))
                         instanceof ConfigOutcome.Invalid<TopicConfig> invalid) {
@@ -120,7 +126,7 @@ public final class LiveConfig {
                 given.given(BrokerKeys.UNCLEAN_LEADER_ELECTION).orElse(!setsUnclean && file.uncleanLeaderElection()));
     }
 
-    /** Every documented key of a broker, by name, then the unknown ones of its overrides; {@code file} is what it was started with. */
+    /** Every documented key of a broker, by name, then the other keys of its overrides; {@code file} is what it was started with. */
     public static List<ConfigEntry> ofBroker(int brokerId, Map<String, String> file, BrokerPolicy policy) {
         List<ConfigEntry> entries = new ArrayList<>();
         for (ConfigKey<?> key : BrokerKeys.ALL.keys()) {
@@ -134,8 +140,16 @@ public final class LiveConfig {
             putIfSet(values, Source.BROKER, policy.configsOf(brokerId).get(key.name()));
             entries.add(new ConfigEntry(key.name(), scope(key.name()), values, key.doc()));
         }
-        entries.addAll(unknown(BrokerKeys.ALL, Source.CLUSTER, policy.configsOf(BrokerPolicy.CLUSTER)));
-        entries.addAll(unknown(BrokerKeys.ALL, Source.BROKER, policy.configsOf(brokerId)));
+        for (ConfigKey<?> key : ReplicationThrottle.KEYS.keys()) {
+            SortedMap<Source, String> values = new TreeMap<>();
+            putIfSet(values, Source.CLUSTER, policy.configsOf(BrokerPolicy.CLUSTER).get(key.name()));
+            putIfSet(values, Source.BROKER, policy.configsOf(brokerId).get(key.name()));
+            if (!values.isEmpty()) {
+                entries.add(entry(key, Source.BROKER, values));
+            }
+        }
+        entries.addAll(unknown(OVERRIDES, Source.CLUSTER, policy.configsOf(BrokerPolicy.CLUSTER)));
+        entries.addAll(unknown(OVERRIDES, Source.BROKER, policy.configsOf(brokerId)));
         return entries;
     }
 
@@ -153,7 +167,7 @@ public final class LiveConfig {
         return settings;
     }
 
-    /** Every key of a topic with these overrides, by name, on a broker with these entries. */
+    /** The keys of a topic with these overrides, by name, on a broker with these entries; those that only Kafka has if they are set. */
     public static List<ConfigEntry> ofTopic(Map<String, String> overrides, List<ConfigEntry> broker) {
         SortedMap<String, ConfigEntry> entries = new TreeMap<>();
         for (ConfigEntry inherited : broker) {
@@ -164,8 +178,27 @@ public final class LiveConfig {
                 entries.put(key, new ConfigEntry(key, Source.TOPIC, values, inherited.doc()));
             }
         }
+        for (ConfigKey<?> key : KafkaTopicKeys.ALL) {
+            String value = overrides.get(key.name());
+            if (value != null) {
+                entries.put(key.name(), entry(key, Source.TOPIC, Map.of(Source.TOPIC, value.trim())));
+            }
+        }
         unknown(TopicConfig.definition(), Source.TOPIC, overrides).forEach(entry -> entries.put(entry.key(), entry));
         return List.copyOf(entries.values());
+    }
+
+    static ConfigEntry entry(ConfigKey<?> key, Source scope, Map<Source, String> overrides) {
+        SortedMap<Source, String> values = new TreeMap<>(overrides);
+        values.put(Source.DEFAULT, key.defaultText().orElse(""));
+        return new ConfigEntry(key.name(), scope, values, key.doc());
+    }
+
+    static Optional<String> brokerKey(String topicKey) {
+        return TOPIC_KEYS.entrySet().stream()
+                .filter(entry -> entry.getValue().equals(topicKey))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     private static List<ConfigEntry> unknown(ConfigDef definition, Source source, Map<String, String> overrides) {

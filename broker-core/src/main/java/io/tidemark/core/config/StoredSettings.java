@@ -1,7 +1,6 @@
 package io.tidemark.core.config;
 
 import io.tidemark.model.ConfigEntry.Source;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -85,7 +84,7 @@ public final class StoredSettings {
 
     /** Whether this version understands that override of a broker or of the cluster, and applies it without a restart. */
     public static boolean isBrokerSetting(String key, String value) {
-        return LiveConfig.scope(key) != Source.FILE && accepts(BrokerKeys.ALL, key, value);
+        return LiveConfig.scope(key) != Source.FILE && accepts(LiveConfig.OVERRIDES, key, value);
     }
 
     /**
@@ -99,6 +98,16 @@ public final class StoredSettings {
     /** The overrides that are not {@linkplain #original original}. */
     public static SortedMap<String, String> added(Map<String, String> overrides) {
         return select(overrides, key -> !ORIGINAL_KEYS.contains(key));
+    }
+
+    /**
+     * Whether the first release knows that key as an override of a broker or of the cluster. Its brokers skip other keys, but its
+     * controller refuses every change of overrides that hold one, so those are stored in a field that it does not read.
+     */
+    public static boolean isOriginalBrokerKey(String key) {
+        return key.equals("num.partitions")
+                || key.equals("default.replication.factor")
+                || LiveConfig.asTopicOverrides(Map.of(key, "")).keySet().stream().anyMatch(ORIGINAL_KEYS::contains);
     }
 
     /** Both parts together. An added key stands among the original ones only if it was put there by hand; then that value counts. */
@@ -115,8 +124,6 @@ public final class StoredSettings {
     }
 
     private static boolean accepts(ConfigDef definition, String key, String value) {
-        List<String> errors = new ArrayList<>();
-        var unused = definition.parseGiven(Map.of(key, value), errors);
-        return errors.isEmpty();
+        return definition.find(key).filter(known -> known.accepts(value)).isPresent();
     }
 }

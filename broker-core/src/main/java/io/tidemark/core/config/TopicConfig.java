@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What a topic sets for itself over the defaults of its brokers; the keys are Kafka's. Immutable.
@@ -93,7 +94,8 @@ public final class TopicConfig {
             TIMESTAMP_AFTER_MAX,
             TIMESTAMP_BEFORE_MAX,
             TIMESTAMP_TYPE,
-            UNCLEAN_LEADER_ELECTION));
+            UNCLEAN_LEADER_ELECTION))
+            .withHidden(KafkaTopicKeys.ALL);
 
     private final Config config;
 
@@ -154,11 +156,12 @@ public final class TopicConfig {
     }
 
     private MessageConfig messages(MessageConfig defaults) {
+        Optional<Duration> either = config.given(KafkaTopicKeys.TIMESTAMP_DIFFERENCE_MAX).map(Duration::ofMillis);
         return new MessageConfig(
                 config.given(MAX_MESSAGE_BYTES).orElse(defaults.maxBytes()),
                 config.given(TIMESTAMP_TYPE).orElse(defaults.timestampType()),
-                config.given(TIMESTAMP_AFTER_MAX).orElse(defaults.timestampAfterMax()),
-                config.given(TIMESTAMP_BEFORE_MAX).orElse(defaults.timestampBeforeMax()));
+                config.given(TIMESTAMP_AFTER_MAX).or(() -> either).orElse(defaults.timestampAfterMax()),
+                config.given(TIMESTAMP_BEFORE_MAX).or(() -> either).orElse(defaults.timestampBeforeMax()));
     }
 
     /** A topic's own lag counts where it contradicts the broker's other one. */

@@ -228,21 +228,8 @@ public final class BrokerRegistrar {
 
     private void create() {
         long continues = RegistrationRule.continues(recordedEpoch, ownEpochs, self.continuesEpoch());
-        session.create(path, ZkCodec.encodeBroker(continuing(continues)), CreateMode.EPHEMERAL, step(this::onCreated));
-    }
-
-    private BrokerRegistration continuing(long epoch) {
-        return new BrokerRegistration(
-                self.id(),
-                self.brokerEpoch(),
-                self.processNonce(),
-                self.client(),
-                self.peer(),
-                self.http(),
-                self.rack(),
-                self.directoryIds(),
-                epoch,
-                self.capacity());
+        String node = ZkCodec.encodeBroker(self.withContinuesEpoch(continues));
+        session.create(path, node, CreateMode.EPHEMERAL, step(this::onCreated));
     }
 
     private void onCreated(ZkResult<ZkStat> answer) {

@@ -38,6 +38,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Between records and the text of nodes: one line of JSON as {@code store.proto} describes it, with defaults printed, so
@@ -215,17 +216,35 @@ public final class ZkCodec {
                 .setVersion(ZkMessages.VERSION)
                 .addAllDrained(policy.drained())
                 .addAllRemoved(policy.removed());
-        policy.configs()
-                .forEach((id, configs) -> node.putOverrides(
-                        id, StoredOverrides.newBuilder().putAllConfigs(configs).build()));
+        node.putAllOverrides(overrides(policy, StoredSettings::isOriginalBrokerKey));
+        SortedMap<Integer, StoredOverrides> added = overrides(policy, key -> !StoredSettings.isOriginalBrokerKey(key));
+        if (!added.isEmpty()) {
+            node.getAddedBuilder().putAllOverrides(added);
+        }
         return ZkJson.print(node.build(), carry);
+    }
+
+    private static SortedMap<Integer, StoredOverrides> overrides(BrokerPolicy policy, Predicate<String> keys) {
+        SortedMap<Integer, StoredOverrides> byBroker = new TreeMap<>();
+        policy.configs().forEach((id, configs) -> {
+            SortedMap<String, String> selected = new TreeMap<>(configs);
+            selected.keySet().removeIf(keys.negate());
+            if (!selected.isEmpty()) {
+                byBroker.put(id, StoredOverrides.newBuilder().putAllConfigs(selected).build());
+            }
+        });
+        return byBroker;
     }
 
     /** Content of {@link ZkPaths#BROKER_POLICY}. */
     public static Decoded<BrokerPolicy> decodeBrokerPolicy(String text) {
         return decode(ZkPaths.BROKER_POLICY, text, BrokerPolicyNode.newBuilder(), read -> {
             SortedMap<Integer, SortedMap<String, String>> configs = new TreeMap<>();
-            read.getOverridesMap().forEach((id, stored) -> configs.put(id, new TreeMap<>(stored.getConfigsMap())));
+            for (var part : List.of(read.getAdded().getOverridesMap(), read.getOverridesMap())) {
+                part.forEach((id, stored) -> configs.computeIfAbsent(id, any -> new TreeMap<>()).putAll(stored.getConfigsMap()));
+            }
+            // The first release leaves the added overrides behind when it removes a broker.
+            read.getRemovedList().forEach(configs::remove);
             return new BrokerPolicy(
                     new TreeSet<>(read.getDrainedList()), new TreeSet<>(read.getRemovedList()), configs);
         });

@@ -29,6 +29,7 @@ import io.tidemark.wire.store.v1.TopicNode;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -69,6 +70,7 @@ final class ZkMessages {
         if (capacity.isKnown()) {
             node.getCapacityBuilder().setMaxReplicas(capacity.maxReplicas()).setDiskLow(capacity.diskLow());
         }
+        registration.kafka().ifPresent(kafka -> node.setKafka(endpoint(kafka)));
         return node.setVersion(VERSION)
                 .setProcessNonce(registration.processNonce())
                 .setClient(endpoint(registration.client()))
@@ -92,7 +94,8 @@ final class ZkMessages {
                 node.getRack(),
                 node.getDirectoryIdsList(),
                 node.getContinuesEpoch(),
-                capacity(node.getCapacity()));
+                capacity(node.getCapacity()),
+                node.hasKafka() ? Optional.of(endpoint(node.getKafka())) : Optional.empty());
     }
 
     private static BrokerCapacity capacity(StoredCapacity stored) {

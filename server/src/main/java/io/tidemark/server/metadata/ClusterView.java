@@ -8,9 +8,11 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The cluster as one immutable snapshot.
@@ -20,13 +22,15 @@ import java.util.TreeMap;
  * @param brokers live brokers
  * @param topics all topics by name
  * @param policy what operators have decided about brokers
+ * @param topicNames the name of each topic, by id
  */
 public record ClusterView(
         int controllerId,
         int controllerEpoch,
         SortedMap<Integer, BrokerRegistration> brokers,
         SortedMap<String, TopicState> topics,
-        BrokerPolicy policy) {
+        BrokerPolicy policy,
+        SortedMap<TopicId, String> topicNames) {
     /** Before the controller has spoken. */
     public static final ClusterView EMPTY =
             new ClusterView(-1, -1, new TreeMap<>(), new TreeMap<>(), BrokerPolicy.NONE);
@@ -34,6 +38,17 @@ public record ClusterView(
     public ClusterView {
         brokers = Collections.unmodifiableSortedMap(brokers);
         topics = Collections.unmodifiableSortedMap(topics);
+        topicNames = Collections.unmodifiableSortedMap(topicNames);
+    }
+
+    /** Builds the index by id from {@code topics}. */
+    public ClusterView(
+            int controllerId,
+            int controllerEpoch,
+            SortedMap<Integer, BrokerRegistration> brokers,
+            SortedMap<String, TopicState> topics,
+            BrokerPolicy policy) {
+        this(controllerId, controllerEpoch, brokers, topics, policy, index(topics));
     }
 
     /** The view after {@code update}: replaced when it is full, else merged partition by partition. */
@@ -48,17 +63,49 @@ public record ClusterView(
         update.topics().forEach(topic -> next.merge(topic.name(), topic, ClusterView::merge));
         // The same instance while nothing changes: each append compares it with the one that its settings came from.
         BrokerPolicy told = update.policy().equals(policy) ? policy : update.policy();
-        return new ClusterView(update.controllerId(), fromControllerEpoch, update.brokers(), next, told);
+        SortedMap<TopicId, String> names = update.full() ? index(next) : indexAfter(update, next);
+        return new ClusterView(update.controllerId(), fromControllerEpoch, update.brokers(), next, told, names);
+    }
+
+    /** The topic that has the id. */
+    public Optional<TopicState> topic(TopicId id) {
+        return Optional.ofNullable(topicNames.get(id)).map(topics::get);
     }
 
     /** The id of the topic that has the name. */
     public Optional<TopicId> idOf(String topic) {
-        return Optional.ofNullable(topics.get(topic)).map(TopicState::id);
+        return idIn(topics, topic);
     }
 
     public Optional<PartitionState> partition(TopicPartition partition) {
         return Optional.ofNullable(topics.get(partition.topic()))
                 .map(topic -> topic.partitions().get(partition.partition()));
+    }
+
+    private static SortedMap<TopicId, String> index(SortedMap<String, TopicState> topics) {
+        SortedMap<TopicId, String> names = new TreeMap<>();
+        topics.forEach((name, topic) -> names.put(topic.id(), name));
+        return names;
+    }
+
+    /** Most updates neither create nor delete a topic; those share the index of this view. */
+    private SortedMap<TopicId, String> indexAfter(ClusterUpdate update, SortedMap<String, TopicState> next) {
+        List<String> changed = Stream.concat(
+                        update.deletedTopics().stream().map(ClusterUpdate.DeletedTopic::name),
+                        update.topics().stream().map(TopicState::name))
+                .filter(name -> !idOf(name).equals(idIn(next, name)))
+                .toList();
+        if (changed.isEmpty()) {
+            return topicNames;
+        }
+        SortedMap<TopicId, String> names = new TreeMap<>(topicNames);
+        changed.forEach(name -> idOf(name).ifPresent(names::remove));
+        changed.forEach(name -> idIn(next, name).ifPresent(id -> names.put(id, name)));
+        return names;
+    }
+
+    private static Optional<TopicId> idIn(SortedMap<String, TopicState> topics, String name) {
+        return Optional.ofNullable(topics.get(name)).map(TopicState::id);
     }
 
     private static TopicState merge(TopicState known, TopicState told) {
