@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether bytes that somebody sent may enter a log. Pure and free of exceptions: any bytes give a {@link
- * BatchValidation}. The bytes are neither changed nor kept, position and limit not moved.
+ * BatchValidation}. The bytes are not kept, and only {@link #validateAndRepair} changes them; position and limit are not moved.
  *
  * <p>The error says whose fault it is: {@link ErrorCode#CORRUPT_MESSAGE} if the bytes are not whole batches or were
  * damaged on the way, {@link ErrorCode#INVALID_RECORD} if they are what the sender meant, which is not allowed.
@@ -45,8 +45,27 @@ public final class BatchValidator {
 
     /** @param work counts what is decompressed; batches beyond its limit are {@link ErrorCode#MESSAGE_TOO_LARGE} */
     public static BatchValidation validateProduced(ByteBuffer batches, ProducedLimits limits, DecompressionWork work) {
+        return validateNonEmpty(batches, batch -> producedFault(batch, limits, work, false));
+    }
+
+    /**
+     * {@link #validateProduced} by the rules of Kafka's protocol. There must be exactly one batch. Two header fields that Kafka does
+     * not check, and that some clients leave wrong, are repaired in place, with a new CRC: a negative producer id means no producer
+     * whatever epoch and sequence say, and the largest timestamp is taken from the records.
+     *
+     * @param batches writable
+     */
+    public static BatchValidation validateAndRepair(ByteBuffer batches, ProducedLimits limits, DecompressionWork work) {
+        return validateNonEmpty(
+                batches,
+                batch -> batch.sizeBytes() == batches.remaining()
+                        ? producedFault(batch, limits, work, true)
+                        : Fault.invalidIf("a Kafka produce request must have exactly one batch for each partition"));
+    }
+
+    private static BatchValidation validateNonEmpty(ByteBuffer batches, Check check) {
         return batches.hasRemaining()
-                ? validate(batches, batch -> producedFault(batch, limits, work))
+                ? validate(batches, check)
                 : new BatchValidation(ErrorCode.INVALID_RECORD, "there is no batch", 0, 0, 0);
     }
 
@@ -100,7 +119,8 @@ public final class BatchValidator {
         return new Fault(ErrorCode.CORRUPT_MESSAGE, message == null ? "not a batch" : message);
     }
 
-    private static @Nullable Fault producedFault(RecordBatch batch, ProducedLimits limits, DecompressionWork work) {
+    private static @Nullable Fault producedFault(
+            RecordBatch batch, ProducedLimits limits, DecompressionWork work, boolean repair) {
         if (batch.sizeBytes() > ProducedLimits.MAX_BATCH_BYTES) {
             return new Fault(
                     ErrorCode.MESSAGE_TOO_LARGE,
@@ -121,6 +141,9 @@ public final class BatchValidator {
         if (!batch.isCrcValid()) {
             return crcFault(batch);
         }
+        if (repair && batch.producerId() < 0 && stampProblem(batch) != null) {
+            batch.stamp(ProducerStamp.NONE);
+        }
         String problem = attributesProblem(batch);
         if (problem == null) {
             problem = countProblem(batch);
@@ -128,12 +151,16 @@ public final class BatchValidator {
         if (problem == null) {
             problem = stampProblem(batch);
         }
-        return problem == null ? recordsFault(batch, limits, work) : Fault.invalidIf(problem);
+        return problem == null ? recordsFault(batch, limits, work, repair) : Fault.invalidIf(problem);
     }
 
-    private static @Nullable Fault recordsFault(RecordBatch batch, ProducedLimits limits, DecompressionWork work) {
+    private static @Nullable Fault recordsFault(
+            RecordBatch batch, ProducedLimits limits, DecompressionWork work, boolean repair) {
         try (RecordCursor cursor = new RecordCursor(batch, limits.decode(), RecordInput.Window.REUSE)) {
             cursor.skipAll(work);
+            if (repair && cursor.largestTimestampMs() != batch.maxTimestampMs()) {
+                batch.setMaxTimestamp(cursor.largestTimestampMs());
+            }
             String problem = recordsProblem(batch, cursor, limits);
             if (problem != null) {
                 return Fault.invalidIf(problem);

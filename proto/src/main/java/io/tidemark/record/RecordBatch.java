@@ -285,6 +285,11 @@ public final class RecordBatch {
      */
     public void stampAppendTime(long timestampMs) {
         buffer.putShort(start + ATTRIBUTES_AT, (short) (attributes() | APPEND_TIME_BIT));
+        setMaxTimestamp(timestampMs);
+    }
+
+    /** Writes the largest timestamp and a new CRC. */
+    void setMaxTimestamp(long timestampMs) {
         buffer.putLong(start + MAX_TIMESTAMP_AT, timestampMs);
         updateCrc();
     }
@@ -303,6 +308,27 @@ public final class RecordBatch {
      */
     public Iterable<LogRecord> records(DecodeLimits limits) {
         return () -> new RecordIterator(this, limits);
+    }
+
+    /**
+     * Whether a record at or above {@code offset} is left. The header decides, unless the offset lies inside a batch from which
+     * compaction has removed records.
+     *
+     * @throws InvalidBatchException if the records are needed and do not decode
+     */
+    public boolean hasRecordFrom(long offset) {
+        if (recordCount() == 0 || offset > lastOffset()) {
+            return false;
+        }
+        if (offset < baseOffset() + recordCount()) {
+            return true;
+        }
+        try (RecordCursor cursor = new RecordCursor(this, DecodeLimits.DEFAULT, RecordInput.Window.REUSE)) {
+            while (cursor.hasNext() && cursor.offset() < offset) {
+                cursor.skipNext();
+            }
+            return cursor.offset() >= offset;
+        }
     }
 
     /** Chooses records by key and offset. */

@@ -142,7 +142,8 @@ final class RecordCursor implements AutoCloseable {
         }
     }
 
-    private long offset() {
+    /** The offset of the record that was passed last; one below the base offset before the first. */
+    long offset() {
         return batch.baseOffset() + offsetDelta;
     }
 

@@ -22,6 +22,15 @@ public interface LeaderEpochs {
      */
     Optional<EpochEnd> endOf(int epoch);
 
+    /** The epoch that holds {@code offset}, or -1 if the history begins above it. */
+    default int epochAt(long offset) {
+        int epoch = -1;
+        for (EpochStart entry : entries()) {
+            epoch = entry.startOffset() <= offset ? entry.epoch() : epoch;
+        }
+        return epoch;
+    }
+
     /** Latest epoch, or -1. */
     int latest();
 

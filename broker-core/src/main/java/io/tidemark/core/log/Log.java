@@ -70,6 +70,11 @@ public interface Log {
      */
     AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch);
 
+    /** As {@link #appendAsLeader(ByteBuffer, int)}, whose rule is {@link UnknownProducers#NEW_ONLY}. The default ignores the rule. */
+    default AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch, UnknownProducers unknown) {
+        return appendAsLeader(batches, leaderEpoch);
+    }
+
     /**
      * Appends batches with the offsets and epochs that the leader gave them. Of a {@link io.tidemark.record.Placeholder}
      * in which the log ends it takes the rest.

@@ -41,13 +41,13 @@ final class LogAppender {
     }
 
     /** Assigns offsets and epoch, and appends. */
-    AppendResult asLeader(ByteBuffer batches, int leaderEpoch) throws IOException {
+    AppendResult asLeader(ByteBuffer batches, int leaderEpoch, UnknownProducers unknown) throws IOException {
         RecordBatches view = RecordBatches.of(batches);
         Refused malformed = refuseUnlessWhole(view, batches);
         if (malformed != null) {
             return malformed;
         }
-        ProducerStates.Verdict verdict = state.producers.check(view);
+        ProducerStates.Verdict verdict = state.producers.check(view, unknown);
         if (verdict instanceof ProducerStates.Verdict.Refused refused) {
             return new Refused(refused.error(), refused.message());
         }

@@ -58,7 +58,7 @@ final class LogTimeSearch {
             }
             switch (read.outcome()) {
                 case FOUND -> {
-                    return new TimeSearch.Found(read.offset());
+                    return new TimeSearch.Found(read.offset(), read.timestampMs());
                 }
                 case AT_BOUND -> {
                     return new TimeSearch.None();

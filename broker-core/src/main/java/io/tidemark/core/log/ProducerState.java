@@ -97,7 +97,7 @@ final class ProducerState {
 
     void add(RecordBatch batch) {
         silentSinceMs = NOT_SILENT;
-        if (batch.producerEpoch() != epoch) {
+        if (batch.producerEpoch() != epoch || goesBack(batch)) {
             epoch = batch.producerEpoch();
             hadMore |= !window.isEmpty();
             window.clear();
@@ -107,6 +107,15 @@ final class ProducerState {
             window.removeFirst();
             hadMore = true;
         }
+    }
+
+    /**
+     * Whether the batch uses sequences again: the leader had forgotten the producer, and this replica has not. The old batches must be
+     * forgotten here too, or the producer's next ones would count as their duplicates. Sequences wrap, so "back" means the shorter way.
+     */
+    private boolean goesBack(RecordBatch batch) {
+        int skipped = (batch.baseSequence() - lastSequence() - 1) & Integer.MAX_VALUE;
+        return skipped > Integer.MAX_VALUE / 2;
     }
 
     /** Forgets batches at or above {@code offset}; false if none is left. */

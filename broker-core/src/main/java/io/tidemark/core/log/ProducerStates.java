@@ -18,14 +18,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is a function of the batches in the log, so that leader and followers agree, and a new leader recognises what was
  * written through the old one. Bounded: at {@value #MAX_PRODUCERS} producers, or at the broker's {@link SharedLimit}, a new one evicts the one
- * that was silent longest. An evicted producer is UNKNOWN_PRODUCER_ID even at sequence 0, because that batch may be a retry.
+ * that was silent longest.
  *
  * <p>A producer's batch is taken if
  *
  * <ul>
- *   <li>the producer is unknown here and the batch starts at sequence 0; otherwise it is UNKNOWN_PRODUCER_ID. Stricter than Kafka
- *       since 2.5, which takes any sequence: then the second of two batches in flight could get in before a first that was
- *       refused. A producer that was forgotten takes a new id;
+ *   <li>the producer is unknown here and the append's {@link UnknownProducers} rule allows it; otherwise it is UNKNOWN_PRODUCER_ID.
+ *       With any sequence allowed, the second of two batches in flight could get in before a first that was refused;
  *   <li>its epoch is above the known one and it starts at sequence 0, else OUT_OF_ORDER_SEQUENCE_NUMBER; a lower epoch is
  *       INVALID_PRODUCER_EPOCH;
  *   <li>it follows the last batch without a gap, sequences wrapping from 2^31-1 to 0 (KAFKA-7692), else
@@ -82,12 +81,12 @@ final class ProducerStates {
     }
 
     /** Decides about the batches of one append; changes nothing. Repetitions mixed with new batches are refused. */
-    Verdict check(Iterable<RecordBatch> batches) {
+    Verdict check(Iterable<RecordBatch> batches, UnknownProducers unknown) {
         Map<Long, Tail> tails = null;
         Verdict.Repeated repeated = null;
         boolean taken = false;
         for (RecordBatch batch : batches) {
-            Verdict verdict = batch.hasProducerId() ? checkOne(batch, tails) : Verdict.Take.ALL;
+            Verdict verdict = batch.hasProducerId() ? checkOne(batch, tails, unknown) : Verdict.Take.ALL;
             if (verdict instanceof Verdict.Refused) {
                 return verdict;
             }
@@ -114,30 +113,34 @@ final class ProducerStates {
         return changed;
     }
 
-    private Verdict checkOne(RecordBatch batch, @Nullable Map<Long, Tail> tails) {
+    private Verdict checkOne(RecordBatch batch, @Nullable Map<Long, Tail> tails, UnknownProducers unknown) {
         Tail staged = tails == null ? null : tails.get(batch.producerId());
         if (staged != null) {
             return checkAgainst(batch, staged);
         }
         ProducerState known = byId.get(batch.producerId());
-        if (known == null && evicted.contains(batch.producerId())) {
-            return new Verdict.Refused(
-                    ErrorCode.UNKNOWN_PRODUCER_ID,
-                    "producer " + batch.producerId()
-                            + " was evicted at the broker's limit of producer states; take a new id");
-        }
         if (known == null) {
-            return batch.baseSequence() == 0
-                    ? Verdict.Take.ALL
-                    : new Verdict.Refused(
-                            ErrorCode.UNKNOWN_PRODUCER_ID,
-                            "producer " + batch.producerId() + " is unknown here and starts at sequence "
-                                    + batch.baseSequence());
+            return checkUnknown(batch, unknown);
         }
         ProducerState.Written original = known.find(batch);
         return original != null
                 ? new Verdict.Repeated(original.firstOffset(), original.lastOffset())
                 : checkAgainst(batch, new Tail(known.epoch(), known.lastSequence()));
+    }
+
+    private Verdict checkUnknown(RecordBatch batch, UnknownProducers unknown) {
+        if (unknown == UnknownProducers.NEW_ONLY && evicted.contains(batch.producerId())) {
+            return new Verdict.Refused(
+                    ErrorCode.UNKNOWN_PRODUCER_ID,
+                    "producer " + batch.producerId()
+                            + " was evicted at the broker's limit of producer states; take a new id");
+        }
+        return batch.baseSequence() == 0 || unknown == UnknownProducers.ANY_SEQUENCE
+                ? Verdict.Take.ALL
+                : new Verdict.Refused(
+                        ErrorCode.UNKNOWN_PRODUCER_ID,
+                        "producer " + batch.producerId() + " is unknown here and starts at sequence "
+                                + batch.baseSequence());
     }
 
     private static Verdict checkAgainst(RecordBatch batch, Tail tail) {

@@ -170,7 +170,12 @@ final class SegmentedLog implements Log {
 
     @Override
     public AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch) {
-        return append(Role.LEADER, leaderEpoch, batches, () -> appender.asLeader(batches, leaderEpoch));
+        return appendAsLeader(batches, leaderEpoch, UnknownProducers.NEW_ONLY);
+    }
+
+    @Override
+    public AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch, UnknownProducers unknown) {
+        return append(Role.LEADER, leaderEpoch, batches, () -> appender.asLeader(batches, leaderEpoch, unknown));
     }
 
     @Override

@@ -15,7 +15,12 @@ public record TimeSearch(long timestampMs, long boundOffset, BooleanSupplier isW
     public sealed interface Result {}
 
     /** The first record that qualifies. */
-    public record Found(long offset) implements Result {}
+    public record Found(long offset, long timestampMs) implements Result {
+        /** Without its timestamp. */
+        public Found(long offset) {
+            this(offset, -1);
+        }
+    }
 
     /** No record qualifies. */
     public record None() implements Result {}

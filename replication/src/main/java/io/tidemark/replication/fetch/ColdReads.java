@@ -40,7 +40,7 @@ public final class ColdReads {
     }
 
     /** Whether a read at the offset may have to wait for a disk; from memory alone. */
-    static boolean isCold(Log log, long offset) {
+    public static boolean isCold(Log log, long offset) {
         return log.bytesBehindEnd(offset) > COLD_BYTES;
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.ConsumerRead;
+import io.tidemark.replication.partition.EmptyBatchSkipper;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.runtime.Cancellable;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Consumers' fetches: below the high watermark only (I15). See {@link FetchHandler#fetch}. */
 final class ConsumerFetches {
@@ -51,14 +53,16 @@ final class ConsumerFetches {
         private final Reach reach;
         private final ConsumerFetch.Result[] results;
         private final List<DelayedFetch.Wait> waits = new ArrayList<>();
+        private final @Nullable EmptyBatchSkipper skipper;
         private long leftBytes;
         private long availableBytes;
         private boolean foundData;
         private boolean mustTell;
 
-        private Pass(Reach reach, int entries, long limitBytes) {
+        private Pass(Reach reach, ConsumerFetch.Request request, long limitBytes) {
             this.reach = reach;
-            this.results = new ConsumerFetch.Result[entries];
+            this.results = new ConsumerFetch.Result[request.entries().size()];
+            this.skipper = request.skipEmptyBatches() ? new EmptyBatchSkipper() : null;
             this.leftBytes = limitBytes;
         }
     }
@@ -110,7 +114,7 @@ final class ConsumerFetches {
     /** Starts at a random entry, so that none is always the one for which no room is left (KAFKA-2063). */
     private Pass read(ConsumerFetch.Request request, Reach reach) {
         int count = request.entries().size();
-        Pass pass = new Pass(reach, count, Math.min(request.maxBytes(), responseMaxBytes));
+        Pass pass = new Pass(reach, request, Math.min(request.maxBytes(), responseMaxBytes));
         int start = count > 1 ? randomness.nextInt(count) : 0;
         for (int i = 0; i < count; i++) {
             int at = (start + i) % count;
@@ -140,7 +144,7 @@ final class ConsumerFetches {
         int limitBytes = (int) Math.max(0, Math.min(entry.maxBytes(), pass.leftBytes));
         ConsumerRead outcome;
         try {
-            outcome = partition.readForConsumer(entry, limitBytes, pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH);
+            outcome = partition.readForConsumer(entry, limitBytes, pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH, pass.skipper);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             pass.mustTell = true;
@@ -174,8 +178,8 @@ final class ConsumerFetches {
 
     private static ConsumerFetch.Result found(
             Pass pass, ConsumerFetch.Entry entry, Partition partition, PartitionView before, ConsumerRead.Data data) {
-        int sizeBytes = data.batches().remaining();
-        pass.leftBytes -= sizeBytes;
+        pass.leftBytes -= data.batches().remaining();
+        int sizeBytes = data.onlyEmpty() ? 0 : data.batches().remaining();
         pass.foundData |= sizeBytes > 0;
         DelayedFetch.Wait wait = new DelayedFetch.Wait(
                 partition::view,

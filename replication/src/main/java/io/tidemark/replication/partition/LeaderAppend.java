@@ -14,10 +14,16 @@ public sealed interface LeaderAppend {
      * @param end of the log
      * @param logStartOffset of the log
      * @param advance what else moved
+     * @param logAppendTimeMs of the batch in the log; -1 if it has none, or is a duplicate whose original cannot be read cheaply
      */
     record Appended(
-            long firstOffset, long lastOffset, int leaderEpoch, LogEnd end, long logStartOffset, Advance advance)
-            implements LeaderAppend {}
+            long firstOffset, long lastOffset, int leaderEpoch, LogEnd end, long logStartOffset, Advance advance, long logAppendTimeMs)
+            implements LeaderAppend {
+        /** Without an append time. */
+        public Appended(long firstOffset, long lastOffset, int leaderEpoch, LogEnd end, long logStartOffset, Advance advance) {
+            this(firstOffset, lastOffset, leaderEpoch, end, logStartOffset, advance, -1);
+        }
+    }
 
     /**
      * Certainly not written.

@@ -2,6 +2,7 @@ package io.tidemark.replication.partition;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
+import io.tidemark.core.log.LogClosedException;
 import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.ReadResult;
@@ -10,10 +11,15 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.record.InvalidBatchException;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.replication.fetch.ColdReads;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchEntry;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +55,7 @@ final class LogReads {
     }
 
     /** Whole batches below the high watermark, for a consumer that passed the fences (I15). */
-    ConsumerRead forConsumer(ConsumerFetch.Entry entry, PartitionView view, int maxBytes, ReadRequest.Minimum minimum) {
+    ConsumerRead forConsumer(ConsumerFetch.Entry entry, PartitionView view, int maxBytes, ReadRequest.Minimum minimum, @Nullable EmptyBatchSkipper skipper) {
         long offset = entry.fetchOffset();
         Optional<EpochEnd> diverging = Fencing.divergence(log.epochs(), entry.lastFetchedEpoch(), offset);
         if (diverging.isPresent()) {
@@ -62,9 +68,13 @@ final class LogReads {
         if (offset >= view.highWatermark()) {
             return data(ByteBuffer.allocate(0), view, positionOf(offset, view, end));
         }
-        ReadResult result = log.read(new ReadRequest(offset, maxBytes, view.highWatermark(), minimum));
+        ReadRequest request = new ReadRequest(offset, maxBytes, view.highWatermark(), minimum);
+        EmptyBatchSkipper.Read read = skipper == null ? new EmptyBatchSkipper.Read(log.read(request), false) : skipper.read(log, request);
+        ReadResult result = read.result();
         if (result instanceof ReadResult.Data found) {
-            return data(found.batches(), view, found.position());
+            long position = read.onlyEmpty() ? view.highWatermarkPosition() : found.position();
+            return new ConsumerRead.Data(
+                    found.batches(), view.highWatermark(), log.startOffset(), position, view.leaderEpoch(), read.onlyEmpty());
         }
         if (result instanceof ReadResult.Corrupt corrupt) {
             return new ConsumerRead.Refused(
@@ -77,21 +87,64 @@ final class LogReads {
         return outOfRange(offset, view, log.end());
     }
 
-    /** The first record that qualifies; the high watermark {@code latest} if none does. */
-    OffsetLookup forTime(TimeSearch search, OffsetLookup.Found latest) {
+    /** The record that a search below the high watermark {@code latest} finds; the high watermark if it finds none. */
+    OffsetLookup forTime(LongFunction<TimeSearch.Result> below, OffsetLookup.Found latest) {
         TimeSearch.Result result;
         try {
-            result = log.search(search);
+            result = below.apply(latest.offset());
         } catch (InvalidBatchException e) {
             LOG.error("a search by time met a damaged batch: {}", e.getMessage());
             return new OffsetLookup.Refused(ErrorCode.CORRUPT_MESSAGE, PartitionState.NO_LEADER, latest.leaderEpoch());
         }
         if (result instanceof TimeSearch.Found found) {
-            return new OffsetLookup.Found(found.offset(), latest.leaderEpoch());
+            return new OffsetLookup.Found(found.offset(), latest.leaderEpoch(), found.timestampMs(), log.epochs().epochAt(found.offset()));
         }
         return result instanceof TimeSearch.None
-                ? latest
+                ? new OffsetLookup.Found(latest.offset(), latest.leaderEpoch())
                 : new OffsetLookup.Refused(ErrorCode.REQUEST_TIMED_OUT, PartitionState.NO_LEADER, latest.leaderEpoch());
+    }
+
+    /**
+     * Bisects the time with at most 64 searches; those above every segment's largest timestamp read nothing. That timestamp alone would
+     * not do: its record may be deleted, compacted away or not committed.
+     */
+    TimeSearch.Result largestTimestamp(long boundOffset, BooleanSupplier isWanted) {
+        TimeSearch.Result largest = new TimeSearch.None();
+        long foundMs = -1;
+        long atMostMs = Long.MAX_VALUE;
+        while (foundMs < atMostMs) {
+            long middleMs = (foundMs + 1 + atMostMs) >>> 1;
+            TimeSearch.Result result = log.search(new TimeSearch(middleMs, boundOffset, isWanted));
+            if (result instanceof TimeSearch.Found found) {
+                largest = found;
+                foundMs = Math.max(middleMs, found.timestampMs());
+            } else if (result instanceof TimeSearch.None) {
+                atMostMs = middleMs - 1;
+            } else {
+                return result;
+            }
+        }
+        return largest;
+    }
+
+    /** The append time of the first batch; -1 if it has none. */
+    static long appendTimeMs(ByteBuffer batches) {
+        RecordBatch first = RecordBatch.at(batches, batches.position());
+        return first.hasAppendTime() ? first.maxTimestampMs() : -1;
+    }
+
+    /** The append time of the batch at {@code offset}, which {@code duplicate} repeats; -1 if it is gone or too old for an event loop to read. */
+    long originalAppendTimeMs(ByteBuffer duplicate, long offset) {
+        if (appendTimeMs(duplicate) < 0 || ColdReads.isCold(log, offset)) {
+            return -1;
+        }
+        ReadResult result;
+        try {
+            result = log.read(new ReadRequest(offset, duplicate.remaining(), ReadRequest.TO_END, ReadRequest.Minimum.NONE));
+        } catch (LogClosedException e) {
+            return -1;
+        }
+        return result instanceof ReadResult.Data data && data.batches().hasRemaining() ? appendTimeMs(data.batches()) : -1;
     }
 
     private long positionOf(long offset, PartitionView view, LogEnd end) {

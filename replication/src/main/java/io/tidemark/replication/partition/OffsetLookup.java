@@ -12,8 +12,23 @@ public sealed interface OffsetLookup {
         LATEST
     }
 
-    /** @param leaderEpoch of the answering leader */
-    record Found(long offset, int leaderEpoch) implements OffsetLookup {}
+    /**
+     * @param leaderEpoch of the responding leader
+     * @param timestampMs of the record that a search by time found; -1 for other lookups, and if it found none
+     * @param offsetEpoch the leader epoch that Kafka's protocol reports with the offset, or -1: that of the record or of the log
+     *     start, the current one for the latest offset, and for the end of an epoch the epoch that ends there
+     */
+    record Found(long offset, int leaderEpoch, long timestampMs, int offsetEpoch) implements OffsetLookup {
+        /** Without a timestamp and an epoch of the offset. */
+        public Found(long offset, int leaderEpoch) {
+            this(offset, leaderEpoch, -1, -1);
+        }
+
+        /** Whether a search by time found a record. If it did not, the offset is the high watermark. */
+        public boolean hasRecord() {
+            return timestampMs >= 0;
+        }
+    }
 
     /**
      * Includes OFFSET_NOT_AVAILABLE: the latest offset is not known until a new leader's high watermark has reached the

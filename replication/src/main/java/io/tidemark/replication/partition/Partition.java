@@ -7,6 +7,7 @@ import io.tidemark.core.log.LogClosedException;
 import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.TimeSearch;
+import io.tidemark.core.log.UnknownProducers;
 import io.tidemark.core.runtime.Invariant;
 import io.tidemark.model.Acks;
 import io.tidemark.model.BrokerReplicas.FollowerLag;
@@ -19,6 +20,7 @@ import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Became.Change;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,8 +29,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One replica of this broker: a log, at most one role, and the high watermark, which outlives roles.
@@ -43,6 +47,9 @@ import java.util.function.Supplier;
  * else is served (KAFKA-6834).
  */
 public final class Partition {
+    /** For how long a batch that was refused is expected to come again. */
+    private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
+
     private final Log log;
     private final LogReads reads;
     private final int localBrokerId;
@@ -53,6 +60,9 @@ public final class Partition {
 
     /** Guarded by the lock, but for what it has published. */
     private final Replica replica;
+
+    /** The end of the last {@link #RETRY_WINDOW}, by the monotonic clock; set before a leadership is published. */
+    private volatile long retriesUntilNs;
 
     /** A replica whose high watermark is recorded nowhere. */
     public Partition(
@@ -112,7 +122,13 @@ public final class Partition {
     public Became become(PartitionState state, long nowNs) {
         Invariant.check(state.topicId().equals(topicId()), () -> "state of another topic for " + partition());
         long brokerEpoch = localBrokerEpoch.getAsLong();
-        Became became = locked(() -> replica.become(state, replica.now(nowNs, brokerEpoch)));
+        Became became = locked(() -> {
+            Became outcome = replica.become(state, replica.now(nowNs, brokerEpoch));
+            if (outcome.change() == Change.LEADER) {
+                expectRetries(nowNs);
+            }
+            return outcome;
+        });
         if (countsForcedEnds && became.change() == Change.FOLLOWER) {
             // Its first fetch proves its whole log, of which an ended leadership may have left a part unforced.
             log.force();
@@ -143,7 +159,32 @@ public final class Partition {
      * @param clientLeaderEpoch that the client knows, or -1
      */
     public LeaderAppend appendAsLeader(ByteBuffer validatedBatches, int clientLeaderEpoch, Acks acks) {
+        return append(replica.published(), validatedBatches, clientLeaderEpoch, acks, UnknownProducers.NEW_ONLY);
+    }
+
+    /**
+     * {@link #appendAsLeader} for a Kafka client. Several of them cannot recover from UNKNOWN_PRODUCER_ID, so an unknown producer is
+     * accepted at any sequence, as in Kafka. For 60 s after this leadership began or {@link #expectRetries} it must start at sequence 0:
+     * its batch could overtake an earlier one that was refused.
+     */
+    public LeaderAppend appendFromKafka(ByteBuffer validatedBatches, int clientLeaderEpoch, Acks acks, long nowNs) {
         Replica.Published now = replica.published();
+        UnknownProducers unknown =
+                nowNs - retriesUntilNs < 0 ? UnknownProducers.FROM_SEQUENCE_ZERO : UnknownProducers.ANY_SEQUENCE;
+        LeaderAppend outcome = append(now, validatedBatches, clientLeaderEpoch, acks, unknown);
+        if (outcome instanceof LeaderAppend.Refused refused && refused.error() == ErrorCode.NOT_ENOUGH_REPLICAS) {
+            expectRetries(nowNs);
+        }
+        return outcome;
+    }
+
+    /** A Kafka client's batch was refused with an error that the client retries; see {@link #appendFromKafka}. */
+    public void expectRetries(long nowNs) {
+        retriesUntilNs = nowNs + RETRY_WINDOW.toNanos();
+    }
+
+    private LeaderAppend append(
+            Replica.Published now, ByteBuffer validatedBatches, int clientLeaderEpoch, Acks acks, UnknownProducers unknown) {
         ErrorCode error = Fencing.client(now.view(), now.idleError(), clientLeaderEpoch);
         if (error == ErrorCode.NONE && acks == Acks.ALL && !now.view().gateOpen()) {
             error = ErrorCode.NOT_ENOUGH_REPLICAS;
@@ -154,15 +195,16 @@ public final class Partition {
         int leaderEpoch = now.view().leaderEpoch();
         AppendResult result;
         try {
-            result = log.appendAsLeader(validatedBatches, leaderEpoch);
+            result = log.appendAsLeader(validatedBatches, leaderEpoch, unknown);
         } catch (LogClosedException e) {
             return refusedAppend(goneError(), e.toString(), view());
         }
         if (result instanceof AppendResult.Appended appended) {
-            return appended(appended, leaderEpoch);
+            return appended(appended, leaderEpoch, LogReads.appendTimeMs(validatedBatches));
         }
         if (result instanceof AppendResult.Duplicate same) {
-            return appended(new AppendResult.Appended(same.firstOffset(), same.lastOffset(), same.end()), leaderEpoch);
+            AppendResult.Appended original = new AppendResult.Appended(same.firstOffset(), same.lastOffset(), same.end());
+            return appended(original, leaderEpoch, reads.originalAppendTimeMs(validatedBatches, same.firstOffset()));
         }
         AppendResult.Refused refused = (AppendResult.Refused) result;
         if (refused.error() == ErrorCode.FENCED_LEADER_EPOCH) {
@@ -205,6 +247,12 @@ public final class Partition {
      * error (I16); its fetch position is then above the high watermark's.
      */
     public ConsumerRead readForConsumer(ConsumerFetch.Entry entry, int maxBytes, ReadRequest.Minimum minimum) {
+        return readForConsumer(entry, maxBytes, minimum, null);
+    }
+
+    /** @param skipper of this fetch; null to return the batches as they are stored */
+    public ConsumerRead readForConsumer(
+            ConsumerFetch.Entry entry, int maxBytes, ReadRequest.Minimum minimum, @Nullable EmptyBatchSkipper skipper) {
         Replica.Published now = replica.published();
         ErrorCode error = Fencing.client(now.view(), now.idleError(), entry.currentLeaderEpoch());
         if (error != ErrorCode.NONE) {
@@ -212,7 +260,7 @@ public final class Partition {
         }
         ConsumerRead read;
         try {
-            read = reads.forConsumer(entry, now.view(), maxBytes, minimum);
+            read = reads.forConsumer(entry, now.view(), maxBytes, minimum, skipper);
         } catch (LogClosedException e) {
             return refusedRead(goneError(), view());
         }
@@ -324,10 +372,25 @@ public final class Partition {
      * @param clientLeaderEpoch that the client knows, or -1
      */
     public OffsetLookup lookup(OffsetLookup.Which which, int clientLeaderEpoch) {
+        return lookupAsLeader(clientLeaderEpoch, () -> replica.lookup(which));
+    }
+
+    /**
+     * Kafka's OffsetForLeaderEpoch: the largest epoch at or below {@code epoch}, as {@link OffsetLookup.Found#offsetEpoch}, and where it
+     * ends. The current epoch ends at the log end offset, and one that is older than the log where the oldest known epoch starts.
+     * Offset and epoch are -1 for a negative or future epoch. Does not read the disk.
+     *
+     * @param clientLeaderEpoch that the client knows, or -1
+     */
+    public OffsetLookup endOfEpoch(int epoch, int clientLeaderEpoch) {
+        return lookupAsLeader(clientLeaderEpoch, () -> replica.endOfEpoch(epoch));
+    }
+
+    private OffsetLookup lookupAsLeader(int clientLeaderEpoch, Supplier<OffsetLookup> lookup) {
         return locked(() -> {
             Replica.Published now = replica.published();
             ErrorCode error = Fencing.client(now.view(), now.idleError(), clientLeaderEpoch);
-            return error == ErrorCode.NONE ? replica.lookup(which) : refusedLookup(error, now.view());
+            return error == ErrorCode.NONE ? lookup.get() : refusedLookup(error, now.view());
         });
     }
 
@@ -379,6 +442,15 @@ public final class Partition {
      * @param clientLeaderEpoch that the client knows, or -1
      */
     public OffsetLookup lookupTime(long timestampMs, int clientLeaderEpoch, BooleanSupplier isWanted) {
+        return search(clientLeaderEpoch, bound -> log.search(new TimeSearch(timestampMs, bound, isWanted)));
+    }
+
+    /** As {@link #lookupTime}, for the first of the committed records that have the largest timestamp. */
+    public OffsetLookup lookupLargestTimestamp(int clientLeaderEpoch, BooleanSupplier isWanted) {
+        return search(clientLeaderEpoch, bound -> reads.largestTimestamp(bound, isWanted));
+    }
+
+    private OffsetLookup search(int clientLeaderEpoch, LongFunction<TimeSearch.Result> below) {
         PartitionView before = view();
         OffsetLookup end = lookup(OffsetLookup.Which.LATEST, clientLeaderEpoch);
         if (!(end instanceof OffsetLookup.Found latest)) {
@@ -386,7 +458,7 @@ public final class Partition {
         }
         OffsetLookup found;
         try {
-            found = reads.forTime(new TimeSearch(timestampMs, latest.offset(), isWanted), latest);
+            found = reads.forTime(below, latest);
         } catch (LogClosedException e) {
             return refusedLookup(goneError(), view());
         }
@@ -408,11 +480,11 @@ public final class Partition {
         inLock(() -> replica.stop(error));
     }
 
-    private LeaderAppend appended(AppendResult.Appended result, int leaderEpoch) {
+    private LeaderAppend appended(AppendResult.Appended result, int leaderEpoch, long appendTimeMs) {
         Advance advance = locked(
                 () -> replica.published().view().leadsIn(leaderEpoch) ? replica.onLocalEnd() : replica.unmoved());
         return new LeaderAppend.Appended(
-                result.firstOffset(), result.lastOffset(), leaderEpoch, result.end(), log.startOffset(), advance);
+                result.firstOffset(), result.lastOffset(), leaderEpoch, result.end(), log.startOffset(), advance, appendTimeMs);
     }
 
     private LeaderAppend refusedAppend(ErrorCode error, String message, PartitionView view) {

@@ -278,12 +278,22 @@ final class Replica {
     OffsetLookup lookup(OffsetLookup.Which which) {
         int epoch = published.view().leaderEpoch();
         if (which == OffsetLookup.Which.EARLIEST) {
-            return new OffsetLookup.Found(log.startOffset(), epoch);
+            long start = log.startOffset();
+            return new OffsetLookup.Found(start, epoch, -1, log.epochs().epochAt(start));
         }
         boolean known = leader != null && highWatermark.offset() >= leader.epochStartOffset();
         return known
-                ? new OffsetLookup.Found(highWatermark.offset(), epoch)
+                ? new OffsetLookup.Found(highWatermark.offset(), epoch, -1, epoch)
                 : new OffsetLookup.Refused(ErrorCode.OFFSET_NOT_AVAILABLE, PartitionState.NO_LEADER, epoch);
+    }
+
+    OffsetLookup endOfEpoch(int epoch) {
+        int current = published.view().leaderEpoch();
+        return log.epochs()
+                .endOf(epoch)
+                .filter(end -> epoch <= current)
+                .map(end -> new OffsetLookup.Found(end.endOffset(), current, -1, end.epoch()))
+                .orElseGet(() -> new OffsetLookup.Found(-1, current));
     }
 
     /** To be called as a leader only. */

@@ -12,15 +12,30 @@ import org.jspecify.annotations.Nullable;
 public final class Produce {
     private Produce() {}
 
+    /** The protocol by which a request came, and whose rules apply to it. */
+    public enum Origin {
+        NATIVE,
+        /**
+         * Each part is exactly one batch, which is {@linkplain io.tidemark.record.BatchValidator#validateAndRepair repaired}, and
+         * unknown producers are {@linkplain io.tidemark.replication.partition.Partition#appendFromKafka accepted} more readily.
+         */
+        KAFKA
+    }
+
     /**
      * @param timeoutMs how long to wait for replicas
      * @param parts at most one for each partition
      */
-    public record Request(Acks acks, int timeoutMs, List<Part> parts) {}
+    public record Request(Acks acks, int timeoutMs, List<Part> parts, Origin origin) {
+        /** A native request. */
+        public Request(Acks acks, int timeoutMs, List<Part> parts) {
+            this(acks, timeoutMs, parts, Origin.NATIVE);
+        }
+    }
 
     /**
      * @param leaderEpoch that the client knows, or -1
-     * @param batches position to limit; writable, and the broker's from now on
+     * @param batches position to limit; writable. Changed in place, and not used after {@link ProduceHandler#produce} returns
      * @param topicId null to go by name alone
      */
     public record Part(
@@ -37,7 +52,10 @@ public final class Produce {
     /**
      * @param message for people; empty on success
      * @param baseOffset of the first record, -1 on an error
+     * @param logStartOffset -1 if the part was refused, except with UNKNOWN_PRODUCER_ID for a Kafka client, which needs it to recover
      * @param leader better known leader, or -1
+     * @param mayBeWritten false only if this request certainly left the records out of the log; true on success
+     * @param logAppendTimeMs the time that a topic with LogAppendTime gave the records, for a duplicate the original's; else -1
      */
     public record Result(
             TopicPartition partition,
@@ -46,5 +64,28 @@ public final class Produce {
             long baseOffset,
             long logStartOffset,
             int leader,
-            int leaderEpoch) {}
+            int leaderEpoch,
+            boolean mayBeWritten,
+            long logAppendTimeMs) {
+        /** Without an append time; the error alone decides whether the records may be written. */
+        public Result(
+                TopicPartition partition,
+                ErrorCode error,
+                String message,
+                long baseOffset,
+                long logStartOffset,
+                int leader,
+                int leaderEpoch) {
+            this(
+                    partition,
+                    error,
+                    message,
+                    baseOffset,
+                    logStartOffset,
+                    leader,
+                    leaderEpoch,
+                    error == ErrorCode.NONE || error.outcome() == ErrorCode.Outcome.UNKNOWN,
+                    -1);
+        }
+    }
 }

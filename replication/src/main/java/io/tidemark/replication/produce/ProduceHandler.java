@@ -75,7 +75,7 @@ public final class ProduceHandler {
 
     /**
      * Appends each part to its partition; the parts succeed and fail independently. A partition that is named twice is
-     * refused wherever it is named.
+     * refused wherever it is named. The parts' buffers are not used after this returns.
      *
      * @param answer given one result for each part, in order, exactly once, on this or another thread, with no lock held;
      *     for acks=all when every part is decided or after the request's timeout, else before this returns
@@ -113,13 +113,14 @@ public final class ProduceHandler {
             } else if (repeated.contains(part.partition())) {
                 written.add(refused(part, ErrorCode.INVALID_REQUEST, "the request names the partition twice"));
             } else if (work.isAtLimit()) {
-                written.add(refused(
+                written.add(refusedForNow(
                         part,
+                        request,
                         ErrorCode.THROTTLED,
                         "the request decompresses to more than " + DecompressionWork.MAX_BYTES
                                 + " bytes; send this partition again"));
             } else {
-                written.add(append(part, request.acks(), work));
+                written.add(append(part, request, work));
             }
         }
         return written;
@@ -136,7 +137,7 @@ public final class ProduceHandler {
         return repeated;
     }
 
-    private Written append(Produce.Part part, Acks acks, DecompressionWork requestWork) {
+    private Written append(Produce.Part part, Produce.Request request, DecompressionWork requestWork) {
         Optional<Partition> found = replicas.partition(part.partition());
         if (found.isEmpty()) {
             return refused(part, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "this broker has no such partition");
@@ -145,41 +146,50 @@ public final class ProduceHandler {
             return refused(part, ErrorCode.INCONSISTENT_TOPIC_ID, TopicIdCheck.MISMATCH);
         }
         if (leadsOnLowDisk(found.get())) {
-            return refused(part, ErrorCode.DISK_LOW, "the leader's disk is below its floor of free space");
+            return refusedForNow(part, request, ErrorCode.DISK_LOW, "the leader's disk is below its floor of free space");
         }
         LogConfig topic = topics.apply(part.partition());
         TimestampRule timestamps = new TimestampRule(topic.messages(), clock.wallMs());
         // Counted apart, so that a part is never refused for good because of the parts before it.
         DecompressionWork work = new DecompressionWork();
-        BatchValidation validation =
-                BatchValidator.validateProduced(part.batches(), timestamps.limits(keys(topic)), work);
+        ProducedLimits limits = timestamps.limits(keys(topic));
+        BatchValidation validation = request.origin() == Produce.Origin.KAFKA
+                ? BatchValidator.validateAndRepair(part.batches(), limits, work)
+                : BatchValidator.validateProduced(part.batches(), limits, work);
         requestWork.add(work);
         if (!validation.isValid()) {
             return refused(part, validation.error(), "topic " + part.partition().topic() + ": " + validation.message());
         }
         timestamps.stamp(part.batches());
-        Partition partition = found.get();
+        return write(found.get(), part, request);
+    }
+
+    private Written write(Partition partition, Produce.Part part, Produce.Request request) {
+        boolean isKafka = request.origin() == Produce.Origin.KAFKA;
         LeaderAppend outcome;
         try {
-            outcome = partition.appendAsLeader(part.batches(), part.leaderEpoch(), acks);
+            outcome = isKafka
+                    ? partition.appendFromKafka(part.batches(), part.leaderEpoch(), request.acks(), clock.monotonicNs())
+                    : partition.appendAsLeader(part.batches(), part.leaderEpoch(), request.acks());
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
-            return refused(part, ErrorCode.KAFKA_STORAGE_ERROR, "this broker's storage has failed");
+            // The bytes may have reached the file, and recovery would keep them.
+            return new Written(unacknowledged(part.partition(), ErrorCode.KAFKA_STORAGE_ERROR, -1), null);
         }
         if (outcome instanceof LeaderAppend.Appended appended) {
-            return appended(partition, appended, acks);
+            return appended(partition, appended, request.acks());
         }
         LeaderAppend.Refused refused = (LeaderAppend.Refused) outcome;
-        return new Written(
-                new Produce.Result(
-                        part.partition(),
-                        refused.error(),
-                        refused.message(),
-                        -1,
-                        -1,
-                        refused.leader(),
-                        refused.leaderEpoch()),
-                null);
+        boolean needsStart = isKafka && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID;
+        return refused(part, refused, needsStart ? partition.log().startOffset() : -1);
+    }
+
+    /** Refuses a part that its producer will send again, perhaps after a later batch that is in flight already. */
+    private Written refusedForNow(Produce.Part part, Produce.Request request, ErrorCode error, String message) {
+        if (request.origin() == Produce.Origin.KAFKA) {
+            replicas.partition(part.partition()).ifPresent(found -> found.expectRetries(clock.monotonicNs()));
+        }
+        return refused(part, error, message);
     }
 
     /** A follower must say who leads instead: that one may have room. */
@@ -205,12 +215,19 @@ public final class ProduceHandler {
         replicas.signals().appended(name);
         replicas.signals().advanced(name, appended.advance());
         Produce.Result result =
-                new Produce.Result(name, ErrorCode.NONE, "", appended.firstOffset(), appended.logStartOffset(), -1, -1);
+                new Produce.Result(name, ErrorCode.NONE, "", appended.firstOffset(), appended.logStartOffset(), -1, -1, true, appended.logAppendTimeMs());
         return new Written(result, wait);
     }
 
     private static Written refused(Produce.Part part, ErrorCode error, String message) {
-        return new Written(new Produce.Result(part.partition(), error, message, -1, -1, -1, -1), null);
+        return refused(part, new LeaderAppend.Refused(error, message, -1, -1), -1);
+    }
+
+    /** Nothing was written. */
+    private static Written refused(Produce.Part part, LeaderAppend.Refused why, long logStartOffset) {
+        Produce.Result result = new Produce.Result(
+                part.partition(), why.error(), why.message(), -1, logStartOffset, why.leader(), why.leaderEpoch(), false, -1);
+        return new Written(result, null);
     }
 
     /** The results in the order of the request; {@code outcomes} belong to the parts that waited. */
@@ -222,12 +239,14 @@ public final class ProduceHandler {
             if (error == ErrorCode.NONE && replicas.storageFailures().isTripped()) {
                 error = ErrorCode.KAFKA_STORAGE_ERROR;
             }
-            results.add(error == part.result.error() ? part.result : unacknowledged(part.result, error));
+            Produce.Result result = part.result;
+            results.add(error == result.error() ? result : unacknowledged(result.partition(), error, result.logStartOffset()));
         }
         return results;
     }
 
-    private Produce.Result unacknowledged(Produce.Result result, ErrorCode error) {
+    /** The records are in the log, or may be. */
+    private Produce.Result unacknowledged(TopicPartition name, ErrorCode error, long logStartOffset) {
         String message = switch (error) {
             case NOT_LEADER_OR_FOLLOWER -> "leadership was lost before the records were committed";
             case NOT_ENOUGH_REPLICAS_AFTER_APPEND -> "the in-sync set shrank below the minimum after the append";
@@ -236,12 +255,12 @@ public final class ProduceHandler {
         };
         int leader = -1;
         int leaderEpoch = -1;
-        Optional<Partition> partition = replicas.partition(result.partition());
+        Optional<Partition> partition = replicas.partition(name);
         if (error == ErrorCode.NOT_LEADER_OR_FOLLOWER && partition.isPresent()) {
             PartitionView known = partition.get().view();
             leader = known.leader();
             leaderEpoch = known.leaderEpoch();
         }
-        return new Produce.Result(result.partition(), error, message, -1, result.logStartOffset(), leader, leaderEpoch);
+        return new Produce.Result(name, error, message, -1, logStartOffset, leader, leaderEpoch, true, -1);
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Walks the batches of one segment's file for the first record at or after a time: headers through a small window, and
@@ -51,10 +52,10 @@ final class TimeWalk {
                 return TimeRead.AT_BOUND;
             }
             isChecked = isChecked || requireRight(start, scan);
-            long found = qualifies(header) ? firstIn(scan) : -1;
-            if (found >= 0) {
+            LogRecord found = qualifies(header) ? firstIn(scan) : null;
+            if (found != null) {
                 requireChecked(isChecked, start);
-                return TimeRead.found(found);
+                return TimeRead.found(found.offset(), found.timestampMs());
             }
             if (--untilQuestion == 0) {
                 untilQuestion = BATCHES_BETWEEN_QUESTIONS;
@@ -92,8 +93,8 @@ final class TimeWalk {
         return header.maxTimestampMs() >= request.timestampMs() && header.lastOffset() >= request.startOffset();
     }
 
-    /** Offset of the first record of a batch that qualifies, or -1: the one that does may be below the start. */
-    private long firstIn(BatchScan scan) throws IOException {
+    /** The first record of a batch that qualifies, or null: the one that does may be below the start. */
+    private @Nullable LogRecord firstIn(BatchScan scan) throws IOException {
         int position = scan.position();
         int sizeBytes = scan.header().sizeBytes();
         if (sizeBytes > SegmentRequest.Checks.USUAL_BYTES && !scan.isCrcValid()) {
@@ -108,12 +109,12 @@ final class TimeWalk {
         }
         for (LogRecord record : batch.records()) {
             if (record.offset() >= request.boundOffset()) {
-                return -1;
+                return null;
             }
             if (record.timestampMs() >= request.timestampMs() && record.offset() >= request.startOffset()) {
-                return record.offset();
+                return record;
             }
         }
-        return -1;
+        return null;
     }
 }
