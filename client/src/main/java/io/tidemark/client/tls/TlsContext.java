@@ -78,7 +78,7 @@ public final class TlsContext extends SslContext {
     public static TlsContext toBroker(Supplier<Credentials> credentials, Optional<Principal> expected) {
         AtomicReference<String> logged = new AtomicReference<>("");
         return new TlsContext(credentials, own -> {
-            SslContextBuilder builder = SslContextBuilder.forClient()
+            SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forClient())
                     .endpointIdentificationAlgorithm("HTTPS")
                     .trustManager(new HandshakeCheck((chain, exchange, engine) -> {
                         try {
@@ -107,19 +107,26 @@ public final class TlsContext extends SslContext {
 
     /** For a listener. The handshake proves that a caller has the key of what it shows; all else is up to {@code admission}. */
     public static TlsContext ofListener(Supplier<Credentials> credentials, ClientAuth clientAuth, Admission admission) {
-        return new TlsContext(
-                credentials,
-                own -> SslContextBuilder.forServer(own.key(), own.chain())
-                        .clientAuth(clientAuth)
-                        .trustManager(
-                                new HandshakeCheck((chain, exchange, engine) -> admission.check(List.of(chain)))));
+        return new TlsContext(credentials, own -> server(own, clientAuth, admission));
+    }
+
+    /** As {@link #ofListener}, for a protocol other than HTTP/2. */
+    public static TlsContext ofListenerWithoutAlpn(
+            Supplier<Credentials> credentials, ClientAuth clientAuth, Admission admission) {
+        return new TlsContext(credentials, own -> server(own, clientAuth, admission).applicationProtocolConfig(null));
+    }
+
+    private static SslContextBuilder server(Credentials own, ClientAuth clientAuth, Admission admission) {
+        return GrpcSslContexts.configure(SslContextBuilder.forServer(own.key(), own.chain()))
+                .clientAuth(clientAuth)
+                .trustManager(new HandshakeCheck((chain, exchange, engine) -> admission.check(List.of(chain))));
     }
 
     private Built build(Credentials from) {
         try {
             return new Built(
                     from,
-                    GrpcSslContexts.configure(recipe.apply(from))
+                    recipe.apply(from)
                             .protocols("TLSv1.3", "TLSv1.2")
                             .build());
         } catch (SSLException e) {

@@ -1,0 +1,138 @@
+package io.tidemark.server.kafka;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.IntConsumer;
+
+/** A Netty channel as a {@link Transport}. Frames are slices of one pooled buffer, which is held only while it has bytes. */
+final class ChannelTransport implements Transport {
+    /** Netty's largest read. A reserved frame has room for the read that ends it and begins the next. */
+    private static final int READ_BYTES = 64 << 10;
+
+    /** Responses go out in pieces of this size, so that the progress of a slow reader shows. */
+    private static final int WRITE_BYTES = 128 << 10;
+
+    private final Channel channel;
+    private final IntConsumer onSent;
+    private ByteBuf input = Unpooled.EMPTY_BUFFER;
+    private boolean flushDue;
+
+    ChannelTransport(Channel channel, IntConsumer onSent) {
+        this.channel = channel;
+        this.onSent = onSent;
+    }
+
+    /** Takes over the buffer. */
+    void append(ByteBuf bytes) {
+        if (!input.isReadable()) {
+            replaceInput(bytes);
+            return;
+        }
+        try {
+            if (input.writableBytes() < bytes.readableBytes()) {
+                moveInput(2 * input.readableBytes() + bytes.readableBytes());
+            }
+            input.writeBytes(bytes);
+        } finally {
+            bytes.release();
+        }
+    }
+
+    void release() {
+        replaceInput(Unpooled.EMPTY_BUFFER);
+    }
+
+    @Override
+    public String client() {
+        return String.valueOf(channel.remoteAddress());
+    }
+
+    @Override
+    public ByteBuffer received() {
+        return input.nioBuffer();
+    }
+
+    @Override
+    public void reserve(int frameBytes) {
+        if (input.readableBytes() < frameBytes) {
+            moveInput(frameBytes + READ_BYTES);
+        }
+    }
+
+    @Override
+    public void consume(int bytes) {
+        input.skipBytes(bytes);
+        if (!input.isReadable()) {
+            release();
+        } else if (input.capacity() > 2 * READ_BYTES && input.readableBytes() < input.readerIndex()) {
+            moveInput(input.readableBytes());
+        }
+    }
+
+    @Override
+    public int heldBytes() {
+        return input.capacity();
+    }
+
+    @Override
+    public void setReading(boolean reading) {
+        channel.config().setAutoRead(reading);
+    }
+
+    @Override
+    public void write(List<ByteBuffer> frame) {
+        long leftBytes = frame.stream().mapToLong(ByteBuffer::remaining).sum();
+        ByteBuf out = null;
+        for (ByteBuffer piece : frame) {
+            for (int at = piece.position(); at < piece.limit(); ) {
+                if (out == null) {
+                    out = channel.alloc().ioBuffer((int) Math.min(leftBytes, WRITE_BYTES));
+                }
+                int length = Math.min(piece.limit() - at, out.writableBytes());
+                out.writeBytes(piece.slice(at, length));
+                at += length;
+                leftBytes -= length;
+                if (!out.isWritable()) {
+                    send(out);
+                    out = null;
+                }
+            }
+        }
+    }
+
+    private void send(ByteBuf bytes) {
+        int length = bytes.readableBytes();
+        var unused = channel.write(bytes).addListener(written -> {
+            if (written.isSuccess()) {
+                onSent.accept(length);
+            } else {
+                var unusedClose = channel.close();
+            }
+        });
+        if (!flushDue) {
+            flushDue = true;
+            // As a task, so that the responses of one pass of the loop share a system call.
+            channel.eventLoop().execute(() -> {
+                flushDue = false;
+                channel.flush();
+            });
+        }
+    }
+
+    @Override
+    public void close() {
+        var unused = channel.flush().close();
+    }
+
+    private void moveInput(int capacity) {
+        replaceInput(channel.alloc().ioBuffer(capacity).writeBytes(input));
+    }
+
+    private void replaceInput(ByteBuf next) {
+        input.release();
+        input = next;
+    }
+}

@@ -1,0 +1,90 @@
+package io.tidemark.server.kafka;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.runtime.Clock;
+import io.tidemark.server.security.Refusals;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Counts the Kafka connections that the broker closes, and logs at most one a second for each reason. Thread-safe. */
+public final class Disconnects {
+    private static final Logger LOG = LoggerFactory.getLogger(Disconnects.class);
+    private static final long LOG_PAUSE_NS = Duration.ofSeconds(1).toNanos();
+    private static final int MAX_TEXT_LENGTH = 400;
+
+    private final Map<Reason, Tally> tallies = new EnumMap<>(Reason.class);
+    private final Refusals refusals;
+    private final Clock clock;
+
+    /** In lower case, the values of the metric's label. */
+    enum Reason {
+        MALFORMED,
+        OVERSIZED,
+        UNSUPPORTED,
+        WRONG_PROTOCOL,
+        INCOMPLETE_FRAME,
+        UNREAD_RESPONSE,
+        IDLE,
+        AUTHENTICATION,
+        LIMIT,
+        UNAVAILABLE,
+        REQUEST_FAILED,
+        INTERNAL_ERROR
+    }
+
+    /** Ends the work on a connection, which is then closed. */
+    static final class Violation extends RuntimeException {
+        final Reason reason;
+
+        Violation(Reason reason, String detail) {
+            super(detail, null, false, false);
+            this.reason = reason;
+        }
+    }
+
+    private record Tally(Counter count, AtomicLong nextLineNs) {}
+
+    /** @param refusals counts and logs failed authentications, as for the other listeners */
+    public Disconnects(MeterRegistry registry, Refusals refusals, Clock clock) {
+        this.refusals = refusals;
+        this.clock = clock;
+        for (Reason reason : Reason.values()) {
+            Counter count = Counter.builder("tidemark.kafka.disconnects")
+                    .description("Kafka connections that the broker closed")
+                    .tag("reason", reason.name().toLowerCase(Locale.ROOT))
+                    .register(registry);
+            tallies.put(reason, new Tally(count, new AtomicLong(clock.monotonicNs())));
+        }
+    }
+
+    /** @param detail may hold a client's text */
+    void report(Reason reason, String client, String detail, @Nullable Throwable cause) {
+        Tally tally = Objects.requireNonNull(tallies.get(reason));
+        tally.count().increment();
+        if (reason == Reason.AUTHENTICATION) {
+            refusals.unauthenticated(client + ": " + detail);
+            return;
+        }
+        long nowNs = clock.monotonicNs();
+        long dueNs = tally.nextLineNs().get();
+        if (nowNs - dueNs >= 0 && tally.nextLineNs().compareAndSet(dueNs, nowNs + LOG_PAUSE_NS)) {
+            Level usual = reason == Reason.IDLE ? Level.INFO : Level.WARN;
+            LOG.atLevel(cause == null ? usual : Level.ERROR)
+                    .setCause(cause)
+                    .log("closed the Kafka connection of {}: {}", printable(client), printable(detail));
+        }
+    }
+
+    private static String printable(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH)).replaceAll("[^ -~]", "?");
+    }
+}

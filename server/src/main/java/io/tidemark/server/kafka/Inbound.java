@@ -1,0 +1,133 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.server.kafka.Disconnects.Reason;
+import io.tidemark.server.kafka.Disconnects.Violation;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The received bytes of one connection: the memory that they hold, and the time in which a frame must be whole. */
+final class Inbound {
+    private static final int SMALL_BYTES = Integer.BYTES + KafkaLimits.SMALL_FRAME_BYTES;
+
+    private final Transport transport;
+    private final KafkaLimits limits;
+    private final Runnable onRoom;
+    private int chargedBytes;
+    private int heldBytes;
+    private boolean waitingForRoom;
+    private boolean incomplete;
+    private long incompleteSinceNs;
+    private long lastReceivedNs;
+
+    /** @param resume is called, on any thread, when the budget has room again; it must lead to {@link #roomFound} */
+    Inbound(Transport transport, KafkaLimits limits, Runnable resume) {
+        this.transport = transport;
+        this.limits = limits;
+        this.onRoom = resume;
+    }
+
+    void received(long nowNs) {
+        lastReceivedNs = nowNs;
+    }
+
+    /** The next frame without its length; null while it is incomplete or waits for the budget. */
+    @Nullable
+    ByteBuffer frame(int frameBytes, long nowNs) {
+        if (frameBytes > SMALL_BYTES && !isCharged()) {
+            if (waitingForRoom || !limits.tryCharge(frameBytes)) {
+                awaitRoom();
+                return null;
+            }
+            chargedBytes = frameBytes;
+            transport.reserve(frameBytes);
+        }
+        ByteBuffer received = transport.received();
+        if (received.remaining() < frameBytes) {
+            awaitBytes(nowNs);
+            return null;
+        }
+        return received.slice(received.position() + Integer.BYTES, frameBytes - Integer.BYTES);
+    }
+
+    void consume(int bytes) {
+        transport.consume(bytes);
+        incomplete = false;
+        releaseBudget();
+    }
+
+    /** Starts the frame's timeout, if part of it is there. */
+    void awaitBytes(long nowNs) {
+        if (!incomplete && transport.received().hasRemaining()) {
+            incomplete = true;
+            incompleteSinceNs = nowNs;
+            lastReceivedNs = nowNs;
+        }
+    }
+
+    /** Stops the frame's timeout, because the delay is not the client's. */
+    void holdBack() {
+        incomplete = false;
+    }
+
+    private void awaitRoom() {
+        holdBack();
+        if (!waitingForRoom) {
+            waitingForRoom = true;
+            limits.budget().whenRoom(onRoom);
+        }
+    }
+
+    void roomFound() {
+        waitingForRoom = false;
+    }
+
+    boolean isWaitingForRoom() {
+        return waitingForRoom;
+    }
+
+    boolean isCharged() {
+        return chargedBytes > 0;
+    }
+
+    /** Counts what is still held, and reads on while that is little: only a read shows that the client has disconnected. */
+    void settle() {
+        int growth = transport.heldBytes() - heldBytes;
+        heldBytes += growth;
+        limits.receivedBytes().add(growth);
+        if (growth > 0 && limits.receivedBytes().isFull()) {
+            throw new Violation(Reason.LIMIT, limits.receivedBytes().hit());
+        }
+        transport.setReading(transport.received().remaining() < Math.max(SMALL_BYTES, chargedBytes));
+    }
+
+    void checkTimeouts(long nowNs) {
+        if (incomplete && nowNs - incompleteSinceNs >= KafkaLimits.TRANSFER_TIMEOUT.toNanos()) {
+            throw new Violation(
+                    Reason.INCOMPLETE_FRAME,
+                    "a frame was not complete after " + KafkaLimits.TRANSFER_TIMEOUT.toSeconds() + " s");
+        }
+        if (isCharged()
+                && nowNs - lastReceivedNs >= KafkaLimits.STALL_TIMEOUT.toNanos()
+                && !limits.budget().hasRoom()) {
+            throw new Violation(
+                    Reason.INCOMPLETE_FRAME,
+                    "the client stopped sending a frame of " + chargedBytes + " bytes while request memory is full");
+        }
+    }
+
+    void close() {
+        if (waitingForRoom) {
+            limits.budget().forget(onRoom);
+        }
+        limits.receivedBytes().add(-heldBytes);
+        heldBytes = 0;
+        releaseBudget();
+    }
+
+    private void releaseBudget() {
+        if (isCharged()) {
+            limits.budget().release(chargedBytes);
+            chargedBytes = 0;
+        }
+    }
+}

@@ -1,0 +1,358 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.MalformedRequestException;
+import io.tidemark.kafka.wire.RequestHeader;
+import io.tidemark.kafka.wire.messages.ApiVersionsMessages;
+import io.tidemark.kafka.wire.messages.FetchMessages;
+import io.tidemark.kafka.wire.messages.ProduceMessages;
+import io.tidemark.kafka.wire.messages.SaslAuthenticateMessages;
+import io.tidemark.kafka.wire.messages.SaslHandshakeMessages;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.EventLoop;
+import io.tidemark.server.api.Limit;
+import io.tidemark.server.api.StreamBounds;
+import io.tidemark.server.kafka.Disconnects.Reason;
+import io.tidemark.server.kafka.Disconnects.Violation;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's connection: it starts requests in the order of their frames, and writes responses in the same order. Requests of
+ * one pipelined API may be open together; any other request is open alone. Confined to its loop, except where noted.
+ */
+final class KafkaConnection {
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final StreamBounds BOUNDS = StreamBounds.PRODUCE;
+    private static final int NO_PIPELINE = -1;
+
+    private final KafkaContext context;
+    private final KafkaLimits limits;
+    private final Transport transport;
+    private final EventLoop loop;
+    private final Login login;
+    private final Inbound inbound;
+    private final Cancellable ticks;
+    private final long openedNs;
+    private final Deque<Slot<?>> slots = new ArrayDeque<>();
+
+    /** The API key of the open requests, if more of them may start. */
+    private int pipelineKey = NO_PIPELINE;
+
+    private String clientId = "";
+    private long lastActivityNs;
+    /** Of all encoded responses, in slots or in the transport. */
+    private long unsentBytes;
+    /** The part of those that the transport has. */
+    private long writtenBytes;
+
+    private long lastSentNs;
+    private boolean inputEnded;
+    private boolean draining;
+    private volatile boolean stopping;
+    private volatile boolean open = true;
+
+    KafkaConnection(KafkaContext context, Transport transport, EventLoop loop, Login login) {
+        this.context = context;
+        this.limits = context.limits();
+        this.transport = transport;
+        this.loop = loop;
+        this.login = login;
+        this.inbound = new Inbound(transport, limits, () -> onLoop(this::roomFound));
+        this.openedNs = nowNs();
+        this.lastActivityNs = openedNs;
+        this.ticks = loop.scheduleEvery(TICK, () -> run(this::checkTimeouts));
+    }
+
+    /** The transport has more bytes. */
+    void onReceived() {
+        run(() -> inbound.received(nowNs()));
+    }
+
+    /** The socket has taken this many bytes of responses. */
+    void onSent(int bytes) {
+        run(() -> {
+            writtenBytes -= bytes;
+            addUnsent(-bytes);
+            lastSentNs = nowNs();
+            lastActivityNs = lastSentNs;
+        });
+    }
+
+    /** The client has closed its side. Frames that it sent before still start: with acks=0 it does not wait for them. */
+    void onInputEnded() {
+        run(() -> inputEnded = true);
+    }
+
+    /** Starts no further request, and closes once the open ones have their responses. */
+    void stop() {
+        stopping = true;
+        run(() -> draining = true);
+    }
+
+    /** Closes at once, and cancels what waits. Idempotent. */
+    void close() {
+        if (!open) {
+            return;
+        }
+        open = false;
+        ticks.cancel();
+        inbound.close();
+        addUnsent(-unsentBytes);
+        slots.forEach(slot -> limits.requestBytes().add(-slot.requestBytes));
+        transport.close();
+        slots.forEach(Slot::abandon);
+        slots.clear();
+    }
+
+    void abort(Reason reason, String detail, @Nullable Throwable cause) {
+        if (open) {
+            report(reason, detail, cause);
+            close();
+        }
+    }
+
+    void closeAfterResponses(Reason reason, String detail) {
+        report(reason, detail, null);
+        draining = true;
+    }
+
+    /** Thread-safe. */
+    boolean isOpen() {
+        return open;
+    }
+
+    /** Thread-safe. */
+    boolean isStopping() {
+        return stopping;
+    }
+
+    /** Thread-safe; the task is dropped if the connection closes first. */
+    void onLoop(Runnable task) {
+        loop.execute(() -> run(task));
+    }
+
+    void later(Duration delay, Runnable task) {
+        loop.schedule(delay, () -> run(task));
+    }
+
+    /** @param frame empty if the request has no response */
+    void complete(Slot<?> slot, List<ByteBuffer> frame) {
+        long sizeBytes = sizeOf(frame);
+        Limit shared = limits.responseBytes();
+        // Fetches are exempt: they have been shrunk to the memory that is left.
+        if (sizeBytes > KafkaLimits.ALWAYS_ALLOWED_BYTES && shared.isFull() && !slot.isFetch) {
+            throw new Violation(Reason.LIMIT, shared.hit());
+        }
+        addUnsent(sizeBytes);
+        limits.requestBytes().add(-slot.requestBytes);
+        slot.requestBytes = 0;
+        slot.frame = frame;
+        lastActivityNs = nowNs();
+        if (frame.isEmpty()) {
+            slots.remove(slot);
+        }
+    }
+
+    /** Every event passes here, so that a failure closes this connection and reaches nothing else. */
+    private void run(Runnable event) {
+        try {
+            if (open) {
+                event.run();
+            }
+            if (open) {
+                advance();
+            }
+        } catch (Violation e) {
+            abort(e.reason, String.valueOf(e.getMessage()), null);
+        } catch (MalformedRequestException e) {
+            abort(Reason.MALFORMED, "malformed request: " + e.getMessage(), null);
+        } catch (RuntimeException | Error e) {
+            // An Error too: the frame is not consumed yet, and must not be handled a second time.
+            abort(Reason.INTERNAL_ERROR, "a request failed unexpectedly", e);
+        }
+    }
+
+    private void advance() {
+        writeResponses();
+        boolean starved = false;
+        if (draining) {
+            // Unread input would turn the close into a reset, which can destroy the last responses.
+            inbound.consume(transport.received().remaining());
+        } else if (context.isReady().getAsBoolean()) {
+            starved = startRequests();
+        }
+        inbound.settle();
+        boolean finished = slots.isEmpty() && unsentBytes == 0 && (draining || (inputEnded && starved));
+        boolean abandoned = inputEnded && !inbound.isWaitingForRoom() && hasPassed(lastActivityNs, TICK);
+        if (finished || abandoned) {
+            close();
+        }
+    }
+
+    private void writeResponses() {
+        for (Slot<?> head = slots.peek(); head != null && head.frame != null; head = slots.peek()) {
+            List<ByteBuffer> frame = head.frame;
+            if (context.storageFailed().getAsBoolean()) {
+                throw new Violation(Reason.UNAVAILABLE, "the broker's storage has failed");
+            }
+            slots.remove();
+            if (writtenBytes == 0) {
+                lastSentNs = nowNs();
+            }
+            writtenBytes += sizeOf(frame);
+            transport.write(frame);
+        }
+    }
+
+    /** Returns whether only more bytes from the client would let another request start. */
+    private boolean startRequests() {
+        while (!draining) {
+            // What follows a request that is open alone is not even checked: a login changes what is allowed.
+            boolean blocked = (!slots.isEmpty() && pipelineKey == NO_PIPELINE)
+                    || slots.size() >= BOUNDS.maxOpenRequests()
+                    || (unsentBytes >= BOUNDS.maxQueuedBytes() && !inbound.isCharged());
+            FrameCheck.Start start = blocked ? null : FrameCheck.check(transport.received(), login, context);
+            if (blocked || (start != null && !slots.isEmpty() && start.apiKey() != pipelineKey)) {
+                inbound.holdBack();
+                return false;
+            }
+            if (start == null) {
+                inbound.awaitBytes(nowNs());
+                return true;
+            }
+            ByteBuffer frame = inbound.frame(start.frameBytes(), nowNs());
+            if (frame == null) {
+                return !inbound.isWaitingForRoom();
+            }
+            pipelineKey = start.pipelined() ? start.apiKey() : NO_PIPELINE;
+            dispatch(start.apiKey(), frame);
+            inbound.consume(start.frameBytes());
+            lastActivityNs = nowNs();
+        }
+        return false;
+    }
+
+    private void dispatch(int apiKey, ByteBuffer frame) {
+        if (apiKey == FrameCheck.RAW_TOKEN) {
+            byte[] token = new byte[frame.remaining()];
+            frame.get(token);
+            login.rawToken(token, addSlot(SaslAuthenticateMessages.API, 0, Login::rawFrame));
+            return;
+        }
+        RequestHeader header = RequestHeader.read(frame);
+        clientId = header.clientId().substring(0, Math.min(header.clientId().length(), 64));
+        Api<?, ?> versions = ApiVersionsMessages.API;
+        Route<?, ?> route = context.routes().find(apiKey);
+        if (apiKey == versions.key()
+                && (header.apiVersion() < versions.minVersion() || header.apiVersion() > versions.maxVersion())) {
+            // This is how clients find the version to use, so it does not count as an error.
+            addSlot(versions, 0, ApiVersionsMessages::writeUnsupportedVersion)
+                    .respond(header.correlationId(), ErrorCode.NONE);
+        } else if (route != null) {
+            start(route, header, frame);
+        } else if (apiKey == SaslHandshakeMessages.API.key()) {
+            start(SaslHandshakeMessages.API, login::handshake, header, frame);
+        } else {
+            start(SaslAuthenticateMessages.API, login::authenticate, header, frame);
+        }
+    }
+
+    private <Q, R> void start(Route<Q, R> route, RequestHeader header, ByteBuffer frame) {
+        start(route.api(), route.handler()::handle, header, frame);
+    }
+
+    private <Q, R> void start(Api<Q, R> api, BiConsumer<Q, Slot<R>> handler, RequestHeader header, ByteBuffer frame) {
+        int version = header.apiVersion();
+        int correlationId = header.correlationId();
+        Q request = api.readRequest(frame, version);
+        long heapBytes = estimateHeap(request, frame.limit());
+        if (slots.isEmpty() && heapBytes <= KafkaLimits.ALWAYS_ALLOWED_BYTES) {
+            limits.requestBytes().add(heapBytes);
+        } else if (!limits.requestBytes().tryAdd(heapBytes)) {
+            throw new Violation(Reason.LIMIT, limits.requestBytes().hit());
+        }
+        Slot<R> slot = addSlot(api, version, response -> api.writeResponse(correlationId, version, response));
+        slot.requestBytes = heapBytes;
+        handler.accept(request, slot);
+        slot.handled();
+    }
+
+    private <R> Slot<R> addSlot(Api<?, ?> api, int version, Function<R, List<ByteBuffer>> encoder) {
+        Slot<R> slot = new Slot<>(this, version, login.caller(), encoder, context.meters().of("Kafka" + api.name()));
+        slot.isFetch = api.key() == FetchMessages.API.key();
+        slots.add(slot);
+        return slot;
+    }
+
+    /** A waiting Produce keeps none of its batches; other requests grow several times when they are parsed. */
+    private static long estimateHeap(Object request, int frameBytes) {
+        if (request instanceof ProduceMessages.Request produce) {
+            long entries = 0;
+            for (ProduceMessages.Topic topic : produce.topicData()) {
+                entries += 1 + topic.partitionData().size();
+            }
+            return 1_024 + 256 * entries;
+        }
+        return 1_024 + 8L * frameBytes;
+    }
+
+    private void roomFound() {
+        inbound.roomFound();
+    }
+
+    private void checkTimeouts() {
+        inbound.checkTimeouts(nowNs());
+        Duration unreadTimeout =
+                limits.responseBytes().isFull() ? KafkaLimits.STALL_TIMEOUT : KafkaLimits.TRANSFER_TIMEOUT;
+        if (writtenBytes > 0 && hasPassed(lastSentNs, unreadTimeout)) {
+            throw new Violation(
+                    Reason.UNREAD_RESPONSE, "the client has not read its responses for " + unreadTimeout.toSeconds() + " s");
+        }
+        if (!context.isReady().getAsBoolean() && hasPassed(openedNs, KafkaLimits.READY_TIMEOUT)) {
+            throw new Violation(Reason.UNAVAILABLE, "the broker has no metadata from a controller yet");
+        }
+        if (login.caller() == null && !draining && hasPassed(openedNs, KafkaLimits.AUTHENTICATION_TIMEOUT)) {
+            throw new Violation(
+                    Reason.AUTHENTICATION,
+                    "not authenticated after " + KafkaLimits.AUTHENTICATION_TIMEOUT.toSeconds() + " s");
+        }
+        boolean busy = !slots.isEmpty() || unsentBytes > 0 || transport.heldBytes() > 0;
+        if (!busy && hasPassed(lastActivityNs, limits.maxIdle())) {
+            throw new Violation(Reason.IDLE, "idle for " + limits.maxIdle().toMillis() + " ms");
+        }
+    }
+
+    private void report(Reason reason, String detail, @Nullable Throwable cause) {
+        String client = transport.client() + (clientId.isEmpty() ? "" : " (client id " + clientId + ")");
+        context.disconnects().report(reason, client, detail, cause);
+    }
+
+    private void addUnsent(long bytes) {
+        unsentBytes += bytes;
+        limits.responseBytes().add(bytes);
+    }
+
+    private static long sizeOf(List<ByteBuffer> frame) {
+        long sizeBytes = 0;
+        for (ByteBuffer piece : frame) {
+            sizeBytes += piece.remaining();
+        }
+        return sizeBytes;
+    }
+
+    private boolean hasPassed(long sinceNs, Duration time) {
+        return nowNs() - sinceNs >= time.toNanos();
+    }
+
+    private long nowNs() {
+        return context.clock().monotonicNs();
+    }
+}

@@ -1,0 +1,20 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.runtime.Clock;
+import io.tidemark.server.api.RequestMeters;
+import java.util.function.BooleanSupplier;
+
+/**
+ * What the connections of a listener share.
+ *
+ * @param isReady whether the broker has the cluster's metadata; without it, it would report that no topic exists
+ * @param storageFailed whether the broker met a storage failure; it sends no response after that
+ */
+public record KafkaContext(
+        Routes routes,
+        KafkaLimits limits,
+        RequestMeters meters,
+        Disconnects disconnects,
+        Clock clock,
+        BooleanSupplier isReady,
+        BooleanSupplier storageFailed) {}

@@ -1,0 +1,53 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.api.Limit;
+import java.time.Duration;
+
+/**
+ * What the connections of the Kafka listener may use. docs/limits.md lists each limit, and what happens at it.
+ *
+ * @param maxProduceBytes of one Produce frame
+ * @param budget the listener's own, for frames above {@link #SMALL_FRAME_BYTES} from their first bytes until they are handled
+ * @param receivedBytes shared with gRPC, as are the next two: buffers of frames that are incomplete or wait for their turn
+ * @param requestBytes an estimate of the heap of requests that wait for their responses
+ * @param responseBytes responses that the socket has not taken
+ */
+public record KafkaLimits(
+        int maxProduceBytes,
+        Duration maxIdle,
+        InFlightBytes budget,
+        Limit receivedBytes,
+        Limit requestBytes,
+        Limit responseBytes) {
+    /** Frames up to this size bypass the budget, so that large produces cannot delay heartbeats and fetches. */
+    static final int SMALL_FRAME_BYTES = 64 << 10;
+
+    static final int MAX_OTHER_FRAME_BYTES = 8 << 20;
+    static final int MAX_UNAUTHENTICATED_FRAME_BYTES = 16 << 10;
+
+    /** A connection may always have one request, and any response, up to this size. */
+    static final int ALWAYS_ALLOWED_BYTES = 32 << 10;
+
+    /** For a frame to arrive whole, and for the client to read any part of a response. */
+    static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
+
+    /** How long a client may neither send nor read while it holds memory that others wait for. */
+    static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
+
+    static final Duration AUTHENTICATION_TIMEOUT = Duration.ofSeconds(20);
+
+    /** How long a connection waits for the broker's first metadata, before the client is left to try another broker. */
+    static final Duration READY_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Charges the budget if it has any room. The lock keeps the excess to one frame, however many loops there are. */
+    boolean tryCharge(int frameBytes) {
+        synchronized (budget) {
+            boolean hasRoom = budget.hasRoom();
+            if (hasRoom) {
+                budget.charge(frameBytes);
+            }
+            return hasRoom;
+        }
+    }
+}

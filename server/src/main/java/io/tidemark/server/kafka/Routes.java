@@ -1,0 +1,52 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.ApiVersionsMessages;
+import io.tidemark.kafka.wire.messages.ApiVersionsMessages.ApiVersion;
+import io.tidemark.kafka.wire.messages.SaslAuthenticateMessages;
+import io.tidemark.kafka.wire.messages.SaslHandshakeMessages;
+import io.tidemark.model.ErrorCode;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of a listener by API key, and ApiVersions, which lists them. Immutable. */
+public final class Routes {
+    /** Every listener serves these. Without SASL the last two say so, which is clearer than an unknown API. */
+    private static final List<Api<?, ?>> BUILT_IN =
+            List.of(ApiVersionsMessages.API, SaslHandshakeMessages.API, SaslAuthenticateMessages.API);
+
+    private final Map<Integer, Route<?, ?>> byKey = new HashMap<>();
+    private final List<ApiVersion> advertised;
+
+    /** Throws {@link IllegalArgumentException} if an API has two routes. */
+    public Routes(List<Route<?, ?>> routes) {
+        for (Route<?, ?> route : routes) {
+            if (BUILT_IN.contains(route.api()) || byKey.put(route.api().key(), route) != null) {
+                throw new IllegalArgumentException(route.api().name() + " has two routes");
+            }
+        }
+        advertised = Stream.concat(BUILT_IN.stream(), routes.stream().map(Route::api))
+                .map(ApiVersion::of)
+                .sorted(Comparator.comparingInt(ApiVersion::apiKey))
+                .toList();
+        var versions = new ApiVersionsMessages.Response(KafkaError.NONE, advertised);
+        byKey.put(
+                ApiVersionsMessages.API.key(),
+                Route.of(ApiVersionsMessages.API, (request, exchange) -> exchange.respond(versions, ErrorCode.NONE)));
+    }
+
+    /** What ApiVersions lists, by key. */
+    public List<ApiVersion> advertised() {
+        return advertised;
+    }
+
+    @Nullable
+    Route<?, ?> find(int apiKey) {
+        return byKey.get(apiKey);
+    }
+}

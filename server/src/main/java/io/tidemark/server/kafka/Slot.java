@@ -1,0 +1,143 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.model.ErrorCode;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.RequestMeter;
+import io.tidemark.server.kafka.Disconnects.Reason;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of one request in its connection's order of responses. Whatever ends it runs as a task of its own on the
+ * connection's loop: never under the handler's locks, and never while the handler still uses the request's buffers.
+ */
+final class Slot<R> implements Exchange<R> {
+    /** Slows down the guessing of passwords. */
+    static final Duration FAILED_AUTHENTICATION_DELAY = Duration.ofMillis(100);
+
+    private final KafkaConnection connection;
+    private final int version;
+    private final @Nullable Caller caller;
+    private final Function<R, List<ByteBuffer>> encoder;
+    private final RequestMeter meter;
+    private final long startNs;
+
+    // Guarded by this.
+    private boolean ended;
+    private boolean abandoned;
+    private @Nullable Cancellable wait;
+
+    // Confined to the loop, and kept by the connection.
+    boolean isFetch;
+    long requestBytes;
+    @Nullable List<ByteBuffer> frame;
+
+    Slot(
+            KafkaConnection connection,
+            int version,
+            @Nullable Caller caller,
+            Function<R, List<ByteBuffer>> encoder,
+            RequestMeter meter) {
+        this.connection = connection;
+        this.version = version;
+        this.caller = caller;
+        this.encoder = encoder;
+        this.meter = meter;
+        this.startNs = meter.nowNs();
+    }
+
+    @Override
+    public int version() {
+        return version;
+    }
+
+    @Override
+    public Caller caller() {
+        return Objects.requireNonNull(caller, "the client is not authenticated");
+    }
+
+    @Override
+    public void respond(R response, ErrorCode outcome) {
+        end(outcome, () -> connection.complete(this, encoder.apply(response)));
+    }
+
+    @Override
+    public void respondNothing() {
+        end(ErrorCode.NONE, () -> connection.complete(this, List.of()));
+    }
+
+    @Override
+    public void close(String reason) {
+        onLoop(() -> connection.abort(Reason.REQUEST_FAILED, reason, null));
+    }
+
+    /** After a delay, sends the response if there is one, and closes the connection. Call it on the loop. */
+    void failAuthentication(@Nullable R response, String reason) {
+        connection.closeAfterResponses(Reason.AUTHENTICATION, reason);
+        connection.later(
+                FAILED_AUTHENTICATION_DELAY,
+                () -> end(
+                        ErrorCode.AUTHENTICATION_FAILED,
+                        () -> connection.complete(this, response == null ? List.of() : encoder.apply(response))));
+    }
+
+    @Override
+    public boolean isWanted() {
+        return connection.isOpen();
+    }
+
+    @Override
+    public boolean isStopping() {
+        return connection.isStopping();
+    }
+
+    @Override
+    public void cancelOnClose(Cancellable newWait) {
+        synchronized (this) {
+            if (!abandoned) {
+                wait = ended ? null : newWait;
+                return;
+            }
+        }
+        newWait.cancel();
+    }
+
+    void onLoop(Runnable task) {
+        connection.onLoop(task);
+    }
+
+    /** The handler has returned. */
+    void handled() {
+        meter.handled(startNs);
+    }
+
+    /** The connection has closed. */
+    void abandon() {
+        Cancellable pending;
+        synchronized (this) {
+            abandoned = true;
+            pending = wait;
+            wait = null;
+        }
+        if (pending != null) {
+            pending.cancel();
+        }
+    }
+
+    private void end(ErrorCode outcome, Runnable task) {
+        synchronized (this) {
+            if (ended || abandoned) {
+                return;
+            }
+            ended = true;
+            wait = null;
+        }
+        meter.answered(startNs, outcome);
+        onLoop(task);
+    }
+}
