@@ -18,7 +18,7 @@ public final class EndOfLoopExecutor implements Executor {
     private final List<EventExecutor> loops = new CopyOnWriteArrayList<>();
 
     /** The loops of {@code threads} are among those that collect from now on. */
-    void add(NettyLoops threads) {
+    public void add(NettyLoops threads) {
         threads.group().forEach(loops::add);
     }
 

@@ -42,7 +42,8 @@ public final class NettyLoops implements AutoCloseable {
         return Optional.ofNullable(Epoll.unavailabilityCause());
     }
 
-    static Class<? extends ServerChannel> listening() {
+    /** What listening sockets are. */
+    public static Class<? extends ServerChannel> listening() {
         return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
