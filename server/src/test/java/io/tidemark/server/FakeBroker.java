@@ -19,12 +19,17 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.server.api.AdminApi;
 import io.tidemark.server.api.ControllerPort;
+import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.FetchPort;
 import io.tidemark.server.api.FileComparisons;
 import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.LocalController;
+import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.api.OffsetsApi;
+import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.ProducePort;
 import io.tidemark.server.api.PushTarget;
 import io.tidemark.server.api.ReplicaFetchPort;
@@ -44,7 +49,7 @@ import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
 import io.tidemark.server.grpc.data.ProduceService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
-import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.peer.GrpcControllerChannel;
 import io.tidemark.server.peer.PeerConnections;
 import io.tidemark.server.peer.PeerSettings;
@@ -161,26 +166,26 @@ public final class FakeBroker implements AutoCloseable {
 
     private List<io.grpc.BindableService> clientServices(StreamContext clients) {
         return List.of(
-                new ProduceService(
+                new ProduceService(new ProduceApi(
                         (request, answer) -> produce.produce(request, answer),
-                        answer -> answer.accept(new ProducerIds.Allocated(ErrorCode.NONE, 7)),
+                        answer -> answer.accept(new ProducerIds.Allocated(ErrorCode.NONE, 7))),
                         clients),
                 new FetchService(
-                        (request, answer) -> fetch.fetch(request, answer),
+                        new FetchApi((request, answer) -> fetch.fetch(request, answer), 4 << 20),
+new OffsetsApi(
                         (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
                         (questions, isWanted, answer) -> answer.accept(questions.stream()
                                 .<OffsetLookup>map(question -> new OffsetLookup.Found(question.timestampMs() / 10, 3))
-                                .toList()),
-                        4 << 20,
+                                .toList())),
                         clients),
                 new MetadataService(
-                        new MetadataCache(),
+                        new MetadataApi(() -> ClusterView.EMPTY,
                         CLUSTER_ID,
                         id,
                         Map.of(),
-                        FileComparisons.start(() -> new ConfigOutcome.Invalid<>(List.of("no file"))),
+                        FileComparisons.start(() -> new ConfigOutcome.Invalid<>(List.of("no file")))),
                         clients),
-                new AdminService(
+                new AdminService(new AdminApi(
                         controllerChannel,
                         (request, timeout, answer) -> {
                             answer.accept(new Forwarded.NotSent<>("nobody leads"));
@@ -189,7 +194,7 @@ public final class FakeBroker implements AutoCloseable {
                         () -> new BrokerReplicas(id, List.of(), List.of()),
                         loop,
                         new StrayCalls(Optional::empty, chosen -> {}, loop),
-                        loop,
+                        loop),
                         clients));
     }
 

@@ -5,21 +5,18 @@ import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
-import io.tidemark.server.grpc.Errors;
-import io.tidemark.server.grpc.UnaryAnswer;
 import io.tidemark.wire.v1.DeleteTopicResponse;
 import java.time.Duration;
-import java.util.concurrent.TimeoutException;
 
 /**
  * One admin call on its way to whoever decides, the controller or a partition's leader: tried again while there is none or no
  * answer, until shortly before the caller's own deadline. Its steps follow each other, so it needs no lock.
  *
  * <p>If every attempt certainly did nothing the caller is told so (NOT_CONTROLLER, LEADER_NOT_AVAILABLE); if one may have been
- * carried out, the call fails with DEADLINE_EXCEEDED, which means "outcome unknown". A refusal after such an attempt says so, for
+ * carried out, the call fails as TIMED_OUT, which means "outcome unknown". A refusal after such an attempt says so, for
  * the refusal may be the attempt's own effect (a topic that exists already).
  */
-public final class AdminCall<Q, A extends Message> {
+final class AdminCall<Q, A extends Message> {
     private static final Duration WITHOUT_DEADLINE = Duration.ofSeconds(30);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
@@ -28,24 +25,24 @@ public final class AdminCall<Q, A extends Message> {
 
     private final AdminOperation<Q, A> operation;
     private final Q request;
-    private final UnaryAnswer<A> caller;
+    private final Responder<A> responder;
     private final Scheduler scheduler;
 
     private Duration pause = FIRST_PAUSE;
     private Duration leftWithoutDeadline = WITHOUT_DEADLINE;
     private boolean mayBeDone;
 
-    public AdminCall(AdminOperation<Q, A> operation, Q request, UnaryAnswer<A> caller, Scheduler scheduler) {
+    AdminCall(AdminOperation<Q, A> operation, Q request, Responder<A> responder, Scheduler scheduler) {
         this.operation = operation;
         this.request = request;
-        this.caller = caller;
+        this.responder = responder;
         this.scheduler = scheduler;
     }
 
-    public void attempt() {
-        if (caller.isWanted()) {
+    void attempt() {
+        if (responder.isWanted()) {
             Cancellable underWay = operation.attempt().send(request, timeLeft(), this::onReply);
-            caller.whenGone(underWay::cancel);
+            responder.whenGone(underWay::cancel);
         }
     }
 
@@ -73,34 +70,36 @@ public final class AdminCall<Q, A extends Message> {
             // The topic is gone, which is all that a deletion promises.
             @SuppressWarnings("unchecked") // A is that type
             A deleted = (A) DeleteTopicResponse.getDefaultInstance();
-            caller.answer(deleted, ErrorCode.NONE);
+            responder.respond(deleted, ErrorCode.NONE);
             return;
         }
         boolean ownEffect = mayBeDone && error != ErrorCode.NONE;
         String text =
                 AdminMapper.errorMessage(message) + " (an earlier attempt of this call may have been carried out)";
-        caller.answer(ownEffect ? operation.refusal().apply(error, text) : message, error);
+        responder.respond(ownEffect ? operation.refusal().apply(error, text) : message, error);
     }
 
     private void again(String reason) {
         Duration wait = pause;
-        if (caller.isStopping()) {
-            caller.fail(
-                    mayBeDone ? Errors.stoppedInDoubt() : Errors.shuttingDown(),
-                    mayBeDone ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.BROKER_SHUTTING_DOWN);
+        if (responder.isStopping()) {
+            if (mayBeDone) {
+                responder.fail(Responder.Failure.STOPPED_IN_DOUBT, "the broker is stopping; the outcome is unknown");
+            } else {
+                responder.fail(Responder.Failure.SHUTTING_DOWN, "the broker is stopping");
+            }
         } else if (timeLeft().minus(wait).compareTo(RESERVE) > 0) {
             pause = shorter(pause.multipliedBy(2), LONGEST_PAUSE);
             leftWithoutDeadline = leftWithoutDeadline.minus(wait);
             scheduler.schedule(wait, this::attempt);
         } else if (mayBeDone) {
-            caller.fail(new TimeoutException("no answer in time, outcome unknown: " + reason));
+            responder.fail(Responder.Failure.TIMED_OUT, "no answer in time, outcome unknown: " + reason);
         } else {
-            caller.answer(operation.refusal().apply(operation.absent(), reason), operation.absent());
+            responder.respond(operation.refusal().apply(operation.absent(), reason), operation.absent());
         }
     }
 
     private Duration timeLeft() {
-        return caller.timeLeft(leftWithoutDeadline);
+        return responder.timeLeft(leftWithoutDeadline);
     }
 
     private static Duration shorter(Duration a, Duration b) {

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
-import io.tidemark.server.grpc.control.DeleteRecordsMapper;
+import io.tidemark.server.api.mapping.DeleteRecordsMapper;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import io.tidemark.wire.v1.RemoveStraysRequest;
@@ -21,11 +21,11 @@ import java.util.function.Consumer;
  * @param overtaken the answer of somebody who does not decide any more, but may have begun: the next attempt goes elsewhere
  * @param refusal makes an answer that says no
  */
-public record AdminOperation<Q, A>(
+record AdminOperation<Q, A>(
         Attempt<Q, A> attempt, ErrorCode absent, ErrorCode overtaken, BiFunction<ErrorCode, String, A> refusal) {
 
     /** Deletes records at the partition's leader; to do it again does no harm. */
-    public static AdminOperation<DeleteRecordsRequest, DeleteRecordsResponse> deleteRecords(LeaderRoute leaders) {
+    static AdminOperation<DeleteRecordsRequest, DeleteRecordsResponse> deleteRecords(LeaderRoute leaders) {
         return new AdminOperation<>(
                 leaders::deleteRecords,
                 ErrorCode.LEADER_NOT_AVAILABLE,
@@ -34,7 +34,7 @@ public record AdminOperation<Q, A>(
     }
 
     /** Asks the controller what is assigned to this broker, and then removes here what is not. */
-    public static AdminOperation<RemoveStraysRequest, RemoveStraysResponse> removeStrays(
+    static AdminOperation<RemoveStraysRequest, RemoveStraysResponse> removeStrays(
             AdminRoute route, StrayCalls strays) {
         Attempt<RemoveStraysRequest, RemoveStraysResponse> attempt = (request, timeout, answer) -> {
             route.forward(ControllerCalls.REMOVE_STRAYS, request, timeout, reply -> {
@@ -58,7 +58,7 @@ public record AdminOperation<Q, A>(
     }
 
     /** The controller decides, and goes on with what it was asked, whoever still waits. */
-    public static <Q, A extends Message> AdminOperation<Q, A> ofController(
+    static <Q, A extends Message> AdminOperation<Q, A> ofController(
             ControllerCall<Q, A> call, AdminRoute route) {
         return new AdminOperation<>(
                 (request, timeout, answer) -> {

@@ -1,10 +1,9 @@
 package io.tidemark.server.api;
 
-import io.grpc.Context;
 import io.tidemark.model.Access;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Principal;
-import io.tidemark.server.grpc.Errors;
+import io.tidemark.server.api.mapping.Responses;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -15,31 +14,24 @@ public final class Caller {
     /** Where nobody is authenticated. */
     public static final Caller ANONYMOUS = new Caller(new Principal("anonymous"), null, why -> {});
 
-    private static final Context.Key<Caller> KEY = Context.key("tidemark-caller");
-
     private final Principal principal;
     private final @Nullable Supplier<AclPolicy> policy;
     private final Consumer<String> onRefusal;
 
-    /** @param policy null if ACLs do not apply to this caller */
-    public Caller(Principal principal, @Nullable Supplier<AclPolicy> policy, Consumer<String> onRefusal) {
+    private Caller(Principal principal, @Nullable Supplier<AclPolicy> policy, Consumer<String> onRefusal) {
         this.principal = principal;
         this.policy = policy;
         this.onRefusal = onRefusal;
     }
 
-    /** To be asked on the call's own thread; throws {@link IllegalStateException} elsewhere, so that a mistake allows nothing. */
-    public static Caller current() {
-        Caller caller = KEY.get();
-        if (caller == null) {
-            throw new IllegalStateException("no call is under way on this thread");
-        }
-        return caller;
-    }
-
-    /** The thread's context with this caller as the {@link #current} one. */
-    public Context context() {
-        return Context.current().withValue(KEY, this);
+    /**
+     * An authenticated caller.
+     *
+     * @param policy null if ACLs do not apply to it
+     * @param onRefusal given the reason for each refusal
+     */
+    public static Caller of(Principal principal, @Nullable Supplier<AclPolicy> policy, Consumer<String> onRefusal) {
+        return new Caller(principal, policy, onRefusal);
     }
 
     public Principal principal() {
@@ -71,7 +63,7 @@ public final class Caller {
     }
 
     /** Refuses a caller that may do nothing at all. */
-    public Optional<String> refusalOfStranger() {
+    public Optional<String> refusalWithoutAnyRight() {
         return policy == null || policy.get().allowsAnything(principal)
                 ? Optional.empty()
                 : refuse("no ACL allows principal " + principal + " anything");
@@ -86,6 +78,6 @@ public final class Caller {
 
     public Optional<String> refuse(String why) {
         onRefusal.accept(why);
-        return Optional.of(Errors.brief(why));
+        return Optional.of(Responses.brief(why));
     }
 }

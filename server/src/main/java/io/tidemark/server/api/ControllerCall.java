@@ -1,15 +1,11 @@
 package io.tidemark.server.api;
 
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
-import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Randomness;
-import io.tidemark.server.grpc.Errors;
-import io.tidemark.server.grpc.control.ControllerMapper;
-import java.util.Objects;
+import io.tidemark.server.api.mapping.ControllerMapper;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -21,7 +17,7 @@ import java.util.function.LongFunction;
  * @param response what the controller's answer is to the caller
  */
 public record ControllerCall<Q, A extends Message>(
-        MethodDescriptor<Q, A> method, EventMapper<Q> event, Function<Answer, A> response) {
+        AdminRequest<Q, A> kind, EventMapper<Q> event, Function<Answer, A> response) {
     /**
      * What the controller, being pure, must be told.
      *
@@ -43,13 +39,13 @@ public record ControllerCall<Q, A extends Message>(
 
     /** A call that is answered by {@code expected} or refused. */
     static <Q, A extends Message, R extends Answer> ControllerCall<Q, A> of(
-            MethodDescriptor<Q, A> method, EventMapper<Q> event, Class<R> expected, Function<R, A> response) {
-        return new ControllerCall<>(method, event, answer -> {
+            AdminRequest<Q, A> kind, EventMapper<Q> event, Class<R> expected, Function<R, A> response) {
+        return new ControllerCall<>(kind, event, answer -> {
             if (expected.isInstance(answer)) {
                 return response.apply(expected.cast(answer));
             }
             Answer.Refused refused = ControllerMapper.refused(answer);
-            return AdminMapper.refusal(method, refused.error(), Errors.brief(refused.message()));
+            return kind.error(refused.error(), refused.message());
         });
     }
 
@@ -67,10 +63,5 @@ public record ControllerCall<Q, A extends Message>(
 
     public A refusal(ErrorCode error, String message) {
         return response.apply(new Answer.Refused(error, message));
-    }
-
-    /** The rpc's name, without its service's. */
-    public String name() {
-        return Objects.requireNonNull(method.getBareMethodName());
     }
 }

@@ -1,7 +1,5 @@
 package io.tidemark.server.api;
 
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.TopicSpec;
@@ -20,7 +18,6 @@ import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.v1.AddPartitionsResponse;
-import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AdoptTopicRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
@@ -47,12 +44,12 @@ import java.util.function.LongFunction;
 
 /**
  * The admin calls that the controller decides. Both listeners, the way between brokers and the simulator work from this table: a
- * new rpc of {@code admin.proto} needs a row here and nothing else in the broker.
+ * new rpc of {@code admin.proto} needs a constant of {@link AdminRequest} and a row here.
  */
 public final class ControllerCalls {
     /** The controller's half of the call: what is assigned. The broker that has the replicas removes them ({@link StrayCalls}). */
     public static final ControllerCall<RemoveStraysRequest, RemoveStraysResponse> REMOVE_STRAYS = ControllerCall.of(
-            AdminServiceGrpc.getRemoveStraysMethod(),
+            AdminRequest.REMOVE_STRAYS,
             (request, context) -> {
                 TopicId id = TopicId.parse(request.getTopicId());
                 return token -> new ClusterEvent.AssignmentAsked(token, request.getBrokerId(), id);
@@ -64,14 +61,14 @@ public final class ControllerCalls {
 
     public static final List<ControllerCall<?, ?>> ALL = List.of(
             ControllerCall.of(
-                    AdminServiceGrpc.getCreateTopicMethod(),
+                    AdminRequest.CREATE_TOPIC,
                     ControllerCalls::createTopic,
                     Answer.TopicCreated.class,
                     created -> CreateTopicResponse.newBuilder()
                             .setTopicId(created.topicId().toString())
                             .build()),
             ControllerCall.of(
-                    AdminServiceGrpc.getAddPartitionsMethod(),
+                    AdminRequest.ADD_PARTITIONS,
                     (request, context) -> token -> new ClusterEvent.PartitionsRequested(
                             token,
                             request.getName(),
@@ -83,7 +80,7 @@ public final class ControllerCalls {
                             .addAllAssignment(AdminMapper.replicaLists(added.assignment()))
                             .build()),
             ControllerCall.of(
-                    AdminServiceGrpc.getDeleteTopicMethod(),
+                    AdminRequest.DELETE_TOPIC,
                     (request, context) -> {
                         Optional<TopicId> id = Optional.of(request.getTopicId())
                                 .filter(text -> !text.isEmpty())
@@ -93,13 +90,13 @@ public final class ControllerCalls {
                     Answer.Done.class,
                     done -> DeleteTopicResponse.getDefaultInstance()),
             ControllerCall.of(
-                    AdminServiceGrpc.getAdoptTopicMethod(),
+                    AdminRequest.ADOPT_TOPIC,
                     (request, context) -> adoptTopic(request),
                     Answer.TopicAdopted.class,
                     adopted -> StraysMapper.toWire(adopted.topic())),
             REMOVE_STRAYS,
             ControllerCall.of(
-                    AdminServiceGrpc.getAlterTopicMethod(),
+                    AdminRequest.ALTER_TOPIC,
                     (request, context) -> token -> new ClusterEvent.TopicConfigsRequested(
                             token,
                             request.getName(),
@@ -111,46 +108,46 @@ public final class ControllerCalls {
                             .putAllConfigs(altered.configs())
                             .build()),
             ControllerCall.of(
-                    AdminServiceGrpc.getElectLeadersMethod(),
+                    AdminRequest.ELECT_LEADERS,
                     (request, context) -> electLeaders(request),
                     Answer.Elections.class,
                     held -> ElectionMapper.toWire(held.results())),
             ControllerCall.of(
-                    AdminServiceGrpc.getTransferLeaderMethod(),
+                    AdminRequest.TRANSFER_LEADER,
                     (request, context) -> transferLeader(request),
                     Answer.LeaderTransferred.class,
                     moved -> TransferLeaderResponse.newBuilder()
                             .setLeaderEpoch(moved.leaderEpoch())
                             .build()),
-            ofReassignments(AdminServiceGrpc.getStartReassignmentMethod(), ControllerCalls::startReassignment),
+            ofReassignments(AdminRequest.START_REASSIGNMENT, ControllerCalls::startReassignment),
             ofReassignments(
-                    AdminServiceGrpc.getAlterReassignmentMethod(), (request, context) -> alterReassignment(request)),
+                    AdminRequest.ALTER_REASSIGNMENT, (request, context) -> alterReassignment(request)),
             ofReassignments(
-                    AdminServiceGrpc.getListReassignmentsMethod(),
+                    AdminRequest.LIST_REASSIGNMENTS,
                     (request, context) -> token -> new ClusterEvent.ReassignmentsAsked(token, request.getId())),
             ControllerCall.of(
-                    AdminServiceGrpc.getDescribeBrokersMethod(),
+                    AdminRequest.DESCRIBE_BROKERS,
                     (request, context) -> ClusterEvent.BrokersAsked::new,
                     Answer.Brokers.class,
                     told -> BrokersMapper.brokersToWire(told.statuses())),
             ControllerCall.of(
-                    AdminServiceGrpc.getAlterBrokerMethod(),
+                    AdminRequest.ALTER_BROKER,
                     (request, context) -> alterBroker(request),
                     Answer.Brokers.class,
                     told -> BrokersMapper.brokersToWire(told.statuses())),
             ControllerCall.of(
-                    AdminServiceGrpc.getCheckStopMethod(),
+                    AdminRequest.CHECK_STOP,
                     (request, context) -> token -> new ClusterEvent.StopAsked(token, request.getBrokerIdsList()),
                     Answer.StopObstacles.class,
                     told -> BrokersMapper.obstaclesToWire(told.obstacles())),
             ControllerCall.of(
-                    AdminServiceGrpc.getResignControllerMethod(),
+                    AdminRequest.RESIGN_CONTROLLER,
                     (request, context) ->
                             token -> new ClusterEvent.ResignationRequested(token, request.getControllerEpoch()),
                     Answer.Done.class,
                     done -> ResignControllerResponse.getDefaultInstance()),
             ControllerCall.of(
-                    AdminServiceGrpc.getAlterBrokerConfigsMethod(),
+                    AdminRequest.ALTER_BROKER_CONFIGS,
                     (request, context) -> alterBrokerConfigs(request),
                     Answer.BrokerConfigs.class,
                     altered -> AlterBrokerConfigsResponse.newBuilder()
@@ -158,15 +155,6 @@ public final class ControllerCalls {
                             .build()));
 
     private ControllerCalls() {}
-
-    /** The row of a method; empty if the controller does not decide it. */
-    @SuppressWarnings("unchecked") // A row has the types of its method.
-    public static <Q, A extends Message> Optional<ControllerCall<Q, A>> find(MethodDescriptor<Q, A> method) {
-        return ALL.stream()
-                .filter(call -> call.method().equals(method))
-                .findFirst()
-                .map(call -> (ControllerCall<Q, A>) call);
-    }
 
     private static LongFunction<ClusterEvent.Request> createTopic(
             CreateTopicRequest request, ControllerCall.Context context) {
@@ -204,9 +192,9 @@ public final class ControllerCalls {
     }
 
     private static <Q> ControllerCall<Q, ReassignmentsResponse> ofReassignments(
-            MethodDescriptor<Q, ReassignmentsResponse> method, ControllerCall.EventMapper<Q> event) {
+            AdminRequest<Q, ReassignmentsResponse> kind, ControllerCall.EventMapper<Q> event) {
         return ControllerCall.of(
-                method, event, Answer.Reassignments.class, told -> ReassignmentMapper.toWire(told.statuses()));
+                kind, event, Answer.Reassignments.class, told -> ReassignmentMapper.toWire(told.statuses()));
     }
 
     private static LongFunction<ClusterEvent.Request> startReassignment(

@@ -6,10 +6,8 @@ import io.tidemark.core.config.LiveConfig;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.server.grpc.Errors;
-import io.tidemark.server.grpc.UnaryAnswer;
+import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.wire.v1.DescribeConfigsResponse;
-import io.tidemark.wire.v1.MetadataServiceGrpc;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -53,18 +51,18 @@ public final class FileComparisons implements AutoCloseable {
         return new FileComparisons(file, pool, pool::shutdown);
     }
 
-    public void compare(Map<String, String> started, UnaryAnswer<DescribeConfigsResponse> answer) {
+    void compare(Map<String, String> started, Responder<DescribeConfigsResponse> responder) {
         try {
             reader.execute(() -> {
                 try {
                     DescribeConfigsResponse response = differences(started);
-                    answer.answer(response, AdminMapper.error(response));
+                    responder.respond(response, AdminMapper.error(response));
                 } catch (RuntimeException e) {
-                    answer.fail(e);
+                    responder.fail(e);
                 }
             });
         } catch (RejectedExecutionException e) {
-            answer.answer(
+            responder.respond(
                     refusal(ErrorCode.THROTTLED, "too many requests wait for the broker's file"), ErrorCode.THROTTLED);
         }
     }
@@ -83,7 +81,7 @@ public final class FileComparisons implements AutoCloseable {
                 : refusal(ErrorCode.INVALID_CONFIG, ((ConfigOutcome.Invalid<BrokerConfig>) now).message());
     }
 
-    private static DescribeConfigsResponse refusal(ErrorCode error, String message) {
-        return AdminMapper.refusal(MetadataServiceGrpc.getDescribeConfigsMethod(), error, Errors.brief(message));
+    static DescribeConfigsResponse refusal(ErrorCode error, String message) {
+        return Responses.withError(DescribeConfigsResponse.getDefaultInstance(), error, message);
     }
 }

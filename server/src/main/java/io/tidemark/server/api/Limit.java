@@ -1,10 +1,6 @@
 package io.tidemark.server.api;
 
-import io.grpc.StatusRuntimeException;
-import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Clock;
-import io.tidemark.server.grpc.Errors;
-import io.tidemark.server.grpc.plain.Plain;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -79,20 +75,5 @@ public final class Limit {
             LOG.warn("{}; {} refusals since it started", message, count);
         }
         return message;
-    }
-
-    /** As {@link #hit}, as the reason to end a call. */
-    public Plain.Failure failure() {
-        return new Plain.Failure(
-                Plain.Failure.Kind.READ,
-                ErrorCode.THROTTLED,
-                ErrorCode.THROTTLED.outcome(),
-                hit(),
-                Plain.About.topic(""));
-    }
-
-    /** As {@link #hit}, as a status: RESOURCE_EXHAUSTED with the reason THROTTLED. */
-    public StatusRuntimeException refusal() {
-        return Errors.plain(resource, failure());
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Keeps fetch responses within the memory for unsent responses. They get smaller as it fills; when it is full, partitions with records are
  * THROTTLED. That is decided after the read, because a fetch may have waited for minutes.
  */
-public final class LimitedFetches implements FetchPort {
+final class LimitedFetches implements FetchPort {
     /** A response takes at most this part of what is free. */
     private static final int PARTS = 4;
 
@@ -19,7 +19,7 @@ public final class LimitedFetches implements FetchPort {
     private final Limit responseBytes;
     private final Runnable makeRoom;
 
-    public LimitedFetches(FetchPort port, Limit responseBytes, Runnable makeRoom) {
+    LimitedFetches(FetchPort port, Limit responseBytes, Runnable makeRoom) {
         this.port = port;
         this.responseBytes = responseBytes;
         this.makeRoom = makeRoom;

@@ -8,7 +8,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Randomness;
-import io.tidemark.server.grpc.control.ControllerMapper;
+import io.tidemark.server.api.mapping.ControllerMapper;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
 import io.tidemark.wire.internal.v1.ControlledShutdownRequest;

@@ -1,7 +1,7 @@
 package io.tidemark.server.api;
 
 import io.tidemark.runtime.Cancellable;
-import io.tidemark.server.grpc.control.DeleteRecordsMapper;
+import io.tidemark.server.api.mapping.DeleteRecordsMapper;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import java.time.Duration;

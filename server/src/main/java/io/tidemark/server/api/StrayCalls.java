@@ -1,14 +1,11 @@
 package io.tidemark.server.api;
 
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.StraysMapper;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.StrayRemoval;
 import io.tidemark.model.StrayReplica;
-import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.ListStraysResponse;
 import io.tidemark.wire.v1.RemoveStraysRequest;
 import io.tidemark.wire.v1.RemoveStraysResponse;
@@ -50,9 +47,9 @@ public final class StrayCalls {
     }
 
     /** @param visible whether the caller may see a topic */
-    public void list(Predicate<String> visible, Consumer<ListStraysResponse> answer) {
+    void list(Predicate<String> visible, Consumer<ListStraysResponse> answer) {
         onLoop(
-                AdminServiceGrpc.getListStraysMethod(),
+                AdminRequest.LIST_STRAYS,
                 answer,
                 held -> ListStraysResponse.newBuilder()
                         .setList(StraysMapper.toWire(held.only(
@@ -67,7 +64,7 @@ public final class StrayCalls {
      */
     void remove(RemoveStraysRequest request, List<Integer> assigned, Consumer<RemoveStraysResponse> answer) {
         onLoop(
-                AdminServiceGrpc.getRemoveStraysMethod(),
+                AdminRequest.REMOVE_STRAYS,
                 answer,
                 held -> remove(request, new TreeSet<>(assigned), held));
     }
@@ -103,20 +100,20 @@ public final class StrayCalls {
     }
 
     private static RemoveStraysResponse refused(ErrorCode error, String message) {
-        return AdminMapper.refusal(AdminServiceGrpc.getRemoveStraysMethod(), error, message);
+        return AdminRequest.REMOVE_STRAYS.error(error, message);
     }
 
     private <A extends Message> void onLoop(
-            MethodDescriptor<?, A> method, Consumer<A> answer, Function<BrokerStrays, A> work) {
+            AdminRequest<?, A> kind, Consumer<A> answer, Function<BrokerStrays, A> work) {
         if (!waiting.tryAcquire()) {
-            answer.accept(AdminMapper.refusal(method, ErrorCode.THROTTLED, MAX_WAITING + " such calls are waiting"));
+            answer.accept(kind.error(ErrorCode.THROTTLED, MAX_WAITING + " such calls are waiting"));
             return;
         }
         pushLoop.execute(() -> {
             waiting.release();
             answer.accept(strays.get()
                     .map(work)
-                    .orElseGet(() -> AdminMapper.refusal(method, ErrorCode.BROKER_NOT_AVAILABLE, NOT_KNOWN)));
+                    .orElseGet(() -> kind.error(ErrorCode.BROKER_NOT_AVAILABLE, NOT_KNOWN)));
         });
     }
 }

@@ -15,17 +15,17 @@ import java.util.function.Predicate;
  * <p>Entries of lists are left out. They are found by their fields named {@code topic}, so that a new response needs no code
  * here. Entries that mean "this broker is not safe to stop" stay, without the name: otherwise a no would become a yes.
  */
-public final class TopicRedaction {
+final class TopicRedaction {
     /** No topic can have this name. */
     static final String HIDDEN = "(hidden)";
 
     private final Predicate<String> visible;
 
-    public TopicRedaction(Predicate<String> visible) {
+    TopicRedaction(Predicate<String> visible) {
         this.visible = visible;
     }
 
-    public Message apply(Message message) {
+    Message apply(Message message) {
         if (message instanceof Obstacle obstacle) {
             return anonymized(obstacle);
         }

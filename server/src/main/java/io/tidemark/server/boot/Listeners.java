@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
@@ -7,13 +8,21 @@ import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.model.Endpoint;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.runtime.EventLoops;
+import io.tidemark.server.api.AclApi;
+import io.tidemark.server.api.AdminApi;
 import io.tidemark.server.api.AdminRoute;
+import io.tidemark.server.api.BrokerApi;
+import io.tidemark.server.api.ClientBudgets;
+import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.FileComparisons;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.LeaderRoute;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.LocalLeader;
+import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.OffsetsPort;
+import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.api.StrayCalls;
 import io.tidemark.server.api.TimeSearches;
@@ -33,6 +42,7 @@ import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
 import io.tidemark.server.grpc.data.ProduceService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
+import io.tidemark.server.grpc.plain.LimitedSubscriptions;
 import io.tidemark.server.grpc.plain.PlainService;
 import io.tidemark.server.grpc.plain.StoppablePublishes;
 import io.tidemark.server.http.HttpEndpoint;
@@ -46,6 +56,7 @@ import io.tidemark.server.plain.PlainAccess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -59,7 +70,8 @@ final class Listeners {
     private final PlainAccess plainAccess;
     private final StoppablePublishes publishes;
     private final PlainService plain;
-    private final ClientLimits limits;
+    private final ClientBudgets budgets;
+    private final BrokerApi api;
     private final Health health;
     private final GrpcListeners listeners;
     private final HttpEndpoint http;
@@ -94,8 +106,7 @@ final class Listeners {
                 new InFlightBytes(config.requests().clientBudgetBytes()),
                 meters(foundation),
                 foundation.storageFailures()::isTripped);
-        limits = new ClientLimits(
-                ClientLimits.Sizes.ofThisProcess(), clients.streams(), foundation.registry(), foundation.clock());
+        budgets = new ClientBudgets(ClientBudgets.Sizes.ofThisProcess(), clients.streams().unsentBytes(), foundation.clock());
         timeSearches = timeSearches(foundation, inside);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = foundation.loops().open("describe-replicas");
@@ -108,12 +119,12 @@ final class Listeners {
                 foundation.registry());
         publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
         plain = plainService(foundation, clients);
-        GrpcListeners.Services forClients = forClients(config, foundation, inside, clients);
+        api = api(config, foundation, inside);
         listeners = GrpcListeners.start(
                 ListenerSettings.of(
                         config.clientListener().bind(), config.peerListener().bind(), messageLimits(config)),
-                forClients,
-                forPeers(inside).withDataPathOf(forClients),
+                forClients(foundation, inside, clients),
+                forPeers(inside, clients),
                 inside.health(),
                 foundation.registry());
         listeners.collectIn(foundation.passes());
@@ -140,56 +151,56 @@ final class Listeners {
         return started;
     }
 
-    private GrpcListeners.Services forClients(
-            BrokerConfig config, BrokerRuntime foundation, Inside inside, StreamContext clients) {
+    /** The one request layer of this broker, which every listener for clients calls. */
+    private BrokerApi api(BrokerConfig config, BrokerRuntime foundation, Inside inside) {
         ReplicationAssembly replicas = inside.replicas();
-        return new GrpcListeners.Services(
-                List.of(
-                        new ProduceService(
-                                inside.topics().produces(replicas.produces()::produce),
-                                inside.producerIds()::allocate,
-                                clients),
-                        new FetchService(
-                                inside.topics().fetches(limits.fetches(replicas.fetches()::fetch)),
-                                OffsetsPort.of(replicas.local()),
-                                timeSearches,
-                                config.requests().fetchMaxBytes(),
-                                clients),
-                        new MetadataService(
-                                inside.metadata(),
-                                inside.clusterId(),
-                                config.brokerId(),
-                                config.texts(),
-                                fileComparisons,
-                                clients),
-                        new AdminService(
-                                inside.route(),
-                                inside.leaders(),
-                                () -> replicas.inventory().take(foundation.files()),
-                                describer,
-                                inside.strays(),
-                                foundation.scheduler(),
-                                clients),
-                        new AclService(inside.acls(), inside.security()::policy, clients),
-                        plain),
-                clients,
-                inside.security().clientGuard(),
-                Optional.of(limits));
+        return new BrokerApi(
+                new ProduceApi(inside.topics().produces(replicas.produces()::produce), inside.producerIds()::allocate),
+                new FetchApi(inside.topics().fetches(budgets.fetches(replicas.fetches()::fetch)), config.requests().fetchMaxBytes()),
+                new OffsetsApi(OffsetsPort.of(replicas.local()), timeSearches),
+                new MetadataApi(inside.metadata()::view, inside.clusterId(), config.brokerId(), config.texts(), fileComparisons),
+                new AdminApi(
+                        inside.route(),
+                        inside.leaders(),
+                        () -> replicas.inventory().take(foundation.files()),
+                        describer,
+                        inside.strays(),
+                        foundation.scheduler()),
+                new AclApi(inside.acls()::alter, inside.security()::policy));
     }
 
-    private static GrpcListeners.Services forPeers(Inside inside) {
+    private List<BindableService> dataPath(StreamContext clients) {
+        return List.of(
+                new ProduceService(api.produce(), clients),
+                new FetchService(api.fetch(), api.offsets(), clients),
+                new MetadataService(api.metadata(), clients));
+    }
+
+    private GrpcListeners.Services forClients(BrokerRuntime foundation, Inside inside, StreamContext clients) {
+        List<BindableService> services = new ArrayList<>(dataPath(clients));
+        services.addAll(List.of(new AdminService(api.admin(), clients), new AclService(api.acls(), clients), plain));
+        return new GrpcListeners.Services(
+                services,
+                clients,
+                inside.security().clientGuard(),
+                Optional.of(new ClientLimits(budgets, foundation.registry(), foundation.clock())));
+    }
+
+    /**
+     * Includes the data path, for the plain API of a broker that cannot reach the client listener. That keeps the clients' context,
+     * so its requests count against the clients' budget and its streams end with the clients'.
+     */
+    private GrpcListeners.Services forPeers(Inside inside, StreamContext clients) {
         StreamContext peers = inside.peers();
         ControllerService controller = new ControllerService(inside.controller(), peers);
-        return new GrpcListeners.Services(
-                List.of(
-                        new ReplicaFetchService(
-                                inside.topics().replicaFetches(inside.replicas().fetches()::fetchAsReplica), peers),
-                        inside.commands(),
-                        controller,
-                        controller.adminCalls(),
-                        new LeaderService(inside.leader(), peers)),
-                peers,
-                inside.security().peerGuard());
+        List<BindableService> services = new ArrayList<>(dataPath(clients));
+        services.addAll(List.of(
+                new ReplicaFetchService(inside.topics().replicaFetches(inside.replicas().fetches()::fetchAsReplica), peers),
+                inside.commands(),
+                controller,
+                controller.adminCalls(),
+                new LeaderService(inside.leader(), peers)));
+        return new GrpcListeners.Services(services, peers, inside.security().peerGuard());
     }
 
     private static PlainAccess.Limits plainLimits(
@@ -208,7 +219,7 @@ final class Listeners {
     private PlainService plainService(BrokerRuntime foundation, StreamContext clients) {
         PlainService service = new PlainService(
                 publishes,
-                limits.subscriptions(plainAccess.subscriptions()),
+                new LimitedSubscriptions(plainAccess.subscriptions(), budgets.subscriberBytes()),
                 new StreamContext(clients.streams(), new InFlightBytes(PLAIN_BUDGET_BYTES), clients.meters()),
                 foundation.scheduler());
         service.meter(foundation.registry());

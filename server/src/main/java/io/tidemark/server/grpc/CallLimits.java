@@ -49,7 +49,7 @@ final class CallLimits implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         if (!calls.tryAdd(1)) {
-            refuse(call, calls.refusal());
+            refuse(call, Errors.throttled(calls));
             return new ServerCall.Listener<>() {};
         }
         Call<Q, A> limited = new Call<>(call);
@@ -105,7 +105,7 @@ final class CallLimits implements ServerInterceptor {
             } else if (responseBytes.isFull()
                     && !getMethodDescriptor().getFullMethodName().equals(FETCH)) {
                 refused = true;
-                refuse(delegate(), responseBytes.refusal());
+                refuse(delegate(), Errors.throttled(responseBytes));
                 closeStalled();
             } else {
                 sendLarge(response, sizeBytes);

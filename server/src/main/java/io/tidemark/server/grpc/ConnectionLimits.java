@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.Limit;
 import java.net.SocketAddress;
 import java.util.Map;
@@ -22,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionLimits extends ServerTransportFilter {
     private static final Attributes.Key<Channel> CHANNEL = Attributes.Key.create("tidemark-channel");
 
-    private final Limit connections;
-    private final Limit receivedBytes;
+    private final ClientBudgets budgets;
     private final AtomicInteger receivingStreams = new AtomicInteger();
     private final Map<Ends, Channel> open = new ConcurrentHashMap<>();
     private @Nullable Health health;
@@ -32,9 +32,8 @@ final class ConnectionLimits extends ServerTransportFilter {
     private record Ends(
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
-    ConnectionLimits(Limit connections, Limit receivedBytes) {
-        this.connections = connections;
-        this.receivedBytes = receivedBytes;
+    ConnectionLimits(ClientBudgets budgets) {
+        this.budgets = budgets;
     }
 
     /** Closes the connection of a call with these attributes, and discards what it has not sent. */
@@ -51,6 +50,7 @@ final class ConnectionLimits extends ServerTransportFilter {
     /** Keeps {@link Health.Condition#ACCEPTING} current from now on. */
     synchronized void showIn(Health shown) {
         health = shown;
+        budgets.onConnectionChange(this::show);
         show();
     }
 
@@ -59,6 +59,7 @@ final class ConnectionLimits extends ServerTransportFilter {
         if (health == null) {
             return;
         }
+        Limit connections = budgets.connections();
         if (connections.used() < connections.max() - connections.max() / 16) {
             health.holds(Health.Condition.ACCEPTING);
         } else {
@@ -80,19 +81,16 @@ final class ConnectionLimits extends ServerTransportFilter {
     }
 
     private boolean admit(Channel channel) {
-        if (!connections.tryAdd(1)) {
-            connections.hit();
+        if (!budgets.tryOpenConnection()) {
             // It has no event loop yet, which an ordinary close needs.
             channel.unsafe().closeForcibly();
             return false;
         }
         Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
         open.put(ends, channel);
-        show();
         var unused = channel.closeFuture().addListener(closed -> {
             open.remove(ends, channel);
-            connections.add(-1);
-            show();
+            budgets.connectionClosed();
         });
         return true;
     }
@@ -105,7 +103,7 @@ final class ConnectionLimits extends ServerTransportFilter {
         if (channel == null) {
             return attributes;
         }
-        ReceiveBuffers.watch(channel, receivedBytes, receivingStreams);
+        ReceiveBuffers.watch(channel, budgets.receivedBytes(), receivingStreams);
         return attributes.toBuilder().set(CHANNEL, channel).build();
     }
 }

@@ -11,7 +11,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.server.grpc.plain.Plain;
+import io.tidemark.server.api.Limit;
+import io.tidemark.server.api.Responder;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,26 +29,12 @@ import org.slf4j.LoggerFactory;
  *   KafkaStorageException           UNAVAILABLE         KAFKA_STORAGE_ERROR    warn: whoever stops the broker says more
  *   StatusException and its twin    as it is                                   debug
  *   anything else                   INTERNAL            UNKNOWN_SERVER_ERROR   error, with the stack; text not sent
- *
- *   failure of the plain API        status, by its reason                      log
- *   INVALID_REQUEST, _RECORD, _TIMESTAMP, _TOPIC,
- *   _REQUIRED_ACKS                                      INVALID_ARGUMENT       debug, as all but the last
- *   UNKNOWN_TOPIC_OR_PARTITION                          NOT_FOUND
- *   AUTHORIZATION_FAILED                                PERMISSION_DENIED
- *   OFFSET_OUT_OF_RANGE                                 OUT_OF_RANGE
- *   THROTTLED, DISK_LOW                                 RESOURCE_EXHAUSTED
- *   MESSAGE_TOO_LARGE                                   FAILED_PRECONDITION
- *   REQUEST_TIMED_OUT, of a write that may be done      DEADLINE_EXCEEDED
- *   CORRUPT_MESSAGE, and a log that was cut             DATA_LOSS
- *   UNKNOWN_SERVER_ERROR                                INTERNAL               error
- *   any other                                           UNAVAILABLE
  * </pre>
  */
 public final class Errors {
     private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
     private static final String DOMAIN = "tidemark";
     private static final int RETRY_PAUSE_MS = 100;
-    private static final int LONGEST_TEXT = 500;
 
     private Errors() {}
 
@@ -113,94 +100,38 @@ public final class Errors {
 
     /** The listener stops before it has responded to a request that it took, which may or may not take effect. */
     public static StatusRuntimeException stoppedInDoubt() {
-        ErrorInfo info = ErrorInfo.newBuilder()
-                .setDomain(DOMAIN)
-                .setReason(ErrorCode.REQUEST_TIMED_OUT.name())
+        ErrorInfo info = info(ErrorCode.REQUEST_TIMED_OUT)
                 .putMetadata("outcome", "unknown")
                 .build();
         return status(Code.UNAVAILABLE, "the broker is stopping; the outcome is unknown", info);
     }
 
-    /** A failure of the plain API, with {@code details} beside the usual ones. */
-    public static StatusRuntimeException plain(String rpc, Plain.Failure failure, Message... details) {
-        Code code = codeOf(failure);
-        if (code == Code.INTERNAL) {
-            LOG.error("{} met an error that it cannot explain: {}", rpc, failure);
-        } else {
-            LOG.debug("{} fails: {}", rpc, failure);
-        }
-        ErrorInfo.Builder info = ErrorInfo.newBuilder()
-                .setDomain(DOMAIN)
-                .setReason(failure.error().name());
-        if (failure.kind() == Plain.Failure.Kind.WRITE) {
-            info.putMetadata("outcome", outcome(failure));
-        }
-        Plain.About about = failure.about();
-        if (!about.topic().isEmpty()) {
-            info.putMetadata("topic", brief(about.topic()));
-        }
-        putKnown(info, "partition", about.partition());
-        putKnown(info, "leader", about.leader());
-        putKnown(info, "earliest", about.earliest());
-        putKnown(info, "latest", about.latest());
-        return status(code, brief(failure.message()), info.build(), details);
-    }
-
-    private static void putKnown(ErrorInfo.Builder info, String key, long value) {
-        if (value >= 0) {
-            info.putMetadata(key, Long.toString(value));
-        }
-    }
-
-    private static Code codeOf(Plain.Failure failure) {
-        if (failure.kind() == Plain.Failure.Kind.READ_OF_LOST) {
-            return Code.DATA_LOSS;
-        }
-        boolean mayBeDone =
-                failure.kind() == Plain.Failure.Kind.WRITE && failure.outcome() == ErrorCode.Outcome.UNKNOWN;
-        return switch (failure.error()) {
-            case INVALID_REQUEST, INVALID_RECORD, INVALID_TIMESTAMP, INVALID_TOPIC, INVALID_REQUIRED_ACKS ->
-                Code.INVALID_ARGUMENT;
-            case UNKNOWN_TOPIC_OR_PARTITION -> Code.NOT_FOUND;
-            case AUTHORIZATION_FAILED -> Code.PERMISSION_DENIED;
-            case OFFSET_OUT_OF_RANGE -> Code.OUT_OF_RANGE;
-            case THROTTLED, DISK_LOW -> Code.RESOURCE_EXHAUSTED;
-            case MESSAGE_TOO_LARGE -> Code.FAILED_PRECONDITION;
-            case REQUEST_TIMED_OUT -> mayBeDone ? Code.DEADLINE_EXCEEDED : Code.UNAVAILABLE;
-            case CORRUPT_MESSAGE -> Code.DATA_LOSS;
-            case UNKNOWN_SERVER_ERROR -> Code.INTERNAL;
-            default -> Code.UNAVAILABLE;
+    /** A request that {@code server.api} ended without a response. */
+    static StatusRuntimeException of(Responder.Failure failure, String reason) {
+        return switch (failure) {
+            case NOT_AUTHORIZED -> unauthorized(reason);
+            case SHUTTING_DOWN -> shuttingDown();
+            case TIMED_OUT -> timedOut(reason);
+            case STOPPED_IN_DOUBT -> stoppedInDoubt();
         };
     }
 
-    /** A failed attempt of this broker's producers says nothing against the caller's next one, unless the record is at fault. */
-    private static String outcome(Plain.Failure failure) {
-        if (failure.outcome() == ErrorCode.Outcome.UNKNOWN) {
-            return "unknown";
-        }
-        return switch (codeOf(failure)) {
-            case UNAVAILABLE, RESOURCE_EXHAUSTED -> "retry";
-            default -> "failed";
-        };
+    /** Counts a refusal at the limit. */
+    static StatusRuntimeException throttled(Limit limit) {
+        return status(Code.RESOURCE_EXHAUSTED, ErrorCode.THROTTLED, limit.hit());
     }
 
-    /**
-     * A text as it may go to a caller, who may have written a part of it: a status travels in headers, of which clients take
-     * 8 KiB, and one that is larger costs a client its whole connection.
-     */
-    public static String brief(String text) {
-        return text.length() <= LONGEST_TEXT ? text : text.substring(0, LONGEST_TEXT) + "...";
+    /** The details that every status of Tidemark has. */
+    public static ErrorInfo.Builder info(ErrorCode reason) {
+        return ErrorInfo.newBuilder().setDomain(DOMAIN).setReason(reason.name());
     }
 
     private static StatusRuntimeException status(Code code, ErrorCode reason, String message) {
-        ErrorInfo info = ErrorInfo.newBuilder()
-                .setDomain(DOMAIN)
-                .setReason(reason.name())
-                .build();
-        return status(code, message, info);
+        return status(code, message, info(reason).build());
     }
 
-    private static StatusRuntimeException status(Code code, String message, ErrorInfo info, Message... details) {
+    /** Adds a retry delay to the codes that are worth a retry. */
+    public static StatusRuntimeException status(Code code, String message, ErrorInfo info, Message... details) {
         Status.Builder status = Status.newBuilder()
                 .setCode(code.getNumber())
                 .setMessage(message)

@@ -4,9 +4,6 @@ import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.server.api.InFlightBytes;
-import io.tidemark.server.grpc.data.FetchService;
-import io.tidemark.server.grpc.data.MetadataService;
-import io.tidemark.server.grpc.data.ProduceService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,20 +45,6 @@ public final class GrpcListeners {
 
         public Services {
             services = List.copyOf(services);
-        }
-
-        /**
-         * These, and what the plain API of a broker that cannot reach the client listener needs. Those services keep the clients'
-         * context, so their requests count against the clients' budget and their streams end with the clients'.
-         */
-        public Services withDataPathOf(Services clients) {
-            List<BindableService> all = new ArrayList<>(services);
-            clients.services().stream()
-                    .filter(each -> each instanceof ProduceService
-                            || each instanceof FetchService
-                            || each instanceof MetadataService)
-                    .forEach(all::add);
-            return new Services(all, context, guard);
         }
     }
 

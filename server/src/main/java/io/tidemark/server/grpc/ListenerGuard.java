@@ -7,11 +7,10 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.AclPolicy;
-import io.tidemark.model.Principal;
 import io.tidemark.server.api.Caller;
+import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
 import java.security.cert.CertificateException;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** TLS, authentication and access rules of one listener. A plaintext listener has no guard, and pays for none. */
@@ -36,11 +35,7 @@ public final class ListenerGuard {
 
     /** Certificates are judged right after the handshake: a status can say what is wrong, and a TLS alert cannot. */
     public static ListenerGuard ofClients(Supplier<Credentials> own, Supplier<AclPolicy> policy, Refusals refusals) {
-        Authentication.Judge judge = shown -> {
-            Principal principal = own.get().authenticate(shown);
-            boolean restricted = policy.get().isEnforced() && !policy.get().isExempt(principal);
-            return new Caller(principal, restricted ? policy : null, refusals::unauthorized);
-        };
+        CertificateJudge judge = CertificateJudge.ofClients(own, policy, refusals);
         return new ListenerGuard(
                 TlsContext.ofListener(own, ClientAuth.OPTIONAL, shown -> {}),
                 new Authentication(judge, refusals),
@@ -49,11 +44,7 @@ public final class ListenerGuard {
 
     /** Only brokers complete the handshake. */
     public static ListenerGuard ofPeers(Supplier<Credentials> own, Refusals refusals) {
-        Authentication.Judge judge = shown -> {
-            Principal principal = own.get().authenticate(shown);
-            TlsContext.requireBroker(principal, Optional.empty());
-            return new Caller(principal, null, refusals::unauthorized);
-        };
+        CertificateJudge judge = CertificateJudge.ofPeers(own, refusals);
         TlsContext tls = TlsContext.ofListener(own, ClientAuth.REQUIRE, shown -> {
             try {
                 judge.identify(shown);

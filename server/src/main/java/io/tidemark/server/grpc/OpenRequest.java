@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class OpenRequest<T extends MessageLite> {
     private static final Cancellable DONE = () -> {};
 
-    private final AnswerStream<T> stream;
+    private final ResponseStream<T> stream;
     private final long begunAtNs;
     private long handledAtNs;
     private volatile boolean handled;
@@ -22,7 +22,7 @@ public final class OpenRequest<T extends MessageLite> {
     /** What the request waits on: null before that is known, {@link #DONE} after its end. */
     private final AtomicReference<Cancellable> waiting = new AtomicReference<>();
 
-    OpenRequest(AnswerStream<T> stream, long begunAtNs) {
+    OpenRequest(ResponseStream<T> stream, long begunAtNs) {
         this.stream = stream;
         this.begunAtNs = begunAtNs;
     }
@@ -32,7 +32,7 @@ public final class OpenRequest<T extends MessageLite> {
      *
      * @param error of the first part that failed, or NONE: for the meter
      */
-    public void answer(T message, ErrorCode error) {
+    public void respond(T message, ErrorCode error) {
         if (waiting.getAndSet(DONE) != DONE) {
             stream.answered(this, message, error);
         }

@@ -16,7 +16,7 @@ public final class OpenStreams {
     }
 
     /** Bytes of responses that wait in the streams' queues, to which {@link CallLimits} adds those in the transport. */
-    AtomicLong unsentBytes() {
+    public AtomicLong unsentBytes() {
         return unsentBytes;
     }
 

@@ -159,7 +159,7 @@ final class RequestLimits implements ServerInterceptor {
 
         private void charge(long bytes) {
             if (!tryCharge(bytes)) {
-                throw requestBytes.refusal();
+                throw Errors.throttled(requestBytes);
             }
         }
 

@@ -16,7 +16,8 @@ import io.tidemark.server.api.AdminRoute;
 import io.tidemark.server.api.ControllerCall;
 import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.api.LocalController;
-import io.tidemark.server.grpc.control.ControllerMapper;
+import io.tidemark.server.api.mapping.ControllerMapper;
+import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.server.peer.UnaryCall.Unreachable;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
@@ -139,7 +140,7 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
     public <Q, A extends Message> void forward(
             ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> answer) {
         Route<Q, A> route = new Route<>(
-                call.method(),
+                AdminMethods.of(call.kind()),
                 (asked, to) -> local.decide(call, asked, to),
                 reason -> new Forwarded.Answered<>(call.refusal(ErrorCode.INVALID_REQUEST, reason)));
         call(route, request, timeout, answer);

@@ -9,9 +9,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.grpc.FakeCall;
-import io.tidemark.server.grpc.UnaryAnswer;
+import io.tidemark.server.grpc.UnaryResponder;
+import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class AdminCallTest {
     private static final ControllerCall<CreateTopicRequest, CreateTopicResponse> CREATE =
-            ControllerCalls.find(AdminServiceGrpc.getCreateTopicMethod()).orElseThrow();
+            AdminMethods.controllerCall(AdminServiceGrpc.getCreateTopicMethod()).orElseThrow();
     private static final Forwarded<CreateTopicResponse> CREATED = new Forwarded.Answered<>(
             CreateTopicResponse.newBuilder().setTopicId("id").build());
     private static final Forwarded<CreateTopicResponse> EXISTS =
@@ -59,7 +60,7 @@ final class AdminCallTest {
         route.script.add(first);
         route.script.add(then);
         RequestMeters meters = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock());
-        UnaryAnswer<CreateTopicResponse> caller = new UnaryAnswer<>(call, meters.of("CreateTopic"));
+        UnaryResponder<CreateTopicResponse> caller = new UnaryResponder<>(call, meters.of("CreateTopic"));
         new AdminCall<>(
                         AdminOperation.ofController(CREATE, route),
                         CreateTopicRequest.getDefaultInstance(),
@@ -131,7 +132,7 @@ final class AdminCallTest {
         // given
         route.script.add(NOBODY);
         RequestMeters meters = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock());
-        UnaryAnswer<CreateTopicResponse> caller = new UnaryAnswer<>(call, meters.of("CreateTopic"));
+        UnaryResponder<CreateTopicResponse> caller = new UnaryResponder<>(call, meters.of("CreateTopic"));
         AdminCall<CreateTopicRequest, CreateTopicResponse> admin = new AdminCall<>(
                 AdminOperation.ofController(CREATE, route), CreateTopicRequest.getDefaultInstance(), caller, scheduler);
         admin.attempt();
@@ -150,12 +151,12 @@ final class AdminCallTest {
     void shouldTakeAMissingTopicAsDeletedOnlyAfterALostAttempt(boolean lost, ErrorCode expected) {
         // given
         var delete =
-                ControllerCalls.find(AdminServiceGrpc.getDeleteTopicMethod()).orElseThrow();
+                AdminMethods.controllerCall(AdminServiceGrpc.getDeleteTopicMethod()).orElseThrow();
         route.script.add(lost ? LOST : NOBODY);
         route.script.add(new Forwarded.Answered<>(delete.refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no topic")));
         FakeCall<DeleteTopicResponse> deletion = new FakeCall<>();
         RequestMeters meters = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock());
-        var caller = new UnaryAnswer<>(deletion, meters.of("DeleteTopic"));
+        var caller = new UnaryResponder<>(deletion, meters.of("DeleteTopic"));
 
         // when
         var operation = AdminOperation.ofController(delete, route);

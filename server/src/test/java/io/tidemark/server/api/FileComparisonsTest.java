@@ -11,11 +11,8 @@ import io.tidemark.mapping.BrokersMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PendingSetting;
 import io.tidemark.server.grpc.FakeCall;
-import io.tidemark.server.grpc.OpenStreams;
-import io.tidemark.server.grpc.StreamContext;
-import io.tidemark.server.grpc.data.MetadataService;
-import io.tidemark.server.metadata.MetadataCache;
-import io.tidemark.wire.v1.DescribeConfigsRequest;
+import io.tidemark.server.grpc.UnaryResponder;
+import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.wire.v1.DescribeConfigsResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,19 +86,11 @@ final class FileComparisonsTest {
     }
 
     private List<DescribeConfigsResponse> ask(String topic, Executor reader) {
-        StreamContext context = new StreamContext(
-                new OpenStreams(),
-                InFlightBytes.unlimited(),
-                new RequestMeters(new SimpleMeterRegistry(), new ManualClock()));
+        RequestMeter meter = new RequestMeters(new SimpleMeterRegistry(), new ManualClock()).of("DescribeConfigs");
         FileComparisons comparisons = new FileComparisons(() -> BrokerConfig.parse(file), reader, () -> {});
         FakeCall<DescribeConfigsResponse> call = new FakeCall<>();
-        new MetadataService(new MetadataCache(), "cluster", 1, STARTED, comparisons, context)
-                .describeConfigs(
-                        DescribeConfigsRequest.newBuilder()
-                                .setTopic(topic)
-                                .setPendingRestart(true)
-                                .build(),
-                        call);
+        new MetadataApi(() -> ClusterView.EMPTY, "cluster", 1, STARTED, comparisons)
+                .pendingRestart(Caller.ANONYMOUS, topic.isEmpty() ? null : topic, new UnaryResponder<>(call, meter));
         return call.sent;
     }
 }

@@ -16,8 +16,9 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.partition.IsrProposal;
-import io.tidemark.server.grpc.ErrorCodes;
-import io.tidemark.server.grpc.control.ControllerMapper;
+import io.tidemark.server.api.mapping.ControllerMapper;
+import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
 import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
@@ -64,7 +65,7 @@ final class LocalControllerTest {
             new SeededRandomness(1));
 
     private <Q, A extends Message> void decide(MethodDescriptor<Q, A> method, Q request, Consumer<A> to) {
-        controller.decide(ControllerCalls.find(method).orElseThrow(), request, to);
+        controller.decide(AdminMethods.controllerCall(method).orElseThrow(), request, to);
     }
 
     @Test

@@ -16,8 +16,11 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.server.api.ClientBudgets;
+import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.FetchPort;
 import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.grpc.ClientLimits;
 import io.tidemark.server.grpc.GrpcListeners;
@@ -63,11 +66,8 @@ final class TinyLimitsIT {
     @BeforeEach
     void start() throws IOException {
         StreamContext clients = context();
-        ClientLimits limits = new ClientLimits(
-                new ClientLimits.Sizes(10, CALLS, 1 << 20, 8 << 20, 64 << 10, 3 << 20, 1),
-                clients.streams(),
-                registry,
-                clock);
+        ClientBudgets budgets = new ClientBudgets(new ClientBudgets.Sizes(10, CALLS, 1 << 20, 8 << 20, 64 << 10, 3 << 20, 1), clients.streams().unsentBytes(), clock);
+        ClientLimits limits = new ClientLimits(budgets, registry, clock);
         FetchPort megabytes = (request, answer) -> {
             TopicPartition partition = request.entries().get(0).partition();
             Runnable respond = () -> answer.accept(List.of(new ConsumerFetch.Result(
@@ -80,10 +80,9 @@ final class TinyLimitsIT {
             return () -> {};
         };
         FetchService fetches = new FetchService(
-                limits.fetches(megabytes),
-                (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
-                (questions, isWanted, answer) -> {},
-                4 << 20,
+                new FetchApi(budgets.fetches(megabytes), 4 << 20),
+new OffsetsApi(                (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
+                (questions, isWanted, answer) -> {}),
                 clients);
         listeners = GrpcListeners.start(
                 ListenerSettings.of(ANY_PORT, ANY_PORT, MessageLimits.fitting(1, 1)),

@@ -12,6 +12,7 @@ import io.tidemark.record.DecodeLimits;
 import io.tidemark.record.DecompressionWork;
 import io.tidemark.record.ProducedLimits;
 import io.tidemark.replication.fetch.ColdReads;
+import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.StreamBounds;
 import io.tidemark.server.api.TimeSearches;
 import io.tidemark.server.grpc.plain.Subscriber;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -50,8 +52,7 @@ final class LimitsPageTest {
     void shouldStateEachSharedLimitAsItIsWithTheDefaultHeap() throws IOException {
         MeterRegistry registry = new SimpleMeterRegistry();
         var unused = new ClientLimits(
-                ClientLimits.Sizes.of(HEAP_BYTES, HEAP_BYTES, DESCRIPTORS),
-                new OpenStreams(),
+                new ClientBudgets(ClientBudgets.Sizes.of(HEAP_BYTES, HEAP_BYTES, DESCRIPTORS), new AtomicLong(), new ManualClock()),
                 registry,
                 new ManualClock());
         LimitMeters.register(registry, LogLimits.forHeap(HEAP_BYTES));

@@ -11,6 +11,7 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
+import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.grpc.ClientLimits;
@@ -133,8 +134,7 @@ final class GrpcPingerIT {
         MeterRegistry registry = new SimpleMeterRegistry();
         StreamContext clients = context(registry);
         ClientLimits limits = new ClientLimits(
-                new ClientLimits.Sizes(1, 100, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1),
-                clients.streams(),
+                new ClientBudgets(new ClientBudgets.Sizes(1, 100, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1), clients.streams().unsentBytes(), new ManualClock()),
                 registry,
                 new ManualClock());
         shown.holds(Health.Condition.RESPONSIVE);

@@ -28,9 +28,9 @@ import io.tidemark.replication.partition.DamageReport;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.server.FakeBroker;
-import io.tidemark.server.api.ControllerCalls;
 import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.grpc.MessageLimits;
+import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AdoptTopicRequest;
 import io.tidemark.wire.v1.AdoptTopicResponse;
@@ -405,7 +405,7 @@ final class PeersIT extends TwoBrokers {
     void shouldTellALostAttemptFromOneThatWasNeverMade() throws Exception {
         // given
         var create =
-                ControllerCalls.find(AdminServiceGrpc.getCreateTopicMethod()).orElseThrow();
+                AdminMethods.controllerCall(AdminServiceGrpc.getCreateTopicMethod()).orElseThrow();
         BlockingQueue<Forwarded<CreateTopicResponse>> answers = new LinkedBlockingQueue<>();
         CreateTopicRequest request =
                 CreateTopicRequest.newBuilder().setName("a").build();
@@ -427,7 +427,7 @@ final class PeersIT extends TwoBrokers {
     @Test
     void shouldRefuseAtOnceACallThatAnOlderControllerDoesNotKnow() throws Exception {
         // given
-        var adopt = ControllerCalls.find(AdminServiceGrpc.getAdoptTopicMethod()).orElseThrow();
+        var adopt = AdminMethods.controllerCall(AdminServiceGrpc.getAdoptTopicMethod()).orElseThrow();
         BlockingQueue<Forwarded<AdoptTopicResponse>> answers = new LinkedBlockingQueue<>();
         Server older = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .build()

@@ -12,11 +12,11 @@ import io.tidemark.server.api.PushTarget;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.api.StreamBounds;
 import io.tidemark.server.api.Suspicions;
-import io.tidemark.server.grpc.AnswerStream;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenRequest;
+import io.tidemark.server.grpc.ResponseStream;
 import io.tidemark.server.grpc.StreamContext;
-import io.tidemark.server.grpc.UnaryAnswer;
+import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.internal.v1.BrokerCommandServiceGrpc;
 import io.tidemark.wire.internal.v1.DescribeLogEndsRequest;
 import io.tidemark.wire.internal.v1.DescribeLogEndsResponse;
@@ -50,7 +50,7 @@ public final class BrokerCommandService extends BrokerCommandServiceGrpc.BrokerC
     private final RequestMeter logEndsMeter;
     private final RequestMeter probeMeter;
     private final AtomicInteger openProbes = new AtomicInteger();
-    private final Set<AnswerStream<PushResponse>> streams = ConcurrentHashMap.newKeySet();
+    private final Set<ResponseStream<PushResponse>> streams = ConcurrentHashMap.newKeySet();
 
     /**
      * What commands are carried out by.
@@ -83,7 +83,7 @@ public final class BrokerCommandService extends BrokerCommandServiceGrpc.BrokerC
     public int announceStorageFailure() {
         PushResponse message = PushResponse.newBuilder().setStorageFailure(true).build();
         int told = 0;
-        for (AnswerStream<PushResponse> stream : streams) {
+        for (ResponseStream<PushResponse> stream : streams) {
             stream.sendUnasked(message);
             told++;
         }
@@ -92,7 +92,7 @@ public final class BrokerCommandService extends BrokerCommandServiceGrpc.BrokerC
 
     @Override
     public StreamObserver<PushRequest> push(StreamObserver<PushResponse> answers) {
-        AnswerStream<PushResponse> stream = new AnswerStream<>(answers, StreamBounds.PEER, context, pushMeter);
+        ResponseStream<PushResponse> stream = new ResponseStream<>(answers, StreamBounds.PEER, context, pushMeter);
         StreamObserver<PushRequest> reader = stream.read(this::take);
         streams.add(stream);
         stream.onEnd(() -> {
@@ -104,21 +104,21 @@ public final class BrokerCommandService extends BrokerCommandServiceGrpc.BrokerC
 
     @Override
     public void identify(IdentifyRequest request, StreamObserver<IdentifyResponse> observer) {
-        new UnaryAnswer<>(observer, identifyMeter).answer(CommandMapper.toWire(identity), ErrorCode.NONE);
+        new UnaryResponder<>(observer, identifyMeter).respond(CommandMapper.toWire(identity), ErrorCode.NONE);
     }
 
     @Override
     public void probePeer(ProbePeerRequest request, StreamObserver<ProbePeerResponse> observer) {
-        UnaryAnswer<ProbePeerResponse> answer = new UnaryAnswer<>(observer, probeMeter);
+        UnaryResponder<ProbePeerResponse> answer = new UnaryResponder<>(observer, probeMeter);
         if (openProbes.incrementAndGet() > MAX_OPEN_PROBES) {
             openProbes.decrementAndGet();
-            answer.answer(CommandMapper.toWire(Outcome.UNKNOWN), ErrorCode.NONE);
+            answer.respond(CommandMapper.toWire(Outcome.UNKNOWN), ErrorCode.NONE);
             return;
         }
         try {
             suspicions.probe(CommandMapper.fromWire(request), outcome -> {
                 openProbes.decrementAndGet();
-                answer.answer(CommandMapper.toWire(outcome), ErrorCode.NONE);
+                answer.respond(CommandMapper.toWire(outcome), ErrorCode.NONE);
             });
         } catch (IllegalArgumentException e) {
             openProbes.decrementAndGet();
@@ -128,7 +128,7 @@ public final class BrokerCommandService extends BrokerCommandServiceGrpc.BrokerC
 
     @Override
     public void describeLogEnds(DescribeLogEndsRequest request, StreamObserver<DescribeLogEndsResponse> observer) {
-        UnaryAnswer<DescribeLogEndsResponse> answer = new UnaryAnswer<>(observer, logEndsMeter);
+        UnaryResponder<DescribeLogEndsResponse> answer = new UnaryResponder<>(observer, logEndsMeter);
         List<LogQuery> logs;
         try {
             logs = CommandMapper.fromWire(request);
@@ -138,7 +138,7 @@ public final class BrokerCommandService extends BrokerCommandServiceGrpc.BrokerC
         }
         loop.execute(() -> {
             try {
-                answer.answer(CommandMapper.toWire(logEnds.describe(logs)), ErrorCode.NONE);
+                answer.respond(CommandMapper.toWire(logEnds.describe(logs)), ErrorCode.NONE);
             } catch (RuntimeException e) {
                 answer.fail(e);
                 throw e;
@@ -150,7 +150,7 @@ public final class BrokerCommandService extends BrokerCommandServiceGrpc.BrokerC
         Push.Request push = parse(wire);
         loop.execute(() -> {
             try {
-                request.answer(CommandMapper.toWire(pushes.onPush(push)), ErrorCode.NONE);
+                request.respond(CommandMapper.toWire(pushes.onPush(push)), ErrorCode.NONE);
             } catch (RuntimeException e) {
                 request.fail(e);
                 throw e;

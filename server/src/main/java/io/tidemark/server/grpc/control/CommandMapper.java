@@ -9,7 +9,7 @@ import io.tidemark.coordination.controller.BrokerCommands.LogQuery;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
-import io.tidemark.server.grpc.StateMapper;
+import io.tidemark.server.api.mapping.StateMapper;
 import io.tidemark.wire.internal.v1.DescribeLogEndsRequest;
 import io.tidemark.wire.internal.v1.DescribeLogEndsResponse;
 import io.tidemark.wire.internal.v1.IdentifyResponse;

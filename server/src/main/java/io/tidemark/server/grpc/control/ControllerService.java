@@ -10,9 +10,9 @@ import io.tidemark.server.api.ControllerCall;
 import io.tidemark.server.api.ControllerCalls;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.RequestMeters;
-import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.grpc.StreamContext;
-import io.tidemark.server.grpc.UnaryAnswer;
+import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsRequest;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
 import io.tidemark.wire.internal.v1.ControlledShutdownRequest;
@@ -36,28 +36,28 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
 
     @Override
     public void proposeIsr(ProposeIsrRequest request, StreamObserver<ProposeIsrResponse> observer) {
-        UnaryAnswer<ProposeIsrResponse> answer = answer(observer, "ProposeIsr");
-        controller.proposeIsr(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+        UnaryResponder<ProposeIsrResponse> responder = responder(observer, "ProposeIsr");
+        controller.proposeIsr(request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
     }
 
     @Override
     public void controlledShutdown(
             ControlledShutdownRequest request, StreamObserver<ControlledShutdownResponse> observer) {
-        UnaryAnswer<ControlledShutdownResponse> answer = answer(observer, "ControlledShutdown");
-        controller.controlledShutdown(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+        UnaryResponder<ControlledShutdownResponse> responder = responder(observer, "ControlledShutdown");
+        controller.controlledShutdown(request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
     }
 
     @Override
     public void reportDamage(ReportDamageRequest request, StreamObserver<ReportDamageResponse> observer) {
-        UnaryAnswer<ReportDamageResponse> answer = answer(observer, "ReportDamage");
-        controller.reportDamage(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+        UnaryResponder<ReportDamageResponse> responder = responder(observer, "ReportDamage");
+        controller.reportDamage(request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
     }
 
     @Override
     public void allocateProducerIds(
             AllocateProducerIdsRequest request, StreamObserver<AllocateProducerIdsResponse> observer) {
-        UnaryAnswer<AllocateProducerIdsResponse> answer = answer(observer, "AllocateProducerIds");
-        controller.allocateProducerIds(request, reply -> answer.answer(reply, ErrorCodes.fromWire(reply.getError())));
+        UnaryResponder<AllocateProducerIdsResponse> responder = responder(observer, "AllocateProducerIds");
+        controller.allocateProducerIds(request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
     }
 
     /** The operators' calls that other brokers pass on; they go no further from here. */
@@ -68,13 +68,13 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
     }
 
     private <Q, A extends Message> void bind(ServerServiceDefinition.Builder service, ControllerCall<Q, A> call) {
-        service.addMethod(call.method(), ServerCalls.asyncUnaryCall((request, observer) -> {
-            UnaryAnswer<A> answer = answer(observer, "Controller" + call.name());
-            controller.decide(call, request, reply -> answer.answer(reply, AdminMapper.error(reply)));
+        service.addMethod(AdminMethods.of(call.kind()), ServerCalls.asyncUnaryCall((request, observer) -> {
+            UnaryResponder<A> responder = responder(observer, "Controller" + call.kind().name());
+            controller.decide(call, request, reply -> responder.respond(reply, AdminMapper.error(reply)));
         }));
     }
 
-    private <A> UnaryAnswer<A> answer(StreamObserver<A> observer, String rpc) {
-        return new UnaryAnswer<>(observer, meters.of(rpc));
+    private <A> UnaryResponder<A> responder(StreamObserver<A> observer, String rpc) {
+        return new UnaryResponder<>(observer, meters.of(rpc));
     }
 }

@@ -5,9 +5,10 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.LocalLeader;
 import io.tidemark.server.api.RequestMeter;
-import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.api.mapping.DeleteRecordsMapper;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.grpc.StreamContext;
-import io.tidemark.server.grpc.UnaryAnswer;
+import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.internal.v1.LeaderServiceGrpc;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
@@ -27,16 +28,16 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
 
     @Override
     public void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> observer) {
-        UnaryAnswer<DeleteRecordsResponse> answer = new UnaryAnswer<>(observer, meter);
+        UnaryResponder<DeleteRecordsResponse> responder = new UnaryResponder<>(observer, meter);
         String objection = DeleteRecordsMapper.objection(request);
         if (!objection.isEmpty()) {
-            answer.answer(DeleteRecordsMapper.refused(ErrorCode.INVALID_REQUEST, objection), ErrorCode.INVALID_REQUEST);
+            responder.respond(DeleteRecordsMapper.refused(ErrorCode.INVALID_REQUEST, objection), ErrorCode.INVALID_REQUEST);
             return;
         }
         Cancellable deletion = leader.deleteRecords(
                 request,
-                answer.timeLeft(WITHOUT_DEADLINE),
-                response -> answer.answer(response, ErrorCodes.fromWire(response.getError())));
-        answer.whenGone(deletion::cancel);
+                responder.timeLeft(WITHOUT_DEADLINE),
+                response -> responder.respond(response, ErrorCodes.fromWire(response.getError())));
+        responder.whenGone(deletion::cancel);
     }
 }

@@ -1,14 +1,17 @@
 package io.tidemark.server.grpc.data;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
-import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.FetchApi;
+import io.tidemark.server.api.PartError;
 import io.tidemark.server.api.PartOrder;
+import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.api.mapping.Responses;
+import io.tidemark.server.api.mapping.TopicIdField;
 import io.tidemark.server.grpc.Bytes;
-import io.tidemark.server.grpc.ErrorCodes;
 import io.tidemark.wire.v1.Divergence;
 import io.tidemark.wire.v1.FetchPartition;
 import io.tidemark.wire.v1.FetchPartitionResult;
@@ -16,19 +19,10 @@ import io.tidemark.wire.v1.FetchRequest;
 import io.tidemark.wire.v1.FetchResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** A consumer's fetch between values and messages. A malformed part is answered by itself and harms no other. */
 final class FetchMapper {
-    /** A consumer that wants to wait longer asks again. */
-    private static final int MAX_WAIT_MS = 5 * 60_000;
-
-    private final int answerMaxBytes;
-
-    /** @param answerMaxBytes what a request may ask for at most; more is cut to it */
-    FetchMapper(int answerMaxBytes) {
-        this.answerMaxBytes = answerMaxBytes;
-    }
+    private FetchMapper() {}
 
     /**
      * @param request the entries that are well-formed
@@ -36,47 +30,25 @@ final class FetchMapper {
      */
     record Parsed(ConsumerFetch.Request request, PartOrder<FetchPartitionResult> order) {}
 
-    Parsed fromWire(FetchRequest wire, Caller caller) {
-        boolean sound = wire.getMaxWaitMs() >= 0 && wire.getMinBytes() >= 0 && wire.getMaxBytes() >= 0;
+    static Parsed fromWire(FetchRequest wire, FetchApi api, Caller caller) {
         PartOrder<FetchPartitionResult> order = new PartOrder<>();
         List<ConsumerFetch.Entry> entries = new ArrayList<>(wire.getPartitionsCount());
         for (FetchPartition part : wire.getPartitionsList()) {
-            Optional<String> denied = caller.refusal(Access.Operation.READ, part.getTopic());
-            if (denied.isPresent()) {
-                order.refused(
-                        refusal(part.getTopic(), part.getPartition(), ErrorCode.AUTHORIZATION_FAILED, denied.get()));
-            } else if (!sound) {
-                order.refused(refusal(part, "max_wait_ms, min_bytes and max_bytes must not be negative"));
-            } else if (part.getTopic().isEmpty() || part.getPartition() < 0) {
-                order.refused(refusal(part, "a topic's name and a partition from 0 are needed"));
-            } else if (part.getFetchOffset() < 0 || part.getMaxBytes() < 0) {
-                order.refused(refusal(part, "fetch_offset and max_bytes must not be negative"));
-            } else if (part.getCurrentLeaderEpoch() < ProduceMapper.ANY_EPOCH
-                    || part.getLastFetchedEpoch() < ProduceMapper.ANY_EPOCH) {
-                order.refused(refusal(part, "epochs must not be below -1"));
-            } else if (!TopicIdField.isValid(part.getTopicId())) {
-                order.refused(refusal(part, TopicIdField.MALFORMED));
+            PartError malformed = PartitionFields.malformed(part.getTopic(), part.getPartition(), part.getTopicId());
+            if (malformed != null) {
+                order.completed(refusal(part, api.refuse(caller, part.getTopic(), malformed)));
             } else {
                 order.accepted();
                 entries.add(entry(part));
             }
         }
-        ConsumerFetch.Request request = new ConsumerFetch.Request(
-                Math.min(MAX_WAIT_MS, wire.getMaxWaitMs()),
-                wire.getMinBytes(),
-                Math.min(answerMaxBytes, wire.getMaxBytes()),
-                entries);
-        return new Parsed(request, order);
+        return new Parsed(new ConsumerFetch.Request(wire.getMaxWaitMs(), wire.getMinBytes(), wire.getMaxBytes(), entries), order);
     }
 
-    static FetchResponse toWire(
-            long correlationId,
-            PartOrder<FetchPartitionResult> order,
-            List<ConsumerFetch.Result> results,
-            Caller caller) {
+    static FetchResponse toWire(long correlationId, PartOrder<FetchPartitionResult> order, List<ConsumerFetch.Result> results) {
         return FetchResponse.newBuilder()
                 .setCorrelationId(correlationId)
-                .addAllResults(order.merge(results, result -> toWire(result, caller)))
+                .addAllResults(order.merge(results, FetchMapper::toWire))
                 .build();
     }
 
@@ -90,38 +62,28 @@ final class FetchMapper {
         return ErrorCode.NONE;
     }
 
-    private ConsumerFetch.Entry entry(FetchPartition part) {
+    private static ConsumerFetch.Entry entry(FetchPartition part) {
         return new ConsumerFetch.Entry(
                 new TopicPartition(part.getTopic(), part.getPartition()),
                 part.getCurrentLeaderEpoch(),
                 part.getFetchOffset(),
                 part.getLastFetchedEpoch(),
-                Math.min(answerMaxBytes, part.getMaxBytes()),
+                part.getMaxBytes(),
                 TopicIdField.parse(part.getTopicId()));
     }
 
-    private static FetchPartitionResult refusal(FetchPartition part, String message) {
-        return refusal(part.getTopic(), part.getPartition(), ErrorCode.INVALID_REQUEST, message);
-    }
-
-    private static FetchPartitionResult refusal(String topic, int partition, ErrorCode error, String message) {
+    private static FetchPartitionResult refusal(FetchPartition part, PartError refusal) {
         return FetchPartitionResult.newBuilder()
-                .setTopic(topic)
-                .setPartition(partition)
-                .setError(ErrorCodes.toWire(error))
-                .setErrorMessage(message)
+                .setTopic(part.getTopic())
+                .setPartition(part.getPartition())
+                .setError(ErrorCodes.toWire(refusal.error()))
+                .setErrorMessage(refusal.message())
                 .setHighWatermark(-1)
                 .setLogStartOffset(-1)
                 .build();
     }
 
-    private static FetchPartitionResult toWire(ConsumerFetch.Result result, Caller caller) {
-        // Asked again, because the right may have been revoked while the fetch waited.
-        String topic = result.partition().topic();
-        Optional<String> denied = caller.refusal(Access.Operation.READ, topic);
-        if (denied.isPresent()) {
-            return refusal(topic, result.partition().partition(), ErrorCode.AUTHORIZATION_FAILED, denied.get());
-        }
+    private static FetchPartitionResult toWire(ConsumerFetch.Result result) {
         FetchPartitionResult.Builder wire = FetchPartitionResult.newBuilder()
                 .setTopic(result.partition().topic())
                 .setPartition(result.partition().partition())
@@ -136,7 +98,7 @@ final class FetchMapper {
                     Divergence.newBuilder().setEpoch(diverging.epoch()).setEndOffset(diverging.endOffset()));
         }
         if (result.leader() >= 0) {
-            wire.setLeader(ProduceMapper.leaderHint(result.leader(), result.leaderEpoch()));
+            wire.setLeader(Responses.leaderHint(result.leader(), result.leaderEpoch()));
         }
         return wire.build();
     }

@@ -1,62 +1,46 @@
 package io.tidemark.server.grpc.data;
 
 import io.tidemark.mapping.CapacityMapper;
-import io.tidemark.model.Access;
-import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
-import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicState;
-import io.tidemark.server.api.Caller;
-import io.tidemark.server.grpc.ErrorCodes;
-import io.tidemark.server.grpc.StateMapper;
-import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.api.ClusterMetadata;
+import io.tidemark.server.api.TopicSelection;
+import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.api.mapping.StateMapper;
 import io.tidemark.wire.v1.BrokerNode;
 import io.tidemark.wire.v1.MetadataRequest;
 import io.tidemark.wire.v1.MetadataResponse;
 import io.tidemark.wire.v1.PartitionMetadata;
 import io.tidemark.wire.v1.TopicMetadata;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
-/** What clients are told of the cluster. */
+/** Metadata between values and messages. */
 final class MetadataMapper {
     private MetadataMapper() {}
 
-    /** Before the controller has spoken no topic is unknown: the caller is to ask again. */
-    static MetadataResponse.Builder toWire(ClusterView view, MetadataRequest request, Caller caller) {
-        MetadataResponse.Builder response = MetadataResponse.newBuilder()
-                .setControllerId(view.controllerId())
-                .setControllerEpoch(view.controllerEpoch());
-        view.brokers().values().forEach(broker -> response.addBrokers(toWire(broker, view.policy())));
-        if (request.getAllTopics()) {
-            view.topics().values().stream()
-                    .filter(topic -> caller.sees(topic.name()))
-                    .forEach(topic -> response.addTopics(toWire(topic)));
-            return response;
-        }
-        // Each topic once, or a small request could ask for a response of any size.
-        for (String name : new LinkedHashSet<>(request.getTopicsList())) {
-            TopicState topic = view.topics().get(name);
-            if (caller.refusal(Access.Operation.DESCRIBE, name).isPresent()) {
-                response.addTopics(TopicMetadata.newBuilder()
-                        .setName(name)
-                        .setError(ErrorCodes.toWire(ErrorCode.AUTHORIZATION_FAILED)));
-            } else {
-                response.addTopics(topic == null ? missing(name, view) : toWire(topic));
-            }
-        }
-        return response;
+    static TopicSelection fromWire(MetadataRequest request) {
+        return request.getAllTopics() ? new TopicSelection.All() : new TopicSelection.ByName(request.getTopicsList());
     }
 
-    private static TopicMetadata missing(String name, ClusterView view) {
-        boolean heard = view.controllerId() >= 0;
-        ErrorCode error = heard ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.LEADER_NOT_AVAILABLE;
-        return TopicMetadata.newBuilder()
-                .setName(name)
-                .setError(ErrorCodes.toWire(error))
-                .build();
+    static MetadataResponse toWire(ClusterMetadata cluster) {
+        MetadataResponse.Builder response = MetadataResponse.newBuilder()
+                .setClusterId(cluster.clusterId())
+                .setAnsweredBy(cluster.brokerId())
+                .setControllerId(cluster.controllerId())
+                .setControllerEpoch(cluster.controllerEpoch());
+        cluster.brokers().values().forEach(broker -> response.addBrokers(toWire(broker, cluster.drained())));
+        cluster.topics().forEach(topic -> response.addTopics(toWire(topic)));
+        return response.build();
+    }
+
+    private static TopicMetadata toWire(ClusterMetadata.Topic topic) {
+        TopicState state = topic.state();
+        return state != null
+                ? toWire(state)
+                : TopicMetadata.newBuilder().setName(topic.name()).setError(ErrorCodes.toWire(topic.error())).build();
     }
 
     private static TopicMetadata toWire(TopicState topic) {
@@ -87,12 +71,12 @@ final class MetadataMapper {
         return members.stream().map(Member::brokerId).toList();
     }
 
-    private static BrokerNode toWire(BrokerRegistration broker, BrokerPolicy policy) {
+    private static BrokerNode toWire(BrokerRegistration broker, Set<Integer> drained) {
         BrokerNode.Builder wire = BrokerNode.newBuilder()
                 .setId(broker.id())
                 .setClient(StateMapper.toWire(broker.client()))
                 .setRack(broker.rack())
-                .setDrained(policy.drained().contains(broker.id()));
+                .setDrained(drained.contains(broker.id()));
         CapacityMapper.toWire(broker.capacity()).ifPresent(wire::setCapacity);
         if (broker.http().port() != 0) {
             wire.setHttp(StateMapper.toWire(broker.http()));

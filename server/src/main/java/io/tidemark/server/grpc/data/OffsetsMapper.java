@@ -1,50 +1,45 @@
 package io.tidemark.server.grpc.data;
 
 import io.tidemark.model.ErrorCode;
-import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.OffsetLookup;
-import io.tidemark.server.api.OffsetsPort;
-import io.tidemark.server.api.TimeOffsetsPort;
-import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.api.OffsetQuery;
+import io.tidemark.server.api.PartError;
+import io.tidemark.server.api.PartOrder;
+import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.api.mapping.Responses;
+import io.tidemark.server.api.mapping.TopicIdField;
 import io.tidemark.wire.v1.ListOffsetsPartition;
+import io.tidemark.wire.v1.ListOffsetsPartition.Position;
 import io.tidemark.wire.v1.ListOffsetsRequest;
 import io.tidemark.wire.v1.ListOffsetsResponse;
 import io.tidemark.wire.v1.ListOffsetsResult;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Questions for offsets between values and messages. A malformed part is answered by itself and harms no other; ends of
- * logs are answered at once, and what is left are the {@link #questions()} for times.
- */
+/** One request for offsets between values and messages. A malformed part gets its own error and harms no other. */
 final class OffsetsMapper {
-    private final ListOffsetsResponse.Builder response = ListOffsetsResponse.newBuilder();
-    private final List<TimeOffsetsPort.Question> questions = new ArrayList<>();
-    private final List<Integer> questionAt = new ArrayList<>();
+    private final PartOrder<ListOffsetsResult> order = new PartOrder<>();
+    private final List<OffsetQuery> queries = new ArrayList<>();
 
-    private OffsetsMapper() {}
-
-    /** Reads a request, and answers what can be answered without a search. */
-    static OffsetsMapper of(ListOffsetsRequest request, OffsetsPort offsets) {
-        OffsetsMapper mapper = new OffsetsMapper();
-        request.getPartitionsList().forEach(part -> mapper.response.addResults(mapper.answer(part, offsets)));
-        return mapper;
+    OffsetsMapper(ListOffsetsRequest request) {
+        request.getPartitionsList().forEach(this::read);
     }
 
-    /** What is to be searched for; perhaps nothing. */
-    List<TimeOffsetsPort.Question> questions() {
-        return questions;
+    /** The parts that are well-formed. */
+    List<OffsetQuery> queries() {
+        return queries;
     }
 
-    /** @param lookups one for each question, in their order */
-    ListOffsetsResponse complete(List<OffsetLookup> lookups) {
+    /** @param lookups one for each query, in their order */
+    ListOffsetsResponse toWire(List<OffsetLookup> lookups) {
+        List<ListOffsetsResult> results = new ArrayList<>(lookups.size());
         for (int i = 0; i < lookups.size(); i++) {
-            int at = questionAt.get(i);
-            response.setResults(at, found(response.getResults(at).toBuilder(), lookups.get(i)));
+            results.add(toWire(queries.get(i), lookups.get(i)));
         }
-        return response.build();
+        return ListOffsetsResponse.newBuilder().addAllResults(order.merge(results)).build();
     }
 
     /** The first error in a response, or NONE. */
@@ -56,67 +51,56 @@ final class OffsetsMapper {
                 .orElse(ErrorCode.NONE);
     }
 
-    private ListOffsetsResult answer(ListOffsetsPartition part, OffsetsPort offsets) {
-        ListOffsetsResult.Builder result = ListOffsetsResult.newBuilder()
-                .setTopic(part.getTopic())
-                .setPartition(part.getPartition())
-                .setOffset(-1)
-                .setLeaderEpoch(-1);
-        if (part.getTopic().isEmpty() || part.getPartition() < 0) {
-            return refused(result, "a topic's name and a partition from 0 are needed");
+    private void read(ListOffsetsPartition part) {
+        PartError malformed = PartitionFields.malformed(part.getTopic(), part.getPartition(), part.getTopicId());
+        OffsetQuery.Position position = position(part);
+        if (malformed != null || position == null) {
+            order.completed(result(part.getTopic(), part.getPartition())
+                    .setError(ErrorCodes.toWire(ErrorCode.INVALID_REQUEST))
+                    .setErrorMessage(malformed == null ? "position must be EARLIEST, LATEST or TIMESTAMP" : malformed.message())
+                    .build());
+            return;
         }
-        if (part.getCurrentLeaderEpoch() < ProduceMapper.ANY_EPOCH) {
-            return refused(result, "current_leader_epoch must not be below -1");
-        }
-        if (!TopicIdField.isValid(part.getTopicId())) {
-            return refused(result, TopicIdField.MALFORMED);
-        }
-        TopicId topicId = TopicIdField.parse(part.getTopicId());
-        TopicPartition partition = new TopicPartition(part.getTopic(), part.getPartition());
-        int epoch = part.getCurrentLeaderEpoch();
+        order.accepted();
+        queries.add(new OffsetQuery(
+                new TopicPartition(part.getTopic(), part.getPartition()),
+                TopicIdField.parse(part.getTopicId()),
+                part.getCurrentLeaderEpoch(),
+                position,
+                part.getTimestampMs()));
+    }
+
+    private static OffsetQuery.@Nullable Position position(ListOffsetsPartition part) {
         return switch (part.getPosition()) {
-            case POSITION_EARLIEST ->
-                found(result, offsets.lookup(partition, topicId, OffsetLookup.Which.EARLIEST, epoch));
-            case POSITION_LATEST -> found(result, offsets.lookup(partition, topicId, OffsetLookup.Which.LATEST, epoch));
-            case POSITION_TIMESTAMP -> ask(result, partition, part);
-            case POSITION_UNSPECIFIED, UNRECOGNIZED ->
-                refused(result, "position must be EARLIEST, LATEST or TIMESTAMP");
+            case POSITION_EARLIEST -> OffsetQuery.Position.EARLIEST;
+            case POSITION_LATEST -> OffsetQuery.Position.LATEST;
+            case POSITION_TIMESTAMP -> OffsetQuery.Position.TIMESTAMP;
+            case POSITION_UNSPECIFIED, UNRECOGNIZED -> null;
         };
     }
 
-    private ListOffsetsResult ask(
-            ListOffsetsResult.Builder result, TopicPartition partition, ListOffsetsPartition part) {
-        if (part.getTimestampMs() < 0) {
-            return refused(result, "timestamp_ms is milliseconds since 1970, not " + part.getTimestampMs());
-        }
-        questionAt.add(response.getResultsCount());
-        questions.add(new TimeOffsetsPort.Question(
-                partition, part.getTimestampMs(), part.getCurrentLeaderEpoch(), TopicIdField.parse(part.getTopicId())));
-        return result.build();
+    private static ListOffsetsResult.Builder result(String topic, int partition) {
+        return ListOffsetsResult.newBuilder().setTopic(topic).setPartition(partition).setOffset(-1).setLeaderEpoch(-1);
     }
 
-    private static ListOffsetsResult refused(ListOffsetsResult.Builder result, String message) {
-        return result.setError(ErrorCodes.toWire(ErrorCode.INVALID_REQUEST))
-                .setErrorMessage(message)
-                .build();
-    }
-
-    private static ListOffsetsResult found(ListOffsetsResult.Builder result, OffsetLookup lookup) {
+    private static ListOffsetsResult toWire(OffsetQuery query, OffsetLookup lookup) {
+        ListOffsetsResult.Builder result = result(query.partition().topic(), query.partition().partition());
         if (lookup instanceof OffsetLookup.Found found) {
             return result.setOffset(found.offset())
                     .setLeaderEpoch(found.leaderEpoch())
                     .build();
         }
         OffsetLookup.Refused refused = (OffsetLookup.Refused) lookup;
-        result.setError(ErrorCodes.toWire(refused.error())).setErrorMessage(message(refused.error()));
+        result.setError(ErrorCodes.toWire(refused.error())).setErrorMessage(message(query, refused.error()));
         if (refused.leader() >= 0) {
-            result.setLeader(ProduceMapper.leaderHint(refused.leader(), refused.leaderEpoch()));
+            result.setLeader(Responses.leaderHint(refused.leader(), refused.leaderEpoch()));
         }
         return result.build();
     }
 
-    private static String message(ErrorCode error) {
+    private static String message(OffsetQuery query, ErrorCode error) {
         return switch (error) {
+            case INVALID_REQUEST -> query.problem().orElse("");
             case THROTTLED -> "too many searches by time are under way; try again";
             case REQUEST_TIMED_OUT -> "the search by time took too long";
             case CORRUPT_MESSAGE -> "the search by time met a damaged batch";

@@ -4,54 +4,56 @@ import io.grpc.stub.StreamObserver;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.NotAuthorizedException;
 import io.tidemark.server.api.PartOrder;
-import io.tidemark.server.api.ProducePort;
-import io.tidemark.server.api.ProducerIdSource;
+import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.api.StreamBounds;
-import io.tidemark.server.grpc.AnswerStream;
-import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.OpenRequest;
+import io.tidemark.server.grpc.ResponseStream;
 import io.tidemark.server.grpc.StreamContext;
-import io.tidemark.server.grpc.UnaryAnswer;
+import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.v1.InitProducerIdRequest;
 import io.tidemark.wire.v1.InitProducerIdResponse;
 import io.tidemark.wire.v1.PartitionProduceResult;
 import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
-import java.util.List;
 
 /**
  * Takes what producers send. Requests of a stream are appended in the order of receipt, on the transport's
  * thread; each is answered exactly once, those without acknowledgement right after the append.
  */
 public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplBase {
-    private final ProducePort handler;
-    private final ProducerIdSource producerIds;
+    private final ProduceApi api;
     private final StreamContext context;
     private final RequestMeter produceMeter;
     private final RequestMeter initMeter;
 
-    public ProduceService(ProducePort handler, ProducerIdSource producerIds, StreamContext context) {
-        this.handler = handler;
-        this.producerIds = producerIds;
+    public ProduceService(ProduceApi api, StreamContext context) {
+        this.api = api;
         this.context = context;
         this.produceMeter = context.meters().of("Produce");
         this.initMeter = context.meters().of("InitProducerId");
     }
 
     @Override
-    public StreamObserver<ProduceRequest> produce(StreamObserver<ProduceResponse> answers) {
-        Caller caller = Caller.current();
-        return new AnswerStream<>(answers, StreamBounds.PRODUCE, context, produceMeter)
+    public StreamObserver<ProduceRequest> produce(StreamObserver<ProduceResponse> responses) {
+        Caller caller = CallerContext.current();
+        return new ResponseStream<>(responses, StreamBounds.PRODUCE, context, produceMeter)
                 .read((wire, request) -> append(wire, caller, request));
     }
 
     @Override
     public void initProducerId(InitProducerIdRequest request, StreamObserver<InitProducerIdResponse> observer) {
-        UnaryAnswer<InitProducerIdResponse> answer = new UnaryAnswer<>(observer, initMeter);
-        producerIds.next(result -> answer.answer(toWire(result), result.error()));
+        UnaryResponder<InitProducerIdResponse> responder = new UnaryResponder<>(observer, initMeter);
+        try {
+            api.initProducerId(CallerContext.current(), result -> responder.respond(toWire(result), result.error()));
+        } catch (NotAuthorizedException e) {
+            responder.deny(e);
+        }
     }
 
     /** The bytes count against the budget until they are in the log; what waits after that holds numbers only. */
@@ -60,22 +62,16 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
         context.budget().charge(sizeBytes);
         try {
             long correlationId = wire.getCorrelationId();
-            ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, caller);
+            ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, api, caller);
             PartOrder<PartitionProduceResult> order = parsed.order();
-            if (order.allRefused()) {
-                answer(request, ProduceMapper.toWire(correlationId, order, List.of()));
-            } else {
-                request.waitsOn(handler.produce(
-                        parsed.request(),
-                        results -> answer(request, ProduceMapper.toWire(correlationId, order, results))));
-            }
+            request.waitsOn(api.produce(caller, parsed.request(), results -> respond(request, ProduceMapper.toWire(correlationId, order, results))));
         } finally {
             context.budget().release(sizeBytes);
         }
     }
 
-    private static void answer(OpenRequest<ProduceResponse> request, ProduceResponse response) {
-        request.answer(response, ProduceMapper.firstError(response));
+    private static void respond(OpenRequest<ProduceResponse> request, ProduceResponse response) {
+        request.respond(response, ProduceMapper.firstError(response));
     }
 
     private static InitProducerIdResponse toWire(ProducerIds.Allocated result) {

@@ -7,7 +7,7 @@ import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.server.grpc.Bytes;
-import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.wire.internal.v1.ReplicaDivergence;
 import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;

@@ -5,9 +5,9 @@ import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.server.api.ReplicaFetchPort;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.api.StreamBounds;
-import io.tidemark.server.grpc.AnswerStream;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenRequest;
+import io.tidemark.server.grpc.ResponseStream;
 import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
 import io.tidemark.wire.internal.v1.ReplicaFetchResponse;
@@ -27,14 +27,14 @@ public final class ReplicaFetchService extends ReplicaFetchServiceGrpc.ReplicaFe
 
     @Override
     public StreamObserver<ReplicaFetchRequest> replicaFetch(StreamObserver<ReplicaFetchResponse> answers) {
-        return new AnswerStream<>(answers, StreamBounds.PEER, context, meter).read(this::fetch);
+        return new ResponseStream<>(answers, StreamBounds.PEER, context, meter).read(this::fetch);
     }
 
     private void fetch(ReplicaFetchRequest wire, OpenRequest<ReplicaFetchResponse> request) {
         long correlationId = wire.getCorrelationId();
         request.waitsOn(handler.fetch(
                 parse(wire),
-                answer -> request.answer(ReplicaFetchMapper.toWire(correlationId, answer), answer.error())));
+                answer -> request.respond(ReplicaFetchMapper.toWire(correlationId, answer), answer.error())));
     }
 
     private static ReplicaFetch.Request parse(ReplicaFetchRequest wire) {

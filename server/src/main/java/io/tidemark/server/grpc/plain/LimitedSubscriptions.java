@@ -1,5 +1,6 @@
 package io.tidemark.server.grpc.plain;
 
+import io.tidemark.model.ErrorCode;
 import io.tidemark.record.LogRecord;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.api.Limit;
@@ -41,7 +42,7 @@ public final class LimitedSubscriptions implements SubscribePort {
         while (limit.used() > limit.max()) {
             Counted largest = Collections.max(open, Comparator.comparingLong(each -> each.countedBytes));
             largest.close();
-            largest.listener.onFailure(limit.failure());
+            largest.listener.onFailure(new Plain.Failure(Plain.Failure.Kind.READ, ErrorCode.THROTTLED, ErrorCode.THROTTLED.outcome(), limit.hit(), Plain.About.topic("")));
         }
     }
 

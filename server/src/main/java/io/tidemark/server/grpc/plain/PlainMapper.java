@@ -8,7 +8,7 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
 import io.tidemark.server.grpc.MalformedRequestException;
-import io.tidemark.server.grpc.data.TopicIdField;
+import io.tidemark.server.api.mapping.TopicIdField;
 import io.tidemark.wire.v1.PartitionStart;
 import io.tidemark.wire.v1.PlainHeader;
 import io.tidemark.wire.v1.PublishRequest;

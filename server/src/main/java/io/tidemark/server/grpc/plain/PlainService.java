@@ -10,10 +10,10 @@ import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.RequestMeter;
-import io.tidemark.server.grpc.Errors;
+import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.StreamContext;
-import io.tidemark.server.grpc.UnaryAnswer;
+import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.PublishRequest;
 import io.tidemark.wire.v1.PublishResponse;
@@ -81,24 +81,24 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
 
     @Override
     public void publish(PublishRequest wire, StreamObserver<PublishResponse> observer) {
-        UnaryAnswer<PublishResponse> answer = new UnaryAnswer<>(observer, publishMeter);
+        UnaryResponder<PublishResponse> responder = new UnaryResponder<>(observer, publishMeter);
         Plain.Publication publication;
         try {
             publication = PlainMapper.publication(wire, PlainMapper.acks(wire));
         } catch (MalformedRequestException e) {
-            refuse(answer, ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), wire.getTopic());
+            refuse(responder, ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), wire.getTopic());
             return;
         }
         if (!context.budget().hasRoom()) {
-            refuse(answer, ErrorCode.THROTTLED, "the broker has no room for the record now", wire.getTopic());
+            refuse(responder, ErrorCode.THROTTLED, "the broker has no room for the record now", wire.getTopic());
         } else if (!open.tryBegin()) {
-            refuse(answer, ErrorCode.BROKER_SHUTTING_DOWN, "the broker is stopping", wire.getTopic());
+            refuse(responder, ErrorCode.BROKER_SHUTTING_DOWN, "the broker is stopping", wire.getTopic());
         } else {
-            publish(publication, wire.getSerializedSize(), answer);
+            publish(publication, wire.getSerializedSize(), responder);
         }
     }
 
-    private void publish(Plain.Publication publication, long sizeBytes, UnaryAnswer<PublishResponse> answer) {
+    private void publish(Plain.Publication publication, long sizeBytes, UnaryResponder<PublishResponse> responder) {
         AtomicBoolean released = new AtomicBoolean();
         Runnable release = () -> {
             if (released.compareAndSet(false, true)) {
@@ -109,17 +109,17 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
         context.budget().charge(sizeBytes);
         Cancellable publishing;
         try {
-            publishing = publishesOf(Caller.current()).publish(publication, outcome -> {
-                answer(answer, outcome);
+            publishing = publishesOf(CallerContext.current()).publish(publication, outcome -> {
+                answer(responder, outcome);
                 release.run();
             });
         } catch (RuntimeException e) {
             // A defect: the caller is told, and what the record held is free.
             release.run();
-            answer.fail(e);
+            responder.fail(e);
             return;
         }
-        answer.whenGone(() -> {
+        responder.whenGone(() -> {
             publishing.cancel();
             release.run();
         });
@@ -138,31 +138,31 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
         };
     }
 
-    private static void answer(UnaryAnswer<PublishResponse> answer, Plain.Outcome outcome) {
+    private static void answer(UnaryResponder<PublishResponse> responder, Plain.Outcome outcome) {
         if (outcome instanceof Plain.Outcome.Published published) {
-            answer.answer(
+            responder.respond(
                     PublishResponse.newBuilder()
                             .setPartition(published.partition())
                             .setOffset(published.offset())
                             .build(),
                     ErrorCode.NONE);
         } else if (outcome instanceof Plain.Outcome.Refused refused) {
-            fail(answer, refused.failure());
+            fail(responder, refused.failure());
         }
     }
 
-    private static void refuse(UnaryAnswer<PublishResponse> answer, ErrorCode error, String why, String topic) {
-        fail(answer, Plain.Failure.write(error, why, topic));
+    private static void refuse(UnaryResponder<PublishResponse> responder, ErrorCode error, String why, String topic) {
+        fail(responder, Plain.Failure.write(error, why, topic));
     }
 
-    private static void fail(UnaryAnswer<PublishResponse> answer, Plain.Failure failure) {
-        answer.fail(Errors.plain("Publish", failure), failure.error());
+    private static void fail(UnaryResponder<PublishResponse> responder, Plain.Failure failure) {
+        responder.fail(PlainErrors.status("Publish", failure), failure.error());
     }
 
     @Override
     public StreamObserver<PublishRequest> publishStream(StreamObserver<PublishStreamResponse> answer) {
         PublishStream stream =
-                new PublishStream(answer, publishesOf(Caller.current()), context, streamMeter, scheduler, open);
+                new PublishStream(answer, publishesOf(CallerContext.current()), context, streamMeter, scheduler, open);
         stream.begin();
         return stream;
     }
@@ -170,7 +170,7 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
     @Override
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> answers) {
         Subscriber subscriber = new Subscriber(
-                answers, subscriptions, context.streams(), subscribeMeter, subscribers, Caller.current());
+                answers, subscriptions, context.streams(), subscribeMeter, subscribers, CallerContext.current());
         subscriber.begin();
         return subscriber.requests();
     }

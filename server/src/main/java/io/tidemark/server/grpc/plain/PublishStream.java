@@ -9,7 +9,6 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.RequestMeter;
-import io.tidemark.server.grpc.Errors;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenStream;
 import io.tidemark.server.grpc.StreamContext;
@@ -259,7 +258,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
                     .setAcknowledged(published.acknowledged())
                     .build();
             meter.answered(begunAtNs, failure.error());
-            deliver(() -> call.onError(Errors.plain(meter.rpc(), failure, progress)));
+            deliver(() -> call.onError(PlainErrors.status(meter.rpc(), failure, progress)));
         }
     }
 

@@ -9,7 +9,6 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.RequestMeter;
-import io.tidemark.server.grpc.Errors;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenStream;
 import io.tidemark.server.grpc.OpenStreams;
@@ -249,7 +248,7 @@ public final class Subscriber implements OpenStream {
     }
 
     private void fail(Plain.Failure failure) {
-        end(failure.error(), () -> call.onError(Errors.plain(meter.rpc(), failure)));
+        end(failure.error(), () -> call.onError(PlainErrors.status(meter.rpc(), failure)));
     }
 
     private void end(ErrorCode error, Runnable last) {

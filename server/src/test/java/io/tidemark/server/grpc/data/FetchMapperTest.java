@@ -8,9 +8,11 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.FetchApi;
+import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.OffsetsPort;
 import io.tidemark.server.api.TimeOffsetsPort;
-import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.wire.v1.FetchPartition;
 import io.tidemark.wire.v1.FetchPartitionResult;
 import io.tidemark.wire.v1.FetchRequest;
@@ -20,12 +22,30 @@ import io.tidemark.wire.v1.ListOffsetsPartition.Position;
 import io.tidemark.wire.v1.ListOffsetsRequest;
 import io.tidemark.wire.v1.ListOffsetsResponse;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class FetchMapperTest {
-    private static final int ANSWER_MAX_BYTES = 1_000;
-    private final FetchMapper mapper = new FetchMapper(ANSWER_MAX_BYTES);
+    private static final int MAX_BYTES = 1_000;
+    private final List<ConsumerFetch.Request> handled = new ArrayList<>();
+
+    /** Through the request layer, to a handler that returns {@code results}. */
+    private FetchResponse fetch(FetchRequest wire, ConsumerFetch.Result... results) {
+        FetchApi api = new FetchApi((request, callback) -> {
+            handled.add(request);
+            callback.accept(List.of(results));
+            return () -> {};
+        }, MAX_BYTES);
+        FetchMapper.Parsed parsed = FetchMapper.fromWire(wire, api, Caller.ANONYMOUS);
+        List<ConsumerFetch.Result> all = new ArrayList<>();
+        api.fetch(Caller.ANONYMOUS, parsed.request(), all::addAll);
+        return FetchMapper.toWire(77, parsed.order(), all);
+    }
+
+    private static ConsumerFetch.Result empty(int partition) {
+        return new ConsumerFetch.Result(new TopicPartition("a", partition), ErrorCode.NONE, "", 0, 0, ByteBuffer.allocate(0), null, -1, -1);
+    }
 
     private static FetchPartition.Builder part(String topic, int partition) {
         return FetchPartition.newBuilder()
@@ -49,16 +69,16 @@ final class FetchMapperTest {
                 .build();
 
         // when
-        ConsumerFetch.Request request = mapper.fromWire(wire, Caller.ANONYMOUS).request();
+        fetch(wire, empty(0), empty(1));
 
         // then
-        assertThat(request)
+        assertThat(handled.get(0))
                 .isEqualTo(new ConsumerFetch.Request(
                         250,
                         7,
-                        ANSWER_MAX_BYTES,
+                        MAX_BYTES,
                         List.of(
-                                new ConsumerFetch.Entry(new TopicPartition("a", 0), -1, 10, 3, ANSWER_MAX_BYTES),
+                                new ConsumerFetch.Entry(new TopicPartition("a", 0), -1, 10, 3, MAX_BYTES),
                                 new ConsumerFetch.Entry(new TopicPartition("a", 1), -1, 10, 3, 500))));
     }
 
@@ -73,11 +93,11 @@ final class FetchMapperTest {
                 sound.toBuilder().setMaxBytes(-1).build(),
                 sound.toBuilder().setMinBytes(-1).build(),
                 sound.toBuilder().setMaxWaitMs(-1).build())) {
-            assertThat(mapper.fromWire(wire, Caller.ANONYMOUS).order().allRefused())
-                    .isTrue();
+            assertThat(FetchMapper.firstError(fetch(wire))).isEqualTo(ErrorCode.INVALID_REQUEST);
         }
-        assertThat(mapper.fromWire(sound, Caller.ANONYMOUS).order().allRefused())
-                .isFalse();
+        assertThat(handled).isEmpty();
+        fetch(sound, empty(0));
+        assertThat(handled).hasSize(1);
     }
 
     @Test
@@ -102,8 +122,7 @@ final class FetchMapperTest {
                 6);
 
         // when
-        FetchMapper.Parsed parsed = mapper.fromWire(wire, Caller.ANONYMOUS);
-        FetchResponse response = FetchMapper.toWire(77, parsed.order(), List.of(result), Caller.ANONYMOUS);
+        FetchResponse response = fetch(wire, result);
 
         // then
         assertThat(response.getCorrelationId()).isEqualTo(77);
@@ -148,9 +167,15 @@ final class FetchMapperTest {
                 .build();
 
         // when
-        OffsetsMapper mapper = OffsetsMapper.of(request, offsets);
-        ListOffsetsResponse response = mapper.complete(
-                List.of(new OffsetLookup.Found(31, 7), new OffsetLookup.Refused(ErrorCode.THROTTLED, -1, -1)));
+        List<TimeOffsetsPort.Question> searched = new ArrayList<>();
+        OffsetsApi api = new OffsetsApi(offsets, (questions, isWanted, callback) -> {
+            searched.addAll(questions);
+            callback.accept(List.of(new OffsetLookup.Found(31, 7), new OffsetLookup.Refused(ErrorCode.THROTTLED, -1, -1)));
+        });
+        OffsetsMapper mapper = new OffsetsMapper(request);
+        List<OffsetLookup> lookups = new ArrayList<>();
+        api.list(Caller.ANONYMOUS, mapper.queries(), () -> true, lookups::addAll);
+        ListOffsetsResponse response = mapper.toWire(lookups);
 
         // then
         assertThat(response.getResults(0).getOffset()).isEqualTo(1);
@@ -161,13 +186,14 @@ final class FetchMapperTest {
         assertThat(response.getResults(2).getOffset()).isEqualTo(-1);
         assertThat(ErrorCodes.fromWire(response.getResults(3).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCodes.fromWire(response.getResults(4).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(mapper.questions())
+        assertThat(searched)
                 .containsExactly(
                         new TimeOffsetsPort.Question(new TopicPartition("a", 0), 1_234, 7, null),
                         new TimeOffsetsPort.Question(new TopicPartition("a", 2), 0, 7, null));
         assertThat(response.getResults(5).getOffset()).isEqualTo(31);
         assertThat(ErrorCodes.fromWire(response.getResults(6).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCodes.fromWire(response.getResults(7).getError())).isEqualTo(ErrorCode.THROTTLED);
+        assertThat(response.getResults(6).getErrorMessage()).contains("timestamp_ms");
         assertThat(response.getResults(7).getErrorMessage()).isNotEmpty();
         assertThat(OffsetsMapper.firstError(response)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }

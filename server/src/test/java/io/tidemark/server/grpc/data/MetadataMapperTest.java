@@ -13,7 +13,9 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.server.api.Caller;
-import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.api.NotAuthorizedException;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.wire.v1.MetadataRequest;
@@ -21,6 +23,7 @@ import io.tidemark.wire.v1.MetadataResponse;
 import io.tidemark.wire.v1.PartitionMetadata;
 import io.tidemark.wire.v1.TopicMetadata;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -68,12 +71,13 @@ final class MetadataMapperTest {
                 -1);
     }
 
-    private static MetadataResponse answer(ClusterView view, MetadataRequest request) {
-        return MetadataMapper.toWire(view, request, Caller.ANONYMOUS).build();
+    private static MetadataResponse answer(ClusterView view, MetadataRequest request) throws NotAuthorizedException {
+        MetadataApi api = new MetadataApi(() -> view, "cluster", 1, Map.of(), null);
+        return MetadataMapper.toWire(api.describe(Caller.ANONYMOUS, MetadataMapper.fromWire(request)));
     }
 
     @Test
-    void shouldDescribeATopicOnceHoweverOftenItIsNamed() {
+    void shouldDescribeATopicOnceHoweverOftenItIsNamed() throws NotAuthorizedException {
         MetadataRequest request = MetadataRequest.newBuilder()
                 .addAllTopics(List.of("a", "a", "a"))
                 .build();
@@ -82,7 +86,7 @@ final class MetadataMapperTest {
     }
 
     @Test
-    void shouldDescribeTopicsAndBrokers() {
+    void shouldDescribeTopicsAndBrokers() throws NotAuthorizedException {
         // when
         MetadataResponse response =
                 answer(view(), MetadataRequest.newBuilder().setAllTopics(true).build());
@@ -107,7 +111,7 @@ final class MetadataMapperTest {
     }
 
     @Test
-    void shouldSayOfEachNamedTopicWhetherItExists() {
+    void shouldSayOfEachNamedTopicWhetherItExists() throws NotAuthorizedException {
         // when
         MetadataResponse response = answer(
                 view(),
@@ -122,7 +126,7 @@ final class MetadataMapperTest {
     }
 
     @Test
-    void shouldCallNoTopicUnknownBeforeTheControllerHasSpoken() {
+    void shouldCallNoTopicUnknownBeforeTheControllerHasSpoken() throws NotAuthorizedException {
         // when
         MetadataResponse response = answer(
                 ClusterView.EMPTY, MetadataRequest.newBuilder().addTopics("a").build());

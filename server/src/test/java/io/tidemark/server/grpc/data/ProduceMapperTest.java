@@ -7,15 +7,32 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.ProduceApi;
 import io.tidemark.wire.v1.Acks;
 import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.PartitionProduceResult;
 import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ProduceMapperTest {
+    private final List<Produce.Request> handled = new ArrayList<>();
+
+    /** Through the request layer, to a handler that returns {@code results}. */
+    private ProduceResponse produce(ProduceRequest wire, Produce.Result... results) {
+        ProduceApi api = new ProduceApi((request, callback) -> {
+            handled.add(request);
+            callback.accept(List.of(results));
+            return () -> {};
+        }, callback -> {});
+        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, api, Caller.ANONYMOUS);
+        List<Produce.Result> all = new ArrayList<>();
+        api.produce(Caller.ANONYMOUS, parsed.request(), all::addAll);
+        return ProduceMapper.toWire(9, parsed.order(), all);
+    }
+
     private static PartitionProduce part(String topic, int partition) {
         return PartitionProduce.newBuilder()
                 .setTopic(topic)
@@ -39,12 +56,12 @@ final class ProduceMapperTest {
                 .build();
 
         // when
-        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, Caller.ANONYMOUS);
+        produce(wire, done("a", 0, 1));
 
         // then
-        assertThat(parsed.request().acks()).isEqualTo(io.tidemark.model.Acks.ALL);
-        assertThat(parsed.request().timeoutMs()).isEqualTo(1_500);
-        Produce.Part only = parsed.request().parts().get(0);
+        assertThat(handled.get(0).acks()).isEqualTo(io.tidemark.model.Acks.ALL);
+        assertThat(handled.get(0).timeoutMs()).isEqualTo(1_500);
+        Produce.Part only = handled.get(0).parts().get(0);
         assertThat(only.partition()).isEqualTo(new TopicPartition("a", 0));
         assertThat(only.leaderEpoch()).isEqualTo(4);
         assertThat(ByteString.copyFrom(only.batches().duplicate()).toStringUtf8())
@@ -64,12 +81,10 @@ final class ProduceMapperTest {
                 .build();
 
         // when
-        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, Caller.ANONYMOUS);
-        ProduceResponse response =
-                ProduceMapper.toWire(9, parsed.order(), List.of(done("a", 0, 100), done("b", 7, 200)));
+        ProduceResponse response = produce(wire, done("a", 0, 100), done("b", 7, 200));
 
         // then
-        assertThat(parsed.request().parts()).hasSize(2);
+        assertThat(handled.get(0).parts()).hasSize(2);
         assertThat(response.getCorrelationId()).isEqualTo(9);
         assertThat(response.getResultsList().stream().map(PartitionProduceResult::getError))
                 .containsExactly(
@@ -93,44 +108,37 @@ final class ProduceMapperTest {
 
         // then
         for (ProduceRequest wire : List.of(unset, unknown)) {
-            ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, Caller.ANONYMOUS);
-            assertThat(parsed.order().allRefused()).isTrue();
-            assertThat(ProduceMapper.toWire(1, parsed.order(), List.of())
+            assertThat(produce(wire)
                             .getResults(0)
                             .getError())
                     .isEqualTo(io.tidemark.wire.v1.ErrorCode.ERROR_CODE_INVALID_REQUIRED_ACKS);
         }
+        assertThat(handled).isEmpty();
     }
 
     @Test
     void shouldBoundTheTimeout() {
         ProduceRequest.Builder wire =
                 ProduceRequest.newBuilder().setAcks(Acks.ACKS_ALL).addPartitions(part("a", 0));
-        assertThat(ProduceMapper.fromWire(wire.setTimeoutMs(-5).build(), Caller.ANONYMOUS)
-                        .order()
-                        .allRefused())
-                .isTrue();
-        assertThat(ProduceMapper.fromWire(wire.setTimeoutMs(Integer.MAX_VALUE).build(), Caller.ANONYMOUS)
-                        .request()
-                        .timeoutMs())
-                .isEqualTo(600_000);
+        assertThat(ProduceMapper.firstError(produce(wire.setTimeoutMs(-5).build()))).isEqualTo(ErrorCode.INVALID_REQUEST);
+        produce(wire.setTimeoutMs(Integer.MAX_VALUE).build(), done("a", 0, 1));
+        assertThat(handled).extracting(Produce.Request::timeoutMs).containsExactly(600_000);
     }
 
     @Test
     void shouldNameABetterLeaderOnlyWhenThereIsOne() {
         // given
-        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(
+        ProduceRequest wire =
                 ProduceRequest.newBuilder()
                         .setAcks(Acks.ACKS_ALL)
                         .addPartitions(part("a", 0))
                         .addPartitions(part("a", 1))
-                        .build(),
-                Caller.ANONYMOUS);
+                        .build();
         Produce.Result moved = new Produce.Result(
                 new TopicPartition("a", 0), ErrorCode.NOT_LEADER_OR_FOLLOWER, "moved", -1, -1, 0, 12);
 
         // when
-        ProduceResponse response = ProduceMapper.toWire(1, parsed.order(), List.of(moved, done("a", 1, 5)));
+        ProduceResponse response = produce(wire, moved, done("a", 1, 5));
 
         // then
         assertThat(response.getResults(0).hasLeader()).isTrue();

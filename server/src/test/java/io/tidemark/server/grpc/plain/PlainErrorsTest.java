@@ -9,7 +9,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.server.grpc.Errors;
 import io.tidemark.server.grpc.plain.Plain.Failure.Kind;
 import io.tidemark.wire.v1.PublishProgress;
 import java.util.List;
@@ -50,7 +49,7 @@ final class PlainErrorsTest {
     })
     void shouldGiveAWriteItsStatusAndOutcome(ErrorCode error, ErrorCode.Outcome outcome, Status.Code code, String text)
             throws Exception {
-        StatusRuntimeException status = Errors.plain("Publish", failure(Kind.WRITE, error, outcome));
+        StatusRuntimeException status = PlainErrors.status("Publish", failure(Kind.WRITE, error, outcome));
         assertThat(status.getStatus().getCode()).isEqualTo(code);
         ErrorInfo info = info(status);
         assertThat(info.getDomain()).isEqualTo("tidemark");
@@ -68,7 +67,7 @@ final class PlainErrorsTest {
     @Test
     void shouldTellTheValidRange() throws Exception {
         StatusRuntimeException status =
-                Errors.plain("Subscribe", failure(Kind.READ, ErrorCode.OFFSET_OUT_OF_RANGE, ErrorCode.Outcome.FAILED));
+                PlainErrors.status("Subscribe", failure(Kind.READ, ErrorCode.OFFSET_OUT_OF_RANGE, ErrorCode.Outcome.FAILED));
         assertThat(status.getStatus().getCode()).isEqualTo(Status.Code.OUT_OF_RANGE);
         assertThat(info(status).getMetadataMap())
                 .containsEntry("earliest", "10")
@@ -78,7 +77,7 @@ final class PlainErrorsTest {
 
     @Test
     void shouldCallALogThatWasCutDataLoss() {
-        StatusRuntimeException status = Errors.plain(
+        StatusRuntimeException status = PlainErrors.status(
                 "Subscribe", failure(Kind.READ_OF_LOST, ErrorCode.OFFSET_OUT_OF_RANGE, ErrorCode.Outcome.FAILED));
         assertThat(status.getStatus().getCode()).isEqualTo(Status.Code.DATA_LOSS);
     }
@@ -87,7 +86,7 @@ final class PlainErrorsTest {
     void shouldCarryFurtherDetails() throws Exception {
         PublishProgress progress =
                 PublishProgress.newBuilder().setFirstUnacknowledged(4).build();
-        StatusRuntimeException status = Errors.plain(
+        StatusRuntimeException status = PlainErrors.status(
                 "PublishStream", failure(Kind.WRITE, ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.Outcome.FAILED), progress);
         List<Any> details = details(status);
         assertThat(details.get(details.size() - 1).unpack(PublishProgress.class))

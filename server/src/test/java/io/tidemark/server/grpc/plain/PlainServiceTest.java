@@ -17,6 +17,7 @@ import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.RequestMeters;
+import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.FakeCall;
 import io.tidemark.server.grpc.OpenStreams;
 import io.tidemark.server.grpc.StreamContext;
@@ -66,8 +67,7 @@ final class PlainServiceTest {
     }
 
     private void publish() {
-        Caller.ANONYMOUS
-                .context()
+        CallerContext.with(Caller.ANONYMOUS)
                 .run(() -> service.publish(
                         PublishRequest.newBuilder()
                                 .setTopic("a")

@@ -17,6 +17,7 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.RequestMeters;
+import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.FakeCall;
 import io.tidemark.server.grpc.OpenStreams;
 import io.tidemark.server.grpc.StreamContext;
@@ -44,7 +45,7 @@ final class PublishStreamTest {
     private final StreamObserver<PublishRequest> records;
 
     PublishStreamTest() throws Exception {
-        records = Caller.ANONYMOUS.context().call(() -> service.publishStream(call));
+        records = CallerContext.with(Caller.ANONYMOUS).call(() -> service.publishStream(call));
     }
 
     /** A record that the port has. */

@@ -3,7 +3,6 @@ package io.tidemark.server.grpc.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.ErrorCode;
-import io.tidemark.server.grpc.Errors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -27,7 +26,7 @@ final class StoppablePublishesTest {
         for (int i = 0; i < 3; i++) {
             publishes.publish(null, outcome -> {
                 Plain.Failure failure = ((Plain.Outcome.Refused) outcome).failure();
-                seen.add(Errors.plain("Publish", failure).getStatus().getCode() + " " + failure.outcome());
+                seen.add(PlainErrors.status("Publish", failure).getStatus().getCode() + " " + failure.outcome());
             });
         }
 

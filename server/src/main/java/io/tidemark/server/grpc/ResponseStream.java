@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param <T> the answers
  */
-public final class AnswerStream<T extends MessageLite> implements OpenStream {
-    private static final Logger LOG = LoggerFactory.getLogger(AnswerStream.class);
+public final class ResponseStream<T extends MessageLite> implements OpenStream {
+    private static final Logger LOG = LoggerFactory.getLogger(ResponseStream.class);
 
     private final ServerCallStreamObserver<T> call;
     private final StreamBounds bounds;
@@ -75,7 +75,7 @@ public final class AnswerStream<T extends MessageLite> implements OpenStream {
     }
 
     /** Takes over the stream; to be called before the service method returns. Reading begins at once. */
-    public AnswerStream(StreamObserver<T> answers, StreamBounds bounds, StreamContext context, RequestMeter meter) {
+    public ResponseStream(StreamObserver<T> answers, StreamBounds bounds, StreamContext context, RequestMeter meter) {
         this.call = (ServerCallStreamObserver<T>) answers;
         this.bounds = bounds;
         this.context = context;
@@ -275,7 +275,7 @@ public final class AnswerStream<T extends MessageLite> implements OpenStream {
                 return;
             }
             try {
-                OpenRequest<T> request = new OpenRequest<>(AnswerStream.this, meter.nowNs());
+                OpenRequest<T> request = new OpenRequest<>(ResponseStream.this, meter.nowNs());
                 handler.handle(message, request);
                 request.handled(meter.handled(request.begunAtNs()));
             } catch (RuntimeException e) {

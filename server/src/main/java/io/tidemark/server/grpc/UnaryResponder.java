@@ -6,7 +6,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.server.api.NotAuthorizedException;
 import io.tidemark.server.api.RequestMeter;
+import io.tidemark.server.api.Responder;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one answer of a unary call, given from any thread; later ones, and one to a caller that is gone, are dropped. */
-public final class UnaryAnswer<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(UnaryAnswer.class);
+/** The one response of a unary call, sent from any thread; later ones, and one to a caller that is gone, are dropped. */
+public final class UnaryResponder<T> implements Responder<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(UnaryResponder.class);
 
     private final ServerCallStreamObserver<T> call;
     private final RequestMeter meter;
@@ -29,7 +31,7 @@ public final class UnaryAnswer<T> {
     private final AtomicReference<@Nullable Runnable> whenGone = new AtomicReference<>();
 
     /** To be made on the call's own thread, before the service method returns. */
-    public UnaryAnswer(StreamObserver<T> observer, RequestMeter meter) {
+    public UnaryResponder(StreamObserver<T> observer, RequestMeter meter) {
         this.call = (ServerCallStreamObserver<T>) observer;
         this.meter = meter;
         this.begunAtNs = meter.nowNs();
@@ -42,7 +44,7 @@ public final class UnaryAnswer<T> {
         });
     }
 
-    /** Runs {@code action} if the caller goes before its answer, at once if it has gone; one at most. */
+    @Override
     public void whenGone(Runnable action) {
         whenGone.set(action);
         if (call.isCancelled()) {
@@ -57,8 +59,8 @@ public final class UnaryAnswer<T> {
         }
     }
 
-    /** @param error that the message carries, or NONE: for the meter */
-    public void answer(T message, ErrorCode error) {
+    @Override
+    public void respond(T message, ErrorCode error) {
         if (done.compareAndSet(false, true)) {
             meter.answered(begunAtNs, error);
             deliver(() -> {
@@ -68,6 +70,17 @@ public final class UnaryAnswer<T> {
         }
     }
 
+    @Override
+    public void fail(Failure failure, String reason) {
+        fail(Errors.of(failure, reason), failure.error());
+    }
+
+    /** Ends the call as PERMISSION_DENIED. */
+    public void deny(NotAuthorizedException refusal) {
+        fail(Failure.NOT_AUTHORIZED, String.valueOf(refusal.getMessage()));
+    }
+
+    @Override
     public void fail(Throwable cause) {
         if (done.compareAndSet(false, true)) {
             meter.answered(begunAtNs, Errors.codeOf(cause));
@@ -83,17 +96,17 @@ public final class UnaryAnswer<T> {
         }
     }
 
-    /** Whether an answer is still of use. */
+    @Override
     public boolean isWanted() {
         return !done.get();
     }
 
-    /** Whether the listener is stopping, so that the call should not go on waiting. */
+    @Override
     public boolean isStopping() {
         return stopping.getAsBoolean();
     }
 
-    /** How long the caller will still wait; {@code otherwise} if it did not say. */
+    @Override
     public Duration timeLeft(Duration otherwise) {
         return deadline == null ? otherwise : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
     }

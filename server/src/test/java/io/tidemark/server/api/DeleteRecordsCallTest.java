@@ -1,4 +1,4 @@
-package io.tidemark.server.grpc.control;
+package io.tidemark.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,15 +9,10 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.deletion.DeleteRecords;
-import io.tidemark.server.api.AdminCall;
-import io.tidemark.server.api.AdminOperation;
-import io.tidemark.server.api.Forwarded;
-import io.tidemark.server.api.LeaderRoute;
-import io.tidemark.server.api.LocalLeader;
-import io.tidemark.server.api.RequestMeters;
-import io.tidemark.server.grpc.ErrorCodes;
+import io.tidemark.server.api.mapping.DeleteRecordsMapper;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.grpc.FakeCall;
-import io.tidemark.server.grpc.UnaryAnswer;
+import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import java.time.Duration;
@@ -142,7 +137,7 @@ final class DeleteRecordsCallTest {
 
     private void call(LeaderRoute route) {
         RequestMeters meters = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock());
-        UnaryAnswer<DeleteRecordsResponse> caller = new UnaryAnswer<>(call, meters.of("DeleteRecords"));
+        UnaryResponder<DeleteRecordsResponse> caller = new UnaryResponder<>(call, meters.of("DeleteRecords"));
         AdminOperation<DeleteRecordsRequest, DeleteRecordsResponse> operation = AdminOperation.deleteRecords(route);
         new AdminCall<>(operation, request("t", 0, 5), caller, scheduler).attempt();
     }

@@ -1,4 +1,4 @@
-package io.tidemark.server.grpc;
+package io.tidemark.server.api.mapping;
 
 import io.tidemark.core.config.StoredSettings;
 import io.tidemark.mapping.CapacityMapper;

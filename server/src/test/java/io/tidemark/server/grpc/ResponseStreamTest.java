@@ -21,17 +21,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-final class AnswerStreamTest {
+final class ResponseStreamTest {
     private final FakeCall<ProduceResponse> call = new FakeCall<>();
     private final OpenStreams streams = new OpenStreams();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final RequestMeters meters = new RequestMeters(registry, new ManualClock());
     private final List<OpenRequest<ProduceResponse>> received = new ArrayList<>();
-    private AnswerStream<ProduceResponse> stream;
+    private ResponseStream<ProduceResponse> stream;
 
     private StreamObserver<ProduceRequest> open(StreamBounds bounds, InFlightBytes budget) {
         StreamContext context = new StreamContext(streams, budget, meters);
-        stream = new AnswerStream<>(call, bounds, context, meters.of("Produce"));
+        stream = new ResponseStream<>(call, bounds, context, meters.of("Produce"));
         return stream.read((message, request) -> received.add(request));
     }
 
@@ -52,7 +52,7 @@ final class AnswerStreamTest {
     }
 
     private void answer(int index, long id) {
-        received.get(index).answer(response(id), ErrorCode.NONE);
+        received.get(index).respond(response(id), ErrorCode.NONE);
     }
 
     @Test
@@ -178,10 +178,10 @@ final class AnswerStreamTest {
         // given
         InFlightBytes budget = new InFlightBytes(1);
         StreamContext context = new StreamContext(streams, budget, meters);
-        stream = new AnswerStream<>(call, new StreamBounds(10, 1_000), context, meters.of("Produce"));
+        stream = new ResponseStream<>(call, new StreamBounds(10, 1_000), context, meters.of("Produce"));
         StreamObserver<ProduceRequest> in = stream.read((message, request) -> {
             budget.charge(1_000_000);
-            request.answer(response(1), ErrorCode.NONE);
+            request.respond(response(1), ErrorCode.NONE);
             budget.release(1_000_000);
         });
 
@@ -288,7 +288,7 @@ final class AnswerStreamTest {
         // given
         List<String> cancelled = new ArrayList<>();
         StreamContext context = new StreamContext(streams, InFlightBytes.unlimited(), meters);
-        stream = new AnswerStream<>(call, new StreamBounds(10, 1_000), context, meters.of("Produce"));
+        stream = new ResponseStream<>(call, new StreamBounds(10, 1_000), context, meters.of("Produce"));
         StreamObserver<ProduceRequest> in =
                 stream.read((ProduceRequest message, OpenRequest<ProduceResponse> request) -> {
                     if (message.getCorrelationId() == 2) {
@@ -330,7 +330,7 @@ final class AnswerStreamTest {
         // given
         boolean[] failed = {false};
         StreamContext context = new StreamContext(streams, InFlightBytes.unlimited(), meters, () -> failed[0]);
-        stream = new AnswerStream<>(call, new StreamBounds(10, 1_000), context, meters.of("Produce"));
+        stream = new ResponseStream<>(call, new StreamBounds(10, 1_000), context, meters.of("Produce"));
         StreamObserver<ProduceRequest> in =
                 stream.read((ProduceRequest message, OpenRequest<ProduceResponse> request) -> {
                     received.add(request);

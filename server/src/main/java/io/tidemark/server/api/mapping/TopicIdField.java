@@ -1,4 +1,4 @@
-package io.tidemark.server.grpc.data;
+package io.tidemark.server.api.mapping;
 
 import io.tidemark.model.TopicId;
 import java.util.HexFormat;

@@ -1,4 +1,4 @@
-package io.tidemark.server.grpc.control;
+package io.tidemark.server.api.mapping;
 
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.cluster.Answer;
@@ -8,8 +8,6 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.partition.DamageReport;
-import io.tidemark.server.grpc.ErrorCodes;
-import io.tidemark.server.grpc.StateMapper;
 import io.tidemark.wire.internal.v1.AllocateProducerIdsResponse;
 import io.tidemark.wire.internal.v1.ControlledShutdownResponse;
 import io.tidemark.wire.internal.v1.ProposeIsrRequest;

@@ -1,13 +1,9 @@
-package io.tidemark.server.grpc.control;
+package io.tidemark.server.api.mapping;
 
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.deletion.DeleteRecords;
 import io.tidemark.replication.partition.RecordDeletion;
-import io.tidemark.server.grpc.ErrorCodes;
-import io.tidemark.server.grpc.Errors;
-import io.tidemark.server.grpc.data.ProduceMapper;
-import io.tidemark.server.grpc.data.TopicIdField;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import java.time.Duration;
@@ -19,7 +15,7 @@ public final class DeleteRecordsMapper {
     private DeleteRecordsMapper() {}
 
     /** Why the request means nothing; empty if it does. */
-    static String objection(DeleteRecordsRequest request) {
+    public static String objection(DeleteRecordsRequest request) {
         if (request.getPartition().getTopic().isEmpty()
                 || request.getPartition().getPartition() < 0) {
             return "a topic's name and a partition from 0 are needed";
@@ -47,11 +43,11 @@ public final class DeleteRecordsMapper {
     public static DeleteRecordsResponse toWire(DeleteRecords.Result result) {
         DeleteRecordsResponse.Builder wire = DeleteRecordsResponse.newBuilder()
                 .setError(ErrorCodes.toWire(result.error()))
-                .setErrorMessage(Errors.brief(result.message()))
+                .setErrorMessage(Responses.brief(result.message()))
                 .setLogStartOffset(result.logStartOffset())
                 .setHighWatermark(result.highWatermark());
         if (result.leader() >= 0) {
-            wire.setLeader(ProduceMapper.leaderHint(result.leader(), result.leaderEpoch()));
+            wire.setLeader(Responses.leaderHint(result.leader(), result.leaderEpoch()));
         }
         return wire.build();
     }
@@ -59,7 +55,7 @@ public final class DeleteRecordsMapper {
     public static DeleteRecordsResponse refused(ErrorCode error, String message) {
         return DeleteRecordsResponse.newBuilder()
                 .setError(ErrorCodes.toWire(error))
-                .setErrorMessage(Errors.brief(message))
+                .setErrorMessage(Responses.brief(message))
                 .setLogStartOffset(UNKNOWN)
                 .setHighWatermark(UNKNOWN)
                 .build();

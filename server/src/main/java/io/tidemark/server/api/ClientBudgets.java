@@ -1,0 +1,137 @@
+package io.tidemark.server.api;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
+import io.tidemark.runtime.Clock;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What the clients of a broker may use together, on all listeners. docs/limits.md lists each limit. Thread-safe. */
+public final class ClientBudgets {
+    private final long messageBytes;
+    private final Limit connections;
+    private final Limit calls;
+    private final Limit receivedBytes;
+    private final Limit requestBytes;
+    private final Limit responseBytes;
+    private final Limit subscriberBytes;
+    private final List<Runnable> connectionWatchers = new CopyOnWriteArrayList<>();
+    private final List<Runnable> reclaimers = new CopyOnWriteArrayList<>();
+
+    /**
+     * The size of each limit.
+     *
+     * @param calls open at a time, streams included
+     * @param messageBytes of one request, which is on the heap twice while it is parsed
+     * @param receivedBytes direct memory for requests that are incomplete, or that wait to be read
+     * @param requestBytes heap for requests that wait for their responses
+     * @param responseBytes of responses that are not sent yet, on the heap or in direct memory
+     * @param subscriberBytes heap for batches that subscribers of the plain API have yet to take
+     */
+    public record Sizes(
+            long connections,
+            long calls,
+            long messageBytes,
+            long receivedBytes,
+            long requestBytes,
+            long responseBytes,
+            long subscriberBytes) {
+        private static final int HEAP_PER_CONNECTION = 64 << 10;
+        private static final int HEAP_PER_CALL = 32 << 10;
+
+        /** What a process with these resources can carry. Three quarters of the descriptors are left to logs, peers and HTTP. */
+        public static Sizes of(long heapBytes, long directBytes, long descriptors) {
+            return new Sizes(
+                    Math.min(descriptors / 4, heapBytes / HEAP_PER_CONNECTION),
+                    heapBytes / HEAP_PER_CALL,
+                    heapBytes / 8,
+                    directBytes / 3,
+                    heapBytes / 8,
+                    Math.min(heapBytes, directBytes) / 8,
+                    heapBytes / 4);
+        }
+
+        /** What this process can carry. */
+        public static Sizes ofThisProcess() {
+            long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                    ? system.getMaxFileDescriptorCount()
+                    : Long.MAX_VALUE;
+            return of(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), descriptors);
+        }
+    }
+
+    /** @param unsentBytes the counter behind {@link #responseBytes} */
+    public ClientBudgets(Sizes sizes, AtomicLong unsentBytes, Clock clock) {
+        messageBytes = sizes.messageBytes();
+        connections = new Limit("connections", sizes.connections(), new AtomicLong(), clock);
+        calls = new Limit("calls", sizes.calls(), new AtomicLong(), clock);
+        receivedBytes = new Limit("received_bytes", sizes.receivedBytes(), new AtomicLong(), clock);
+        requestBytes = new Limit("request_bytes", sizes.requestBytes(), new AtomicLong(), clock);
+        responseBytes = new Limit("response_bytes", sizes.responseBytes(), unsentBytes, clock);
+        subscriberBytes = new Limit("subscriber_bytes", sizes.subscriberBytes(), new AtomicLong(), clock);
+    }
+
+    /** Counts a new connection; false, with the refusal counted and logged, if it is beyond the limit. */
+    public boolean tryOpenConnection() {
+        if (!connections.tryAdd(1)) {
+            connections.hit();
+            return false;
+        }
+        connectionWatchers.forEach(Runnable::run);
+        return true;
+    }
+
+    public void connectionClosed() {
+        connections.add(-1);
+        connectionWatchers.forEach(Runnable::run);
+    }
+
+    /** Runs {@code watcher} after a connection of any listener has opened or closed. */
+    public void onConnectionChange(Runnable watcher) {
+        connectionWatchers.add(watcher);
+    }
+
+    /** Runs {@code reclaimer} when a fetch finds the memory for responses full; it should close connections that do not read. */
+    public void onResponsesFull(Runnable reclaimer) {
+        reclaimers.add(reclaimer);
+    }
+
+    /** The port, with responses that keep to the memory that is left for them. */
+    public FetchPort fetches(FetchPort port) {
+        return new LimitedFetches(port, responseBytes, () -> reclaimers.forEach(Runnable::run));
+    }
+
+    public List<Limit> all() {
+        return List.of(connections, calls, receivedBytes, requestBytes, responseBytes, subscriberBytes);
+    }
+
+    public long messageBytes() {
+        return messageBytes;
+    }
+
+    public Limit connections() {
+        return connections;
+    }
+
+    public Limit calls() {
+        return calls;
+    }
+
+    public Limit receivedBytes() {
+        return receivedBytes;
+    }
+
+    public Limit requestBytes() {
+        return requestBytes;
+    }
+
+    public Limit responseBytes() {
+        return responseBytes;
+    }
+
+    public Limit subscriberBytes() {
+        return subscriberBytes;
+    }
+}

@@ -1,0 +1,34 @@
+package io.tidemark.server.api;
+
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks for one offset of a partition.
+ *
+ * @param topicId null to go by name alone
+ * @param leaderEpoch that the client knows, or -1
+ * @param timestampMs read only with {@link Position#TIMESTAMP}
+ */
+public record OffsetQuery(
+        TopicPartition partition, @Nullable TopicId topicId, int leaderEpoch, Position position, long timestampMs) {
+    /** Which offset is wanted. */
+    public enum Position {
+        EARLIEST,
+        LATEST,
+        /** The first committed record at or after a time. */
+        TIMESTAMP
+    }
+
+    /** Which value is out of range, if one is. */
+    public Optional<String> problem() {
+        if (leaderEpoch < -1) {
+            return Optional.of("current_leader_epoch must not be below -1");
+        }
+        return position == Position.TIMESTAMP && timestampMs < 0
+                ? Optional.of("timestamp_ms is milliseconds since 1970, not " + timestampMs)
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,73 @@
+package io.tidemark.server.api;
+
+import io.tidemark.coordination.broker.ProducerIds;
+import io.tidemark.model.Access;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.runtime.Cancellable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Appends records and allocates producer ids. */
+public final class ProduceApi {
+    private static final int MAX_TIMEOUT_MS = 10 * 60_000;
+
+    private final ProducePort handler;
+    private final ProducerIdSource producerIds;
+
+    public ProduceApi(ProducePort handler, ProducerIdSource producerIds) {
+        this.handler = handler;
+        this.producerIds = producerIds;
+    }
+
+    /**
+     * Needs WRITE on each topic. A refused part harms no other.
+     *
+     * @param callback given one result for each part, in order, exactly once, on any thread
+     * @return for a caller that is gone: {@code callback} is then not called
+     */
+    public Cancellable produce(Caller caller, Produce.Request request, Consumer<List<Produce.Result>> callback) {
+        PartOrder<Produce.Result> order = new PartOrder<>();
+        List<Produce.Part> accepted = new ArrayList<>(request.parts().size());
+        for (Produce.Part part : request.parts()) {
+            PartError refusal = check(caller, request, part);
+            if (refusal == null) {
+                order.accepted();
+                accepted.add(part);
+            } else {
+                order.completed(new Produce.Result(part.partition(), refusal.error(), refusal.message(), -1, -1, -1, -1));
+            }
+        }
+        if (accepted.isEmpty()) {
+            callback.accept(order.merge(List.of()));
+            return () -> {};
+        }
+        return handler.produce(
+                new Produce.Request(request.acks(), Math.min(MAX_TIMEOUT_MS, request.timeoutMs()), accepted),
+                results -> callback.accept(order.merge(results)));
+    }
+
+    /** The error for a part that a transport cannot turn into a value: a missing right comes before {@code malformed}. */
+    public PartError refuse(Caller caller, String topic, PartError malformed) {
+        return Objects.requireNonNullElse(PartError.unauthorized(caller, Access.Operation.WRITE, topic), malformed);
+    }
+
+    /** Needs any right at all. {@code callback} is called exactly once, on any thread. */
+    public void initProducerId(Caller caller, Consumer<ProducerIds.Allocated> callback) throws NotAuthorizedException {
+        NotAuthorizedException.throwIfPresent(caller.refusalWithoutAnyRight());
+        producerIds.next(callback);
+    }
+
+    private static @Nullable PartError check(Caller caller, Produce.Request request, Produce.Part part) {
+        PartError denied = PartError.unauthorized(caller, Access.Operation.WRITE, part.partition().topic());
+        if (denied != null) {
+            return denied;
+        }
+        if (part.leaderEpoch() < -1) {
+            return PartError.invalid("leader_epoch must not be below -1");
+        }
+        return request.timeoutMs() < 0 ? PartError.invalid("timeout_ms must not be negative") : null;
+    }
+}
