@@ -22,8 +22,8 @@ import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.server.api.ControllerCall;
-import io.tidemark.server.api.ControllerCalls;
 import io.tidemark.server.api.OffsetsPort;
+import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.ProcessThreads;
 import io.tidemark.sim.SimHost;
@@ -199,7 +199,7 @@ final class ClientDoor {
 
     /** Passes an operator's call on to whom this broker takes for the controller; no other admin call is served here. */
     <Q, A extends Message> void admin(MethodDescriptor<Q, A> method, Q request, Consumer<@Nullable A> answer) {
-        ControllerCall<Q, A> call = ControllerCalls.find(method)
+        ControllerCall<Q, A> call = AdminMethods.controllerCall(method)
                 .orElseThrow(() -> new IllegalArgumentException(method.getFullMethodName() + " is not simulated"));
         LongFunction<ClusterEvent.Request> event = call.event()
                 .read(
