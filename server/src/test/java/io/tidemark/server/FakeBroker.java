@@ -176,7 +176,7 @@ new OffsetsApi(
                         (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
                         (questions, isWanted, answer) -> answer.accept(questions.stream()
                                 .<OffsetLookup>map(question -> new OffsetLookup.Found(question.timestampMs() / 10, 3))
-                                .toList())),
+                                .toList()), (partition, epoch, known) -> new OffsetLookup.Found(12, 3)),
                         clients),
                 new MetadataService(
                         new MetadataApi(() -> ClusterView.EMPTY,

@@ -1,7 +1,6 @@
 package io.tidemark.server.api;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.tidemark.runtime.Clock;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -53,12 +52,12 @@ public final class ClientBudgets {
                     heapBytes / 4);
         }
 
-        /** What this process can carry. */
-        public static Sizes ofThisProcess() {
+        /** What this process can carry, given its limit of direct memory. */
+        public static Sizes ofThisProcess(long directBytes) {
             long descriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                     ? system.getMaxFileDescriptorCount()
                     : Long.MAX_VALUE;
-            return of(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory(), descriptors);
+            return of(Runtime.getRuntime().maxMemory(), directBytes, descriptors);
         }
     }
 

@@ -51,7 +51,8 @@ public final class FetchApi {
                 Math.min(MAX_WAIT_MS, request.maxWaitMs()),
                 request.minBytes(),
                 Math.min(maxBytes, request.maxBytes()),
-                accepted);
+                accepted,
+                request.skipEmptyBatches());
         return handler.fetch(
                 capped,
                 results -> callback.accept(

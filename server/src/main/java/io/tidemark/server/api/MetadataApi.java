@@ -9,7 +9,6 @@ import io.tidemark.model.TopicState;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.wire.v1.DescribeConfigsResponse;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,9 +99,7 @@ public final class MetadataApi {
             return named.names().stream().distinct().map(name -> byName(caller, view, name));
         }
         if (selection instanceof TopicSelection.ById identified) {
-            Map<TopicId, TopicState> index = new HashMap<>();
-            view.topics().values().forEach(topic -> index.put(topic.id(), topic));
-            return identified.ids().stream().distinct().map(id -> byId(caller, view, id, index.get(id)));
+            return identified.ids().stream().distinct().map(id -> byId(caller, view, id));
         }
         return view.topics().values().stream().filter(topic -> caller.sees(topic.name())).map(ClusterMetadata.Topic::of);
     }
@@ -115,7 +112,8 @@ public final class MetadataApi {
         return state == null ? new ClusterMetadata.Topic(name, null, missing(view), null) : ClusterMetadata.Topic.of(state);
     }
 
-    private static ClusterMetadata.Topic byId(Caller caller, ClusterView view, TopicId id, @Nullable TopicState state) {
+    private static ClusterMetadata.Topic byId(Caller caller, ClusterView view, TopicId id) {
+        TopicState state = view.topic(id).orElse(null);
         if (state == null) {
             return new ClusterMetadata.Topic("", id, missing(view), null);
         }

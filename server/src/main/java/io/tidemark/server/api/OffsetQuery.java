@@ -19,7 +19,9 @@ public record OffsetQuery(
         EARLIEST,
         LATEST,
         /** The first committed record at or after a time. */
-        TIMESTAMP
+        TIMESTAMP,
+        /** The first of the committed records with the largest timestamp. */
+        MAX_TIMESTAMP
     }
 
     /** Which value is out of range, if one is. */

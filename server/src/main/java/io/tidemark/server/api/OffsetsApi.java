@@ -2,6 +2,7 @@ package io.tidemark.server.api;
 
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.OffsetLookup;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 public final class OffsetsApi {
     private final OffsetsPort ends;
     private final TimeOffsetsPort times;
+    private final EpochEndsPort epochs;
 
-    public OffsetsApi(OffsetsPort ends, TimeOffsetsPort times) {
+    public OffsetsApi(OffsetsPort ends, TimeOffsetsPort times, EpochEndsPort epochs) {
         this.ends = ends;
         this.times = times;
+        this.epochs = epochs;
     }
 
     /**
@@ -34,8 +37,9 @@ public final class OffsetsApi {
             OffsetLookup known = withoutSearch(caller, query);
             if (known == null) {
                 order.accepted();
+                long timestampMs = query.position() == OffsetQuery.Position.TIMESTAMP ? query.timestampMs() : TimeOffsetsPort.Question.LARGEST;
                 searches.add(new TimeOffsetsPort.Question(
-                        query.partition(), query.timestampMs(), query.leaderEpoch(), query.topicId()));
+                        query.partition(), timestampMs, query.leaderEpoch(), query.topicId()));
             } else {
                 order.completed(known);
             }
@@ -47,6 +51,18 @@ public final class OffsetsApi {
         }
     }
 
+    /**
+     * Finds where a leader epoch ends. Needs DESCRIBE on the topic.
+     *
+     * @param clientLeaderEpoch that the client knows, or -1
+     */
+    public OffsetLookup endOfEpoch(Caller caller, TopicPartition partition, int epoch, int clientLeaderEpoch) {
+        if (caller.refusal(Access.Operation.DESCRIBE, partition.topic()).isPresent()) {
+            return refused(ErrorCode.AUTHORIZATION_FAILED);
+        }
+        return clientLeaderEpoch < -1 ? refused(ErrorCode.INVALID_REQUEST) : epochs.endOf(partition, epoch, clientLeaderEpoch);
+    }
+
     /** For a protocol that refuses the whole request if {@link #list} would refuse one of its topics. */
     public void authorizeAll(Caller caller, List<String> topics) throws NotAuthorizedException {
         for (String topic : topics) {
@@ -56,15 +72,19 @@ public final class OffsetsApi {
 
     private @Nullable OffsetLookup withoutSearch(Caller caller, OffsetQuery query) {
         if (caller.refusal(Access.Operation.DESCRIBE, query.partition().topic()).isPresent()) {
-            return new OffsetLookup.Refused(ErrorCode.AUTHORIZATION_FAILED, -1, -1);
+            return refused(ErrorCode.AUTHORIZATION_FAILED);
         }
         if (query.problem().isPresent()) {
-            return new OffsetLookup.Refused(ErrorCode.INVALID_REQUEST, -1, -1);
+            return refused(ErrorCode.INVALID_REQUEST);
         }
         return switch (query.position()) {
             case EARLIEST -> ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
             case LATEST -> ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.LATEST, query.leaderEpoch());
-            case TIMESTAMP -> null;
+            case TIMESTAMP, MAX_TIMESTAMP -> null;
         };
+    }
+
+    private static OffsetLookup refused(ErrorCode error) {
+        return new OffsetLookup.Refused(error, -1, -1);
     }
 }

@@ -45,7 +45,7 @@ public final class ProduceApi {
             return () -> {};
         }
         return handler.produce(
-                new Produce.Request(request.acks(), Math.min(MAX_TIMEOUT_MS, request.timeoutMs()), accepted),
+                new Produce.Request(request.acks(), Math.min(MAX_TIMEOUT_MS, request.timeoutMs()), accepted, request.origin()),
                 results -> callback.accept(order.merge(results)));
     }
 

@@ -21,7 +21,10 @@ public interface TimeOffsetsPort {
             TopicPartition partition,
             long timestampMs,
             int clientLeaderEpoch,
-            @Nullable TopicId topicId) {}
+            @Nullable TopicId topicId) {
+        /** In place of a time: asks for the record with the largest timestamp. */
+        public static final long LARGEST = -1;
+    }
 
     /**
      * @param questions at least one

@@ -6,7 +6,9 @@ import io.tidemark.model.PartitionState;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.replication.partition.Partition;
 import io.tidemark.runtime.Clock;
+import io.tidemark.server.api.TimeOffsetsPort.Question;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -137,13 +139,18 @@ public final class TimeSearches implements TimeOffsetsPort, AutoCloseable {
             return !closed && isWanted.getAsBoolean() && deadlineNs - clock.monotonicNs() > 0;
         }
 
+        private OffsetLookup search(Partition partition, Question question) {
+            return question.timestampMs() == Question.LARGEST
+                    ? partition.lookupLargestTimestamp(question.clientLeaderEpoch(), this::goesOn)
+                    : partition.lookupTime(question.timestampMs(), question.clientLeaderEpoch(), this::goesOn);
+        }
+
         private OffsetLookup lookup(Question question) {
             try {
                 return replicas.partition(question.partition())
                         .map(partition -> TopicIdCheck.fails(question.topicId(), partition)
                                 ? refused(ErrorCode.INCONSISTENT_TOPIC_ID)
-                                : partition.lookupTime(
-                                        question.timestampMs(), question.clientLeaderEpoch(), this::goesOn))
+                                : search(partition, question))
                         .orElseGet(() -> refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
             } catch (KafkaStorageException e) {
                 replicas.storageFailures().onStorageFailure(e);

@@ -13,6 +13,7 @@ import io.tidemark.server.api.AdminApi;
 import io.tidemark.server.api.AdminRoute;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.ClientBudgets;
+import io.tidemark.server.api.EpochEndsPort;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.FileComparisons;
 import io.tidemark.server.api.InFlightBytes;
@@ -31,6 +32,7 @@ import io.tidemark.server.grpc.GrpcListeners;
 import io.tidemark.server.grpc.Health;
 import io.tidemark.server.grpc.ListenerSettings;
 import io.tidemark.server.grpc.MessageLimits;
+import io.tidemark.server.grpc.NettyLoops;
 import io.tidemark.server.grpc.OpenStreams;
 import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.control.AclService;
@@ -106,7 +108,7 @@ final class Listeners {
                 new InFlightBytes(config.requests().clientBudgetBytes()),
                 meters(foundation),
                 foundation.storageFailures()::isTripped);
-        budgets = new ClientBudgets(ClientBudgets.Sizes.ofThisProcess(), clients.streams().unsentBytes(), foundation.clock());
+        budgets = new ClientBudgets(ClientBudgets.Sizes.ofThisProcess(NettyLoops.maxDirectMemory()), clients.streams().unsentBytes(), foundation.clock());
         timeSearches = timeSearches(foundation, inside);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = foundation.loops().open("describe-replicas");
@@ -157,7 +159,7 @@ final class Listeners {
         return new BrokerApi(
                 new ProduceApi(inside.topics().produces(replicas.produces()::produce), inside.producerIds()::allocate),
                 new FetchApi(inside.topics().fetches(budgets.fetches(replicas.fetches()::fetch)), config.requests().fetchMaxBytes()),
-                new OffsetsApi(OffsetsPort.of(replicas.local()), timeSearches),
+                new OffsetsApi(OffsetsPort.of(replicas.local()), timeSearches, EpochEndsPort.of(replicas.local())),
                 new MetadataApi(inside.metadata()::view, inside.clusterId(), config.brokerId(), config.texts(), fileComparisons),
                 new AdminApi(
                         inside.route(),

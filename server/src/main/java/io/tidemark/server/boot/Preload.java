@@ -21,12 +21,23 @@ import org.slf4j.LoggerFactory;
  */
 final class Preload {
     private static final Logger LOG = LoggerFactory.getLogger(Preload.class);
-    private static final List<Class<?>> ONE_OF_EACH_JAR =
+    static final List<Class<?>> ONE_OF_EACH_JAR =
             List.of(RecordBatch.class, Log.class, ReplicaManager.class, Preload.class);
-    private static final Pattern WANTED = Pattern.compile("(io/tidemark/("
-            + "(record|core/log|core/log/segment|core/purgatory|replication|replication/\\w+|server/api|server/grpc|server/grpc/data)/"
-            + "|wire/[\\w/]+/(Acks|LeaderHint|ReplicaDivergence|\\w*Produce|\\w*Fetch)"
-            + ")[\\w$]*)\\.class");
+    /** Regular expressions for the start of a class's path below {@code io/tidemark/}. */
+    static final List<String> PREFIXES = List.of(
+            "record/",
+            "core/log/",
+            "core/log/segment/",
+            "core/purgatory/",
+            "replication/",
+            "replication/\\w+/",
+            "server/api/",
+            "server/api/mapping/",
+            "server/grpc/",
+            "server/grpc/data/",
+            "wire/[\\w/]+/(Acks|LeaderHint|ReplicaDivergence|\\w*Produce|\\w*Fetch)");
+
+    private static final Pattern WANTED = classesAt(String.join("|", PREFIXES));
 
     private Preload() {}
 
@@ -42,6 +53,11 @@ final class Preload {
                 LOG.debug("the classes beside {} are loaded when they are needed", member, e);
             }
         }
+    }
+
+    /** Matches jar entries; group 1 is the path of the class. */
+    static Pattern classesAt(String prefix) {
+        return Pattern.compile("(io/tidemark/(" + prefix + ")[\\w$]*)\\.class");
     }
 
     /** The names of the classes to load among the entries of a jar. */

@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -50,5 +51,10 @@ public final class NettyLoops implements AutoCloseable {
     @Override
     public void close() {
         var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+
+    /** The direct memory that Netty lets this process use, in bytes. */
+    public static long maxDirectMemory() {
+        return PlatformDependent.maxDirectMemory();
     }
 }

@@ -82,7 +82,7 @@ final class TinyLimitsIT {
         FetchService fetches = new FetchService(
                 new FetchApi(budgets.fetches(megabytes), 4 << 20),
 new OffsetsApi(                (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
-                (questions, isWanted, answer) -> {}),
+                (questions, isWanted, answer) -> {}, (partition, epoch, known) -> new OffsetLookup.Found(12, 3)),
                 clients);
         listeners = GrpcListeners.start(
                 ListenerSettings.of(ANY_PORT, ANY_PORT, MessageLimits.fitting(1, 1)),

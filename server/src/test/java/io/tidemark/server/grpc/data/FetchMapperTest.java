@@ -171,7 +171,7 @@ final class FetchMapperTest {
         OffsetsApi api = new OffsetsApi(offsets, (questions, isWanted, callback) -> {
             searched.addAll(questions);
             callback.accept(List.of(new OffsetLookup.Found(31, 7), new OffsetLookup.Refused(ErrorCode.THROTTLED, -1, -1)));
-        });
+        }, null);
         OffsetsMapper mapper = new OffsetsMapper(request);
         List<OffsetLookup> lookups = new ArrayList<>();
         api.list(Caller.ANONYMOUS, mapper.queries(), () -> true, lookups::addAll);

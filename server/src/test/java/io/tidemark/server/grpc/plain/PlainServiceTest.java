@@ -154,6 +154,6 @@ final class PlainServiceTest {
     void shouldServeNobodyOffACallsThread() {
         assertThatThrownBy(() -> service.publishStream(new FakeCall<>()))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("no call is under way on this thread");
+                .hasMessage("no call is in progress on this thread");
     }
 }

@@ -1,0 +1,256 @@
+package io.tidemark.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
+import io.tidemark.model.Acks;
+import io.tidemark.model.Acl;
+import io.tidemark.model.AclChange;
+import io.tidemark.model.AclPolicy;
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Principal;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TopicState;
+import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.grpc.control.AdminMethods;
+import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.wire.v1.DeleteRecordsRequest;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Every operation of {@link BrokerApi} refuses a caller without the right, before anything beneath it is reached. */
+final class AuthorizationTest {
+    private static final TopicPartition SECRET = new TopicPartition("secret", 0);
+    private static final PartError MALFORMED = PartError.invalid("malformed");
+    private static final AclChange NO_CHANGE = new AclChange(List.of(), List.of());
+
+    private final List<String> reached = new ArrayList<>();
+    private final List<ErrorCode> errors = new ArrayList<>();
+    private final List<Acl> acls = new ArrayList<>();
+    private final Caller caller = Caller.of(new Principal("eve"), () -> new AclPolicy(true, List.of(), acls), why -> {});
+
+    @SuppressWarnings("unchecked") // A spy returns nothing of its type argument.
+    private final BrokerApi api = new BrokerApi(
+            new ProduceApi(spy(ProducePort.class), spy(ProducerIdSource.class)),
+            new FetchApi(spy(FetchPort.class), 1),
+            new OffsetsApi(spy(OffsetsPort.class), spy(TimeOffsetsPort.class), spy(EpochEndsPort.class)),
+            new MetadataApi(spy(Supplier.class), "cluster", 1, Map.of(), new FileComparisons(spy(Supplier.class), spy(Executor.class), () -> {})),
+            new AdminApi(
+                    spy(AdminRoute.class),
+                    spy(LeaderRoute.class),
+                    spy(Supplier.class),
+                    spy(Executor.class),
+                    new StrayCalls(spy(Supplier.class), spy(Consumer.class), spy(Executor.class)),
+                    new ManualScheduler(new ManualClock())),
+            new AclApi(spy(AclApi.Store.class), spy(Supplier.class)));
+
+    @FunctionalInterface
+    private interface Call {
+        void run() throws NotAuthorizedException;
+    }
+
+    /** The names of the public methods of each part of {@link BrokerApi}. */
+    static Stream<String> operations() {
+        return Stream.of(BrokerApi.class.getRecordComponents())
+                .flatMap(part -> Stream.of(part.getType().getDeclaredMethods()))
+                .filter(method -> Modifier.isPublic(method.getModifiers()))
+                .map(AuthorizationTest::name);
+    }
+
+    static List<AdminRequest<?, ?>> adminRequests() {
+        return AdminRequest.ALL;
+    }
+
+    // Fails if: an operation reaches its handler before it checks the caller, or a new one has no case here
+    @ParameterizedTest
+    @MethodSource("operations")
+    void shouldRefuseACallerWithoutTheRight(String operation) {
+        try {
+            call(operation).run();
+        } catch (NotAuthorizedException e) {
+            errors.add(ErrorCode.AUTHORIZATION_FAILED);
+        }
+
+        assertThat(errors).isNotEmpty().containsOnly(ErrorCode.AUTHORIZATION_FAILED);
+        assertThat(reached).isEmpty();
+    }
+
+    @Test
+    void shouldHaveNoOverloadThatSharesACase() {
+        assertThat(operations()).doesNotHaveDuplicates();
+    }
+
+    // Fails if: a right on another topic is enough for an admin request
+    @ParameterizedTest
+    @MethodSource("adminRequests")
+    void shouldPassAnAdminRequestOnOnlyWithItsRight(AdminRequest<?, ?> kind) {
+        allow(Access.toTopic(Operation.ALL, "other"));
+        admin(kind);
+        assertThat(errors).containsExactly(ErrorCode.AUTHORIZATION_FAILED);
+        assertThat(reached).isEmpty();
+
+        allow(Access.toTopic(Operation.ALL, "*"));
+        allow(Access.toCluster(Operation.ALL));
+        admin(kind);
+        assertThat(errors).hasSize(1);
+        assertThat(reached).hasSize(1);
+    }
+
+    // Fails if: a fetch is not authorized again after its wait, or the copy of its request loses a field
+    @Test
+    void shouldWithholdRecordsIfTheRightIsRevokedDuringTheWait() {
+        allow(Access.toTopic(Operation.READ, SECRET.topic()));
+        FetchPort revoking = (request, callback) -> {
+            assertThat(request.skipEmptyBatches()).isTrue();
+            acls.clear();
+            callback.accept(List.of(new ConsumerFetch.Result(SECRET, ErrorCode.NONE, "", 1, 0, ByteBuffer.allocate(9), null, -1, -1)));
+            return () -> {};
+        };
+        Limit nearlyFull = new Limit("response_bytes", 4, new AtomicLong(), new ManualClock());
+        List<ConsumerFetch.Result> results = new ArrayList<>();
+
+        new FetchApi(new LimitedFetches(revoking, nearlyFull, () -> {}), 99).fetch(caller, fetch(), results::addAll);
+
+        assertThat(results).extracting(ConsumerFetch.Result::error).containsExactly(ErrorCode.AUTHORIZATION_FAILED);
+        assertThat(results.get(0).batches().remaining()).isZero();
+    }
+
+    // Fails if: a refused part reaches the handler or takes another with it, or the copy of the request loses its origin
+    @Test
+    void shouldAppendOnlyThePartsThatAreAllowed() {
+        allow(Access.toTopic(Operation.WRITE, "open"));
+        Produce.Part open = part(new TopicPartition("open", 0));
+        ProducePort handler = (request, callback) -> {
+            assertThat(request).isEqualTo(new Produce.Request(Acks.ALL, 5, List.of(open), Produce.Origin.KAFKA));
+            callback.accept(List.of(new Produce.Result(open.partition(), ErrorCode.NONE, "", 0, 0, -1, -1)));
+            return () -> {};
+        };
+
+        new ProduceApi(handler, callback -> {})
+                .produce(caller, new Produce.Request(Acks.ALL, 5, List.of(part(SECRET), open), Produce.Origin.KAFKA), results -> results.forEach(result -> errors.add(result.error())));
+
+        assertThat(errors).containsExactly(ErrorCode.AUTHORIZATION_FAILED, ErrorCode.NONE);
+    }
+
+    // Fails if: a topic's id reveals its name or its state
+    @Test
+    void shouldHideATopicThatIsAskedForById() throws NotAuthorizedException {
+        allow(Access.toTopic(Operation.DESCRIBE, "open"));
+        TopicState open = new TopicState("open", new TopicId(1, 1), new TreeMap<>(), new TreeMap<>());
+        TopicState secret = new TopicState("secret", new TopicId(2, 2), new TreeMap<>(), new TreeMap<>());
+        TopicId unknown = new TopicId(3, 3);
+        ClusterView view = new ClusterView(1, 1, new TreeMap<>(), new TreeMap<>(Map.of("open", open, "secret", secret)), BrokerPolicy.NONE);
+
+        ClusterMetadata cluster = new MetadataApi(() -> view, "cluster", 1, Map.of(), null)
+                .describe(caller, new TopicSelection.ById(List.of(open.id(), secret.id(), unknown)));
+
+        assertThat(cluster.topics())
+                .containsExactly(
+                        ClusterMetadata.Topic.of(open),
+                        new ClusterMetadata.Topic("", secret.id(), ErrorCode.AUTHORIZATION_FAILED, null),
+                        new ClusterMetadata.Topic("", unknown, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null));
+    }
+
+    private Call call(String operation) {
+        List<OffsetQuery> queries = Stream.of(OffsetQuery.Position.values()).map(position -> new OffsetQuery(SECRET, null, -1, position, 0)).toList();
+        return switch (operation) {
+            case "ProduceApi.produce" -> () -> api.produce().produce(caller, new Produce.Request(Acks.ALL, 0, List.of(part(SECRET))), results -> errors.add(results.get(0).error()));
+            case "ProduceApi.refuse" -> () -> errors.add(api.produce().refuse(caller, "secret", MALFORMED).error());
+            case "ProduceApi.initProducerId" -> () -> api.produce().initProducerId(caller, id -> {});
+            case "FetchApi.fetch" -> () -> api.fetch().fetch(caller, fetch(), results -> errors.add(results.get(0).error()));
+            case "FetchApi.refuse" -> () -> errors.add(api.fetch().refuse(caller, "secret", MALFORMED).error());
+            case "OffsetsApi.list" -> () -> api.offsets().list(caller, queries, () -> true, all -> all.forEach(this::note));
+            case "OffsetsApi.endOfEpoch" -> () -> note(api.offsets().endOfEpoch(caller, SECRET, 0, -1));
+            case "OffsetsApi.authorizeAll" -> () -> api.offsets().authorizeAll(caller, List.of("secret"));
+            case "MetadataApi.describe" -> () -> api.metadata().describe(caller, new TopicSelection.All());
+            case "MetadataApi.configs" -> () -> {
+                assertThatThrownBy(() -> api.metadata().configs(caller, null)).isInstanceOf(NotAuthorizedException.class);
+                api.metadata().configs(caller, "secret");
+            };
+            case "MetadataApi.pendingRestart" -> () -> api.metadata().pendingRestart(caller, null, responder());
+            case "AdminApi.call" -> () -> AdminRequest.ALL.forEach(this::admin);
+            case "AclApi.describe" -> () -> api.acls().describe(caller);
+            case "AclApi.alter" -> () -> api.acls().alter(caller, NO_CHANGE, false, altered -> {});
+            case "AclApi.authorizeAlter" -> () -> api.acls().authorizeAlter(caller);
+            default -> throw new AssertionError(operation + " needs a case in this test");
+        };
+    }
+
+    /** A request about the secret topic, if that kind names one. */
+    @SuppressWarnings("unchecked") // The rpc's marshaller knows the type of its request.
+    private <Q, A extends Message> void admin(AdminRequest<Q, A> kind) {
+        Message.Builder request = ((MethodDescriptor.PrototypeMarshaller<Message>) AdminMethods.of(kind).getRequestMarshaller()).getMessagePrototype().toBuilder();
+        if (request instanceof DeleteRecordsRequest.Builder deletion) {
+            deletion.setPartition(AdminMapper.toWire(SECRET));
+        } else if (request.getDescriptorForType().findFieldByName("name") != null) {
+            request.setField(request.getDescriptorForType().findFieldByName("name"), SECRET.topic());
+        }
+        api.admin().call(caller, kind, (Q) request.build(), responder());
+    }
+
+    /** Records the error of a failure. */
+    @SuppressWarnings("unchecked") // It takes no response.
+    private <A> Responder<A> responder() {
+        return (Responder<A>) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Responder.class}, (self, method, arguments) -> switch (method.getName()) {
+            case "fail" -> errors.add(((Responder.Failure) arguments[0]).error());
+            case "isWanted" -> true;
+            case "timeLeft" -> arguments[0];
+            case "whenGone" -> null;
+            default -> throw new AssertionError("unexpected: " + method);
+        });
+    }
+
+    /** Records each call, and never responds. */
+    private <T> T spy(Class<T> port) {
+        return port.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {port}, (self, method, arguments) -> {
+            reached.add(name(method));
+            return method.getReturnType() == Cancellable.class ? (Cancellable) () -> {} : null;
+        }));
+    }
+
+    private void note(OffsetLookup lookup) {
+        errors.add(((OffsetLookup.Refused) lookup).error());
+    }
+
+    private void allow(Access access) {
+        acls.add(new Acl(Acl.Permission.ALLOW, "eve", access));
+    }
+
+    private static Produce.Part part(TopicPartition partition) {
+        return new Produce.Part(partition, -1, ByteBuffer.allocate(0));
+    }
+
+    private static ConsumerFetch.Request fetch() {
+        return new ConsumerFetch.Request(0, 0, 99, List.of(new ConsumerFetch.Entry(SECRET, -1, 0, -1, 99)), true);
+    }
+
+    private static String name(Method method) {
+        return method.getDeclaringClass().getSimpleName() + "." + method.getName();
+    }
+}
