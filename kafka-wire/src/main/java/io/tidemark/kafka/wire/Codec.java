@@ -11,8 +11,14 @@ import java.util.function.Function;
  * @param firstFlexibleVersion from this version on, lengths are varints and structures end with tagged fields (KIP-482)
  */
 public record Codec<Q, R>(
-        int key, String name, int minVersion, int maxVersion, int firstFlexibleVersion,
-        Function<WireReader, Q> reader, BiConsumer<R, WireWriter> writer) implements Api<Q, R> {
+        int key,
+        String name,
+        int minVersion,
+        int maxVersion,
+        int firstFlexibleVersion,
+        Function<WireReader, Q> reader,
+        BiConsumer<R, WireWriter> writer)
+        implements Api<Q, R> {
     /** The {@code firstFlexibleVersion} of an API that has none. */
     public static final int NEVER_FLEXIBLE = Integer.MAX_VALUE;
 

@@ -10,31 +10,43 @@ import java.util.List;
 
 /** ApiVersions: the versions that the broker supports. */
 public final class ApiVersionsMessages {
-public static final Api<Request, Response> API = new Codec<>(18, "ApiVersions", 0, 4, 3, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(18, "ApiVersions", 0, 4, 3, Request::read, Response::write);
 
-private ApiVersionsMessages() {}
+    private ApiVersionsMessages() {}
 
-/** Both strings are empty before version 3. */
-public record Request(String clientSoftwareName, String clientSoftwareVersion) {
-private static Request read(WireReader in) {
- return in.since(3) ? new Request(in.string(), in.string()) : new Request("", ""); }}
+    /** Both strings are empty before version 3. */
+    public record Request(String clientSoftwareName, String clientSoftwareVersion) {
+        private static Request read(WireReader in) {
+            return in.since(3) ? new Request(in.string(), in.string()) : new Request("", "");
+        }
+    }
 
-/** Has no feature flags. */
-public record Response(KafkaError errorCode, List<ApiVersion> apiKeys) {
-private void write(WireWriter out) {
- out.error(errorCode).structs(apiKeys, ApiVersion::write);
- if (out.since(1)) { out.noThrottle(); }
-}}
+    /** Has no feature flags. */
+    public record Response(KafkaError errorCode, List<ApiVersion> apiKeys) {
+        private void write(WireWriter out) {
+            out.error(errorCode).structs(apiKeys, ApiVersion::write);
+            if (out.since(1)) {
+                out.noThrottle();
+            }
+        }
+    }
 
-/** The versions of one API. */
-public record ApiVersion(int apiKey, int minVersion, int maxVersion) {
-/** The versions to advertise for {@code api}. */
-public static ApiVersion of(Api<?, ?> api) { return new ApiVersion(api.key(), api.minAdvertisedVersion(), api.maxVersion()); }
+    /** The versions of one API. */
+    public record ApiVersion(int apiKey, int minVersion, int maxVersion) {
+        /** The versions to advertise for {@code api}. */
+        public static ApiVersion of(Api<?, ?> api) {
+            return new ApiVersion(api.key(), api.minAdvertisedVersion(), api.maxVersion());
+        }
 
-private void write(WireWriter out) { out.int16(apiKey).int16(minVersion).int16(maxVersion); }}
+        private void write(WireWriter out) {
+            out.int16(apiKey).int16(minVersion).int16(maxVersion);
+        }
+    }
 
-/** The frame for a request whose version is too new: our range, in the layout of version 0, which every client reads. */
-public static List<ByteBuffer> writeUnsupportedVersion(int correlationId) {
- return API.writeResponse(correlationId, 0, new Response(KafkaError.UNSUPPORTED_VERSION, List.of(ApiVersion.of(API))));
-}
+    /** The frame for a request whose version is too new: our range, in the layout of version 0, which every client reads. */
+    public static List<ByteBuffer> writeUnsupportedVersion(int correlationId) {
+        return API.writeResponse(
+                correlationId, 0, new Response(KafkaError.UNSUPPORTED_VERSION, List.of(ApiVersion.of(API))));
+    }
 }

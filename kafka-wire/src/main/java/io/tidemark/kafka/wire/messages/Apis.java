@@ -5,7 +5,34 @@ import java.util.List;
 
 /** The APIs that have a codec. */
 public final class Apis {
-public static final List<Api<?, ?>> ALL = List.of(ApiVersionsMessages.API, MetadataMessages.API, ProduceMessages.API, FetchMessages.API, ListOffsetsMessages.API, OffsetForLeaderEpochMessages.API, InitProducerIdMessages.API, DescribeClusterMessages.API, FindCoordinatorMessages.API, CreateTopicsMessages.API, DeleteTopicsMessages.API, CreatePartitionsMessages.API, DeleteRecordsMessages.API, DescribeConfigsMessages.API, AlterConfigsMessages.API, IncrementalAlterConfigsMessages.API, DescribeLogDirsMessages.API, ElectLeadersMessages.API, AlterPartitionReassignmentsMessages.API, ListPartitionReassignmentsMessages.API, DescribeAclsMessages.API, CreateAclsMessages.API, DeleteAclsMessages.API, SaslHandshakeMessages.API, SaslAuthenticateMessages.API, DescribeUserScramCredentialsMessages.API, AlterUserScramCredentialsMessages.API);
+    public static final List<Api<?, ?>> ALL = List.of(
+            ApiVersionsMessages.API,
+            MetadataMessages.API,
+            ProduceMessages.API,
+            FetchMessages.API,
+            ListOffsetsMessages.API,
+            OffsetForLeaderEpochMessages.API,
+            InitProducerIdMessages.API,
+            DescribeClusterMessages.API,
+            FindCoordinatorMessages.API,
+            CreateTopicsMessages.API,
+            DeleteTopicsMessages.API,
+            CreatePartitionsMessages.API,
+            DeleteRecordsMessages.API,
+            DescribeConfigsMessages.API,
+            AlterConfigsMessages.API,
+            IncrementalAlterConfigsMessages.API,
+            DescribeLogDirsMessages.API,
+            ElectLeadersMessages.API,
+            AlterPartitionReassignmentsMessages.API,
+            ListPartitionReassignmentsMessages.API,
+            DescribeAclsMessages.API,
+            CreateAclsMessages.API,
+            DeleteAclsMessages.API,
+            SaslHandshakeMessages.API,
+            SaslAuthenticateMessages.API,
+            DescribeUserScramCredentialsMessages.API,
+            AlterUserScramCredentialsMessages.API);
 
-private Apis() {}
+    private Apis() {}
 }

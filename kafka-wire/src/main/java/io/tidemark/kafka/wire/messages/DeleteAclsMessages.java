@@ -10,35 +10,69 @@ import org.jspecify.annotations.Nullable;
 
 /** DeleteAcls: removes the ACLs that match filters. */
 public final class DeleteAclsMessages {
-public static final Api<Request, Response> API = new Codec<>(31, "DeleteAcls", 1, 3, 2, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(31, "DeleteAcls", 1, 3, 2, Request::read, Response::write);
 
-private DeleteAclsMessages() {}
+    private DeleteAclsMessages() {}
 
-/** The filters. */
-public record Request(List<Filter> filters) {
-private static Request read(WireReader in) {
- return new Request(in.structs(Filter::read)); }}
+    /** The filters. */
+    public record Request(List<Filter> filters) {
+        private static Request read(WireReader in) {
+            return new Request(in.structs(Filter::read));
+        }
+    }
 
-/** One filter. A null string matches anything. */
-public record Filter(int resourceTypeFilter, @Nullable String resourceNameFilter, int patternTypeFilter, @Nullable String principalFilter, @Nullable String hostFilter, int operation, int permissionType) {
-private static Filter read(WireReader in) {
- return new Filter(in.int8(), in.nullableString(), in.int8(), in.nullableString(), in.nullableString(), in.int8(), in.int8()); }}
+    /** One filter. A null string matches anything. */
+    public record Filter(
+            int resourceTypeFilter,
+            @Nullable String resourceNameFilter,
+            int patternTypeFilter,
+            @Nullable String principalFilter,
+            @Nullable String hostFilter,
+            int operation,
+            int permissionType) {
+        private static Filter read(WireReader in) {
+            return new Filter(
+                    in.int8(),
+                    in.nullableString(),
+                    in.int8(),
+                    in.nullableString(),
+                    in.nullableString(),
+                    in.int8(),
+                    in.int8());
+        }
+    }
 
-/** One result for each filter, in order. */
-public record Response(List<FilterResult> filterResults) {
-private void write(WireWriter out) {
- out.noThrottle().structs(filterResults, FilterResult::write); }}
+    /** One result for each filter, in order. */
+    public record Response(List<FilterResult> filterResults) {
+        private void write(WireWriter out) {
+            out.noThrottle().structs(filterResults, FilterResult::write);
+        }
+    }
 
-/** The ACLs that one filter matched. */
-public record FilterResult(KafkaError errorCode, @Nullable String errorMessage, List<MatchingAcl> matchingAcls) {
-private void write(WireWriter out) {
- out.error(errorCode).nullableString(errorMessage).structs(matchingAcls, MatchingAcl::write); }}
+    /** The ACLs that one filter matched. */
+    public record FilterResult(
+            KafkaError errorCode, @Nullable String errorMessage, List<MatchingAcl> matchingAcls) {
+        private void write(WireWriter out) {
+            out.error(errorCode).nullableString(errorMessage).structs(matchingAcls, MatchingAcl::write);
+        }
+    }
 
-/** One ACL, and whether it was removed. */
-public record MatchingAcl(KafkaError errorCode, @Nullable String errorMessage, int resourceType, String resourceName, int patternType, String principal, String host, int operation, int permissionType) {
-private void write(WireWriter out) {
- out.error(errorCode).nullableString(errorMessage);
- out.int8(resourceType).string(resourceName).int8(patternType);
- out.string(principal).string(host).int8(operation).int8(permissionType); }}
-
+    /** One ACL, and whether it was removed. */
+    public record MatchingAcl(
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            int resourceType,
+            String resourceName,
+            int patternType,
+            String principal,
+            String host,
+            int operation,
+            int permissionType) {
+        private void write(WireWriter out) {
+            out.error(errorCode).nullableString(errorMessage);
+            out.int8(resourceType).string(resourceName).int8(patternType);
+            out.string(principal).string(host).int8(operation).int8(permissionType);
+        }
+    }
 }

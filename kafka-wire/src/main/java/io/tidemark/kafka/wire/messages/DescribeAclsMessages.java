@@ -10,28 +10,50 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeAcls: lists the ACLs that match a filter. */
 public final class DescribeAclsMessages {
-public static final Api<Request, Response> API = new Codec<>(29, "DescribeAcls", 1, 3, 2, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(29, "DescribeAcls", 1, 3, 2, Request::read, Response::write);
 
-private DescribeAclsMessages() {}
+    private DescribeAclsMessages() {}
 
-/** The filter. A null string matches anything. */
-public record Request(int resourceTypeFilter, @Nullable String resourceNameFilter, int patternTypeFilter, @Nullable String principalFilter, @Nullable String hostFilter, int operation, int permissionType) {
-private static Request read(WireReader in) {
- return new Request(in.int8(), in.nullableString(), in.int8(), in.nullableString(), in.nullableString(), in.int8(), in.int8()); }}
+    /** The filter. A null string matches anything. */
+    public record Request(
+            int resourceTypeFilter,
+            @Nullable String resourceNameFilter,
+            int patternTypeFilter,
+            @Nullable String principalFilter,
+            @Nullable String hostFilter,
+            int operation,
+            int permissionType) {
+        private static Request read(WireReader in) {
+            return new Request(
+                    in.int8(),
+                    in.nullableString(),
+                    in.int8(),
+                    in.nullableString(),
+                    in.nullableString(),
+                    in.int8(),
+                    in.int8());
+        }
+    }
 
-/** The ACLs by resource. */
-public record Response(KafkaError errorCode, @Nullable String errorMessage, List<Resource> resources) {
-private void write(WireWriter out) {
- out.noThrottle().error(errorCode).nullableString(errorMessage).structs(resources, Resource::write); }}
+    /** The ACLs by resource. */
+    public record Response(KafkaError errorCode, @Nullable String errorMessage, List<Resource> resources) {
+        private void write(WireWriter out) {
+            out.noThrottle().error(errorCode).nullableString(errorMessage).structs(resources, Resource::write);
+        }
+    }
 
-/** The ACLs of one resource pattern. */
-public record Resource(int resourceType, String resourceName, int patternType, List<Acl> acls) {
-private void write(WireWriter out) {
- out.int8(resourceType).string(resourceName).int8(patternType).structs(acls, Acl::write); }}
+    /** The ACLs of one resource pattern. */
+    public record Resource(int resourceType, String resourceName, int patternType, List<Acl> acls) {
+        private void write(WireWriter out) {
+            out.int8(resourceType).string(resourceName).int8(patternType).structs(acls, Acl::write);
+        }
+    }
 
-/** One ACL. */
-public record Acl(String principal, String host, int operation, int permissionType) {
-private void write(WireWriter out) {
- out.string(principal).string(host).int8(operation).int8(permissionType); }}
-
+    /** One ACL. */
+    public record Acl(String principal, String host, int operation, int permissionType) {
+        private void write(WireWriter out) {
+            out.string(principal).string(host).int8(operation).int8(permissionType);
+        }
+    }
 }

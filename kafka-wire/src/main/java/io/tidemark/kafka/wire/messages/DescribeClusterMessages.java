@@ -10,25 +10,44 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeCluster: the brokers and the controller. */
 public final class DescribeClusterMessages {
-public static final Api<Request, Response> API = new Codec<>(60, "DescribeCluster", 0, 1, 0, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(60, "DescribeCluster", 0, 1, 0, Request::read, Response::write);
 
-private DescribeClusterMessages() {}
+    private DescribeClusterMessages() {}
 
-/** The endpoint type is 1 for brokers and 2 for controllers. */
-public record Request(boolean includeClusterAuthorizedOperations, int endpointType) {
-private static Request read(WireReader in) {
- return new Request(in.bool(), in.since(1) ? in.int8() : 1); }}
+    /** The endpoint type is 1 for brokers and 2 for controllers. */
+    public record Request(boolean includeClusterAuthorizedOperations, int endpointType) {
+        private static Request read(WireReader in) {
+            return new Request(in.bool(), in.since(1) ? in.int8() : 1);
+        }
+    }
 
-/** The cluster. */
-public record Response(KafkaError errorCode, @Nullable String errorMessage, int endpointType, String clusterId, int controllerId, List<Broker> brokers, int clusterAuthorizedOperations) {
-private void write(WireWriter out) {
- out.noThrottle().error(errorCode).nullableString(errorMessage);
- if (out.since(1)) { out.int8(endpointType); }
- out.string(clusterId).int32(controllerId).structs(brokers, Broker::write).int32(clusterAuthorizedOperations); }}
+    /** The cluster. */
+    public record Response(
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            int endpointType,
+            String clusterId,
+            int controllerId,
+            List<Broker> brokers,
+            int clusterAuthorizedOperations) {
+        private void write(WireWriter out) {
+            out.noThrottle().error(errorCode).nullableString(errorMessage);
+            if (out.since(1)) {
+                out.int8(endpointType);
+            }
+            out.string(clusterId)
+                    .int32(controllerId)
+                    .structs(brokers, Broker::write)
+                    .int32(clusterAuthorizedOperations);
+        }
+    }
 
-/** A broker's address. */
-public record Broker(int brokerId, String host, int port, @Nullable String rack) {
-private void write(WireWriter out) {
- out.int32(brokerId).string(host).int32(port).nullableString(rack); }}
-
+    /** A broker's address. */
+    public record Broker(
+            int brokerId, String host, int port, @Nullable String rack) {
+        private void write(WireWriter out) {
+            out.int32(brokerId).string(host).int32(port).nullableString(rack);
+        }
+    }
 }

@@ -10,42 +10,73 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeConfigs: the settings of topics and brokers. */
 public final class DescribeConfigsMessages {
-public static final Api<Request, Response> API = new Codec<>(32, "DescribeConfigs", 1, 4, 4, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(32, "DescribeConfigs", 1, 4, 4, Request::read, Response::write);
 
-private DescribeConfigsMessages() {}
+    private DescribeConfigsMessages() {}
 
-/** The resources to describe. */
-public record Request(List<Resource> resources, boolean includeSynonyms, boolean includeDocumentation) {
-private static Request read(WireReader in) {
- return new Request(in.structs(Resource::read), in.bool(), in.since(3) && in.bool()); }}
+    /** The resources to describe. */
+    public record Request(List<Resource> resources, boolean includeSynonyms, boolean includeDocumentation) {
+        private static Request read(WireReader in) {
+            return new Request(in.structs(Resource::read), in.bool(), in.since(3) && in.bool());
+        }
+    }
 
-/** A topic (type 2) or broker (type 4), and the keys to show; null for all. */
-public record Resource(int resourceType, String resourceName, @Nullable List<String> configurationKeys) {
-private static Resource read(WireReader in) {
- return new Resource(in.int8(), in.string(), in.nullableArray(WireReader::string)); }}
+    /** A topic (type 2) or broker (type 4), and the keys to show; null for all. */
+    public record Resource(
+            int resourceType, String resourceName, @Nullable List<String> configurationKeys) {
+        private static Resource read(WireReader in) {
+            return new Resource(in.int8(), in.string(), in.nullableArray(WireReader::string));
+        }
+    }
 
-/** The results by resource. */
-public record Response(List<ResourceResult> results) {
-private void write(WireWriter out) {
- out.noThrottle().structs(results, ResourceResult::write); }}
+    /** The results by resource. */
+    public record Response(List<ResourceResult> results) {
+        private void write(WireWriter out) {
+            out.noThrottle().structs(results, ResourceResult::write);
+        }
+    }
 
-/** The settings of one resource. */
-public record ResourceResult(KafkaError errorCode, @Nullable String errorMessage, int resourceType, String resourceName, List<ConfigResult> configs) {
-private void write(WireWriter out) {
- out.error(errorCode).nullableString(errorMessage).int8(resourceType).string(resourceName);
- out.structs(configs, ConfigResult::write); }}
+    /** The settings of one resource. */
+    public record ResourceResult(
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            int resourceType,
+            String resourceName,
+            List<ConfigResult> configs) {
+        private void write(WireWriter out) {
+            out.error(errorCode).nullableString(errorMessage).int8(resourceType).string(resourceName);
+            out.structs(configs, ConfigResult::write);
+        }
+    }
 
-/** One setting. The value of a sensitive one must be null. */
-public record ConfigResult(String name, @Nullable String value, boolean readOnly, int configSource, boolean isSensitive, List<Synonym> synonyms, int configType, @Nullable String documentation) {
-private void write(WireWriter out) {
- out.string(name).nullableString(value).bool(readOnly).int8(configSource).bool(isSensitive);
- out.structs(synonyms, Synonym::write);
- if (out.since(3)) { out.int8(configType).nullableString(documentation); }
-}}
+    /** One setting. The value of a sensitive one must be null. */
+    public record ConfigResult(
+            String name,
+            @Nullable String value,
+            boolean readOnly,
+            int configSource,
+            boolean isSensitive,
+            List<Synonym> synonyms,
+            int configType,
+            @Nullable String documentation) {
+        private void write(WireWriter out) {
+            out.string(name)
+                    .nullableString(value)
+                    .bool(readOnly)
+                    .int8(configSource)
+                    .bool(isSensitive);
+            out.structs(synonyms, Synonym::write);
+            if (out.since(3)) {
+                out.int8(configType).nullableString(documentation);
+            }
+        }
+    }
 
-/** The setting's value in one source. */
-public record Synonym(String name, @Nullable String value, int source) {
-private void write(WireWriter out) {
- out.string(name).nullableString(value).int8(source); }}
-
+    /** The setting's value in one source. */
+    public record Synonym(String name, @Nullable String value, int source) {
+        private void write(WireWriter out) {
+            out.string(name).nullableString(value).int8(source);
+        }
+    }
 }

@@ -10,42 +10,58 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeLogDirs: the log directories of a broker and the replicas in them. */
 public final class DescribeLogDirsMessages {
-public static final Api<Request, Response> API = new Codec<>(35, "DescribeLogDirs", 1, 4, 2, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(35, "DescribeLogDirs", 1, 4, 2, Request::read, Response::write);
 
-private DescribeLogDirsMessages() {}
+    private DescribeLogDirsMessages() {}
 
-/** The partitions to describe; null for all. */
-public record Request(@Nullable List<Topic> topics) {
-private static Request read(WireReader in) {
- return new Request(in.nullableStructs(Topic::read)); }}
+    /** The partitions to describe; null for all. */
+    public record Request(@Nullable List<Topic> topics) {
+        private static Request read(WireReader in) {
+            return new Request(in.nullableStructs(Topic::read));
+        }
+    }
 
-/** The partitions of one topic. */
-public record Topic(String topic, List<Integer> partitions) {
-private static Topic read(WireReader in) {
- return new Topic(in.string(), in.array(WireReader::int32)); }}
+    /** The partitions of one topic. */
+    public record Topic(String topic, List<Integer> partitions) {
+        private static Topic read(WireReader in) {
+            return new Topic(in.string(), in.array(WireReader::int32));
+        }
+    }
 
-/** The results by directory. */
-public record Response(KafkaError errorCode, List<LogDirResult> results) {
-private void write(WireWriter out) {
- out.noThrottle();
- if (out.since(3)) { out.error(errorCode); }
- out.structs(results, LogDirResult::write); }}
+    /** The results by directory. */
+    public record Response(KafkaError errorCode, List<LogDirResult> results) {
+        private void write(WireWriter out) {
+            out.noThrottle();
+            if (out.since(3)) {
+                out.error(errorCode);
+            }
+            out.structs(results, LogDirResult::write);
+        }
+    }
 
-/** One directory. The sizes are those of its volume, or -1. */
-public record LogDirResult(KafkaError errorCode, String logDir, List<TopicResult> topics, long totalBytes, long usableBytes) {
-private void write(WireWriter out) {
- out.error(errorCode).string(logDir).structs(topics, TopicResult::write);
- if (out.since(4)) { out.int64(totalBytes).int64(usableBytes); }
-}}
+    /** One directory. The sizes are those of its volume, or -1. */
+    public record LogDirResult(
+            KafkaError errorCode, String logDir, List<TopicResult> topics, long totalBytes, long usableBytes) {
+        private void write(WireWriter out) {
+            out.error(errorCode).string(logDir).structs(topics, TopicResult::write);
+            if (out.since(4)) {
+                out.int64(totalBytes).int64(usableBytes);
+            }
+        }
+    }
 
-/** The replicas of one topic. */
-public record TopicResult(String name, List<PartitionResult> partitions) {
-private void write(WireWriter out) {
- out.string(name).structs(partitions, PartitionResult::write); }}
+    /** The replicas of one topic. */
+    public record TopicResult(String name, List<PartitionResult> partitions) {
+        private void write(WireWriter out) {
+            out.string(name).structs(partitions, PartitionResult::write);
+        }
+    }
 
-/** One replica. */
-public record PartitionResult(int partitionIndex, long partitionSize, long offsetLag, boolean isFutureKey) {
-private void write(WireWriter out) {
- out.int32(partitionIndex).int64(partitionSize).int64(offsetLag).bool(isFutureKey); }}
-
+    /** One replica. */
+    public record PartitionResult(int partitionIndex, long partitionSize, long offsetLag, boolean isFutureKey) {
+        private void write(WireWriter out) {
+            out.int32(partitionIndex).int64(partitionSize).int64(offsetLag).bool(isFutureKey);
+        }
+    }
 }

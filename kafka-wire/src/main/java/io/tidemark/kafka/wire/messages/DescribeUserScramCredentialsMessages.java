@@ -10,34 +10,45 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeUserScramCredentials: lists SCRAM credentials, without their secrets. */
 public final class DescribeUserScramCredentialsMessages {
-public static final Api<Request, Response> API = new Codec<>(50, "DescribeUserScramCredentials", 0, 0, 0, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(50, "DescribeUserScramCredentials", 0, 0, 0, Request::read, Response::write);
 
-private DescribeUserScramCredentialsMessages() {}
+    private DescribeUserScramCredentialsMessages() {}
 
-/** The users to describe; null or empty for all. */
-public record Request(@Nullable List<User> users) {
-private static Request read(WireReader in) {
- return new Request(in.nullableStructs(User::read)); }}
+    /** The users to describe; null or empty for all. */
+    public record Request(@Nullable List<User> users) {
+        private static Request read(WireReader in) {
+            return new Request(in.nullableStructs(User::read));
+        }
+    }
 
-/** One user. */
-public record User(String name) {
-private static User read(WireReader in) {
- return new User(in.string()); }}
+    /** One user. */
+    public record User(String name) {
+        private static User read(WireReader in) {
+            return new User(in.string());
+        }
+    }
 
-/** The results by user. */
-public record Response(KafkaError errorCode, @Nullable String errorMessage, List<UserResult> results) {
-private void write(WireWriter out) {
- out.noThrottle().error(errorCode).nullableString(errorMessage).structs(results, UserResult::write); }}
+    /** The results by user. */
+    public record Response(KafkaError errorCode, @Nullable String errorMessage, List<UserResult> results) {
+        private void write(WireWriter out) {
+            out.noThrottle().error(errorCode).nullableString(errorMessage).structs(results, UserResult::write);
+        }
+    }
 
-/** The credentials of one user. */
-public record UserResult(String user, KafkaError errorCode, @Nullable String errorMessage, List<CredentialInfo> credentialInfos) {
-private void write(WireWriter out) {
- out.string(user).error(errorCode).nullableString(errorMessage);
- out.structs(credentialInfos, CredentialInfo::write); }}
+    /** The credentials of one user. */
+    public record UserResult(
+            String user, KafkaError errorCode, @Nullable String errorMessage, List<CredentialInfo> credentialInfos) {
+        private void write(WireWriter out) {
+            out.string(user).error(errorCode).nullableString(errorMessage);
+            out.structs(credentialInfos, CredentialInfo::write);
+        }
+    }
 
-/** A credential for SCRAM-SHA-256 (mechanism 1) or SCRAM-SHA-512 (2). */
-public record CredentialInfo(int mechanism, int iterations) {
-private void write(WireWriter out) {
- out.int8(mechanism).int32(iterations); }}
-
+    /** A credential for SCRAM-SHA-256 (mechanism 1) or SCRAM-SHA-512 (2). */
+    public record CredentialInfo(int mechanism, int iterations) {
+        private void write(WireWriter out) {
+            out.int8(mechanism).int32(iterations);
+        }
+    }
 }

@@ -10,32 +10,59 @@ import org.jspecify.annotations.Nullable;
 
 /** FindCoordinator: the coordinators of groups or transactions. */
 public final class FindCoordinatorMessages {
-public static final Api<Request, Response> API = new Codec<>(10, "FindCoordinator", 0, 4, 3, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(10, "FindCoordinator", 0, 4, 3, Request::read, Response::write);
 
-private FindCoordinatorMessages() {}
+    private FindCoordinatorMessages() {}
 
-/** The key type is 0 for groups and 1 for transactional ids. Before version 4 there is exactly one key. */
-public record Request(int keyType, List<String> coordinatorKeys) {
-private static Request read(WireReader in) {
- if (in.since(4)) { return new Request(in.int8(), in.array(WireReader::string)); }
- String key = in.string();
- return new Request(in.since(1) ? in.int8() : 0, List.of(key)); }}
+    /** The key type is 0 for groups and 1 for transactional ids. Before version 4 there is exactly one key. */
+    public record Request(int keyType, List<String> coordinatorKeys) {
+        private static Request read(WireReader in) {
+            if (in.since(4)) {
+                return new Request(in.int8(), in.array(WireReader::string));
+            }
+            String key = in.string();
+            return new Request(in.since(1) ? in.int8() : 0, List.of(key));
+        }
+    }
 
-/** One coordinator for each key of the request. */
-public record Response(List<Coordinator> coordinators) {
-private void write(WireWriter out) {
- if (out.since(1)) { out.noThrottle(); }
- if (out.since(4)) { out.structs(coordinators, Coordinator::write); } else { coordinators.get(0).writeAlone(out); }
-}}
+    /** One coordinator for each key of the request. */
+    public record Response(List<Coordinator> coordinators) {
+        private void write(WireWriter out) {
+            if (out.since(1)) {
+                out.noThrottle();
+            }
+            if (out.since(4)) {
+                out.structs(coordinators, Coordinator::write);
+            } else {
+                coordinators.get(0).writeAlone(out);
+            }
+        }
+    }
 
-/** The coordinator of one key. */
-public record Coordinator(String key, int nodeId, String host, int port, KafkaError errorCode, @Nullable String errorMessage) {
-private void write(WireWriter out) {
- out.string(key).int32(nodeId).string(host).int32(port).error(errorCode).nullableString(errorMessage); }
+    /** The coordinator of one key. */
+    public record Coordinator(
+            String key,
+            int nodeId,
+            String host,
+            int port,
+            KafkaError errorCode,
+            @Nullable String errorMessage) {
+        private void write(WireWriter out) {
+            out.string(key)
+                    .int32(nodeId)
+                    .string(host)
+                    .int32(port)
+                    .error(errorCode)
+                    .nullableString(errorMessage);
+        }
 
- private void writeAlone(WireWriter out) {
- out.error(errorCode);
- if (out.since(1)) { out.nullableString(errorMessage); }
- out.int32(nodeId).string(host).int32(port); }}
-
+        private void writeAlone(WireWriter out) {
+            out.error(errorCode);
+            if (out.since(1)) {
+                out.nullableString(errorMessage);
+            }
+            out.int32(nodeId).string(host).int32(port);
+        }
+    }
 }

@@ -10,35 +10,50 @@ import org.jspecify.annotations.Nullable;
 
 /** IncrementalAlterConfigs: changes single settings of a resource. */
 public final class IncrementalAlterConfigsMessages {
-public static final Api<Request, Response> API = new Codec<>(44, "IncrementalAlterConfigs", 0, 1, 1, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(44, "IncrementalAlterConfigs", 0, 1, 1, Request::read, Response::write);
 
-private IncrementalAlterConfigsMessages() {}
+    private IncrementalAlterConfigsMessages() {}
 
-/** The resources to change. */
-public record Request(List<Resource> resources, boolean validateOnly) {
-private static Request read(WireReader in) {
- return new Request(in.structs(Resource::read), in.bool()); }}
+    /** The resources to change. */
+    public record Request(List<Resource> resources, boolean validateOnly) {
+        private static Request read(WireReader in) {
+            return new Request(in.structs(Resource::read), in.bool());
+        }
+    }
 
-/** A topic (type 2) or broker (type 4), and its changes. */
-public record Resource(int resourceType, String resourceName, List<Config> configs) {
-private static Resource read(WireReader in) {
- return new Resource(in.int8(), in.string(), in.structs(Config::read)); }}
+    /** A topic (type 2) or broker (type 4), and its changes. */
+    public record Resource(int resourceType, String resourceName, List<Config> configs) {
+        private static Resource read(WireReader in) {
+            return new Resource(in.int8(), in.string(), in.structs(Config::read));
+        }
+    }
 
-/** One change: set (0), delete (1), append (2) or subtract (3). Its value may be a password, and is not printed. */
-public record Config(String name, int configOperation, @Nullable String value) {
-private static Config read(WireReader in) {
- return new Config(in.string(), in.int8(), in.nullableString()); }
+    /** One change: set (0), delete (1), append (2) or subtract (3). Its value may be a password, and is not printed. */
+    public record Config(
+            String name, int configOperation, @Nullable String value) {
+        private static Config read(WireReader in) {
+            return new Config(in.string(), in.int8(), in.nullableString());
+        }
 
- @Override public String toString() { return "Config[name=" + name + ", configOperation=" + configOperation + "]"; }}
+        @Override
+        public String toString() {
+            return "Config[name=" + name + ", configOperation=" + configOperation + "]";
+        }
+    }
 
-/** The results by resource. */
-public record Response(List<ResourceResult> responses) {
-private void write(WireWriter out) {
- out.noThrottle().structs(responses, ResourceResult::write); }}
+    /** The results by resource. */
+    public record Response(List<ResourceResult> responses) {
+        private void write(WireWriter out) {
+            out.noThrottle().structs(responses, ResourceResult::write);
+        }
+    }
 
-/** The result for one resource. */
-public record ResourceResult(KafkaError errorCode, @Nullable String errorMessage, int resourceType, String resourceName) {
-private void write(WireWriter out) {
- out.error(errorCode).nullableString(errorMessage).int8(resourceType).string(resourceName); }}
-
+    /** The result for one resource. */
+    public record ResourceResult(
+            KafkaError errorCode, @Nullable String errorMessage, int resourceType, String resourceName) {
+        private void write(WireWriter out) {
+            out.error(errorCode).nullableString(errorMessage).int8(resourceType).string(resourceName);
+        }
+    }
 }

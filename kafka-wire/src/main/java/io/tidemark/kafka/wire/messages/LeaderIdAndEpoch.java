@@ -4,4 +4,7 @@ import io.tidemark.kafka.wire.WireWriter;
 
 /** The leader that a client should try next (KIP-951). */
 public record LeaderIdAndEpoch(int leaderId, int leaderEpoch) {
-void write(WireWriter out) { out.int32(leaderId).int32(leaderEpoch); } }
+    void write(WireWriter out) {
+        out.int32(leaderId).int32(leaderEpoch);
+    }
+}

@@ -9,41 +9,57 @@ import java.util.List;
 
 /** ListOffsets: finds offsets by position or time. */
 public final class ListOffsetsMessages {
-public static final Api<Request, Response> API = new Codec<>(2, "ListOffsets", 1, 7, 6, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(2, "ListOffsets", 1, 7, 6, Request::read, Response::write);
 
-private ListOffsetsMessages() {}
+    private ListOffsetsMessages() {}
 
-/** The offsets to find. */
-public record Request(int replicaId, int isolationLevel, List<Topic> topics) {
-private static Request read(WireReader in) {
- return new Request(in.int32(), in.since(2) ? in.int8() : 0, in.structs(Topic::read)); }}
+    /** The offsets to find. */
+    public record Request(int replicaId, int isolationLevel, List<Topic> topics) {
+        private static Request read(WireReader in) {
+            return new Request(in.int32(), in.since(2) ? in.int8() : 0, in.structs(Topic::read));
+        }
+    }
 
-/** The queries for one topic. */
-public record Topic(String name, List<Partition> partitions) {
-private static Topic read(WireReader in) {
- return new Topic(in.string(), in.structs(Partition::read)); }}
+    /** The queries for one topic. */
+    public record Topic(String name, List<Partition> partitions) {
+        private static Topic read(WireReader in) {
+            return new Topic(in.string(), in.structs(Partition::read));
+        }
+    }
 
-/** One query: a time, or -1 for the end, -2 for the start, -3 for the largest timestamp. */
-public record Partition(int partitionIndex, int currentLeaderEpoch, long timestamp) {
-private static Partition read(WireReader in) {
- return new Partition(in.int32(), in.since(4) ? in.int32() : -1, in.int64()); }}
+    /** One query: a time, or -1 for the end, -2 for the start, -3 for the largest timestamp. */
+    public record Partition(int partitionIndex, int currentLeaderEpoch, long timestamp) {
+        private static Partition read(WireReader in) {
+            return new Partition(in.int32(), in.since(4) ? in.int32() : -1, in.int64());
+        }
+    }
 
-/** The results by topic. */
-public record Response(List<TopicResult> topics) {
-private void write(WireWriter out) {
- if (out.since(2)) { out.noThrottle(); }
- out.structs(topics, TopicResult::write); }}
+    /** The results by topic. */
+    public record Response(List<TopicResult> topics) {
+        private void write(WireWriter out) {
+            if (out.since(2)) {
+                out.noThrottle();
+            }
+            out.structs(topics, TopicResult::write);
+        }
+    }
 
-/** The results for one topic. */
-public record TopicResult(String name, List<PartitionResult> partitions) {
-private void write(WireWriter out) {
- out.string(name).structs(partitions, PartitionResult::write); }}
+    /** The results for one topic. */
+    public record TopicResult(String name, List<PartitionResult> partitions) {
+        private void write(WireWriter out) {
+            out.string(name).structs(partitions, PartitionResult::write);
+        }
+    }
 
-/** The offset that was found, or -1. */
-public record PartitionResult(int partitionIndex, KafkaError errorCode, long timestamp, long offset, int leaderEpoch) {
-private void write(WireWriter out) {
- out.int32(partitionIndex).error(errorCode).int64(timestamp).int64(offset);
- if (out.since(4)) { out.int32(leaderEpoch); }
-}}
-
+    /** The offset that was found, or -1. */
+    public record PartitionResult(
+            int partitionIndex, KafkaError errorCode, long timestamp, long offset, int leaderEpoch) {
+        private void write(WireWriter out) {
+            out.int32(partitionIndex).error(errorCode).int64(timestamp).int64(offset);
+            if (out.since(4)) {
+                out.int32(leaderEpoch);
+            }
+        }
+    }
 }

@@ -9,38 +9,50 @@ import java.util.List;
 
 /** OffsetForLeaderEpoch: finds where a leader epoch ends. */
 public final class OffsetForLeaderEpochMessages {
-public static final Api<Request, Response> API = new Codec<>(23, "OffsetForLeaderEpoch", 2, 4, 4, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(23, "OffsetForLeaderEpoch", 2, 4, 4, Request::read, Response::write);
 
-private OffsetForLeaderEpochMessages() {}
+    private OffsetForLeaderEpochMessages() {}
 
-/** The epochs to look up. */
-public record Request(int replicaId, List<Topic> topics) {
-private static Request read(WireReader in) {
- return new Request(in.since(3) ? in.int32() : -2, in.structs(Topic::read)); }}
+    /** The epochs to look up. */
+    public record Request(int replicaId, List<Topic> topics) {
+        private static Request read(WireReader in) {
+            return new Request(in.since(3) ? in.int32() : -2, in.structs(Topic::read));
+        }
+    }
 
-/** The queries for one topic. */
-public record Topic(String topic, List<Partition> partitions) {
-private static Topic read(WireReader in) {
- return new Topic(in.string(), in.structs(Partition::read)); }}
+    /** The queries for one topic. */
+    public record Topic(String topic, List<Partition> partitions) {
+        private static Topic read(WireReader in) {
+            return new Topic(in.string(), in.structs(Partition::read));
+        }
+    }
 
-/** Asks for the end of {@code leaderEpoch}; {@code currentLeaderEpoch} fences the call. */
-public record Partition(int partition, int currentLeaderEpoch, int leaderEpoch) {
-private static Partition read(WireReader in) {
- return new Partition(in.int32(), in.int32(), in.int32()); }}
+    /** Asks for the end of {@code leaderEpoch}; {@code currentLeaderEpoch} fences the call. */
+    public record Partition(int partition, int currentLeaderEpoch, int leaderEpoch) {
+        private static Partition read(WireReader in) {
+            return new Partition(in.int32(), in.int32(), in.int32());
+        }
+    }
 
-/** The results by topic. */
-public record Response(List<TopicResult> topics) {
-private void write(WireWriter out) {
- out.noThrottle().structs(topics, TopicResult::write); }}
+    /** The results by topic. */
+    public record Response(List<TopicResult> topics) {
+        private void write(WireWriter out) {
+            out.noThrottle().structs(topics, TopicResult::write);
+        }
+    }
 
-/** The results for one topic. */
-public record TopicResult(String topic, List<PartitionResult> partitions) {
-private void write(WireWriter out) {
- out.string(topic).structs(partitions, PartitionResult::write); }}
+    /** The results for one topic. */
+    public record TopicResult(String topic, List<PartitionResult> partitions) {
+        private void write(WireWriter out) {
+            out.string(topic).structs(partitions, PartitionResult::write);
+        }
+    }
 
-/** The largest epoch up to the one asked for, and its end offset. */
-public record PartitionResult(KafkaError errorCode, int partition, int leaderEpoch, long endOffset) {
-private void write(WireWriter out) {
- out.error(errorCode).int32(partition).int32(leaderEpoch).int64(endOffset); }}
-
+    /** The largest epoch up to the one asked for, and its end offset. */
+    public record PartitionResult(KafkaError errorCode, int partition, int leaderEpoch, long endOffset) {
+        private void write(WireWriter out) {
+            out.error(errorCode).int32(partition).int32(leaderEpoch).int64(endOffset);
+        }
+    }
 }

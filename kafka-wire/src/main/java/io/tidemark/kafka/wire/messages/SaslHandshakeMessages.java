@@ -9,18 +9,22 @@ import java.util.List;
 
 /** SaslHandshake: chooses a SASL mechanism. */
 public final class SaslHandshakeMessages {
-public static final Api<Request, Response> API = new Codec<>(17, "SaslHandshake", 0, 1, Codec.NEVER_FLEXIBLE, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(17, "SaslHandshake", 0, 1, Codec.NEVER_FLEXIBLE, Request::read, Response::write);
 
-private SaslHandshakeMessages() {}
+    private SaslHandshakeMessages() {}
 
-/** The mechanism that the client wants. */
-public record Request(String mechanism) {
-private static Request read(WireReader in) {
- return new Request(in.string()); }}
+    /** The mechanism that the client wants. */
+    public record Request(String mechanism) {
+        private static Request read(WireReader in) {
+            return new Request(in.string());
+        }
+    }
 
-/** The mechanisms that are enabled. */
-public record Response(KafkaError errorCode, List<String> mechanisms) {
-private void write(WireWriter out) {
- out.error(errorCode).strings(mechanisms); }}
-
+    /** The mechanisms that are enabled. */
+    public record Response(KafkaError errorCode, List<String> mechanisms) {
+        private void write(WireWriter out) {
+            out.error(errorCode).strings(mechanisms);
+        }
+    }
 }
