@@ -93,9 +93,9 @@ final class Inbound {
     void settle() {
         int growth = transport.heldBytes() - heldBytes;
         heldBytes += growth;
-        limits.receivedBytes().add(growth);
-        if (growth > 0 && limits.receivedBytes().isFull()) {
-            throw new Violation(Reason.LIMIT, limits.receivedBytes().hit());
+        limits.shared().receivedBytes().add(growth);
+        if (growth > 0 && limits.shared().receivedBytes().isFull()) {
+            throw new Violation(Reason.LIMIT, limits.shared().receivedBytes().hit());
         }
         transport.setReading(transport.received().remaining() < Math.max(SMALL_BYTES, chargedBytes));
     }
@@ -119,7 +119,7 @@ final class Inbound {
         if (waitingForRoom) {
             limits.budget().forget(onRoom);
         }
-        limits.receivedBytes().add(-heldBytes);
+        limits.shared().receivedBytes().add(-heldBytes);
         heldBytes = 0;
         releaseBudget();
     }

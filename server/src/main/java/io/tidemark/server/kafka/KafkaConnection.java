@@ -106,7 +106,7 @@ final class KafkaConnection {
         ticks.cancel();
         inbound.close();
         addUnsent(-unsentBytes);
-        slots.forEach(slot -> limits.requestBytes().add(-slot.requestBytes));
+        slots.forEach(slot -> limits.shared().requestBytes().add(-slot.requestBytes));
         transport.close();
         slots.forEach(Slot::abandon);
         slots.clear();
@@ -146,13 +146,13 @@ final class KafkaConnection {
     /** @param frame empty if the request has no response */
     void complete(Slot<?> slot, List<ByteBuffer> frame) {
         long sizeBytes = sizeOf(frame);
-        Limit shared = limits.responseBytes();
+        Limit shared = limits.shared().responseBytes();
         // Fetches are exempt: they have been shrunk to the memory that is left.
         if (sizeBytes > KafkaLimits.ALWAYS_ALLOWED_BYTES && shared.isFull() && !slot.isFetch) {
             throw new Violation(Reason.LIMIT, shared.hit());
         }
         addUnsent(sizeBytes);
-        limits.requestBytes().add(-slot.requestBytes);
+        limits.shared().requestBytes().add(-slot.requestBytes);
         slot.requestBytes = 0;
         slot.frame = frame;
         lastActivityNs = nowNs();
@@ -275,9 +275,9 @@ final class KafkaConnection {
         Q request = api.readRequest(frame, version);
         long heapBytes = estimateHeap(request, frame.limit());
         if (slots.isEmpty() && heapBytes <= KafkaLimits.ALWAYS_ALLOWED_BYTES) {
-            limits.requestBytes().add(heapBytes);
-        } else if (!limits.requestBytes().tryAdd(heapBytes)) {
-            throw new Violation(Reason.LIMIT, limits.requestBytes().hit());
+            limits.shared().requestBytes().add(heapBytes);
+        } else if (!limits.shared().requestBytes().tryAdd(heapBytes)) {
+            throw new Violation(Reason.LIMIT, limits.shared().requestBytes().hit());
         }
         Slot<R> slot = addSlot(api, version, response -> api.writeResponse(correlationId, version, response));
         slot.requestBytes = heapBytes;
@@ -311,7 +311,7 @@ final class KafkaConnection {
     private void checkTimeouts() {
         inbound.checkTimeouts(nowNs());
         Duration unreadTimeout =
-                limits.responseBytes().isFull() ? KafkaLimits.STALL_TIMEOUT : KafkaLimits.TRANSFER_TIMEOUT;
+                limits.shared().responseBytes().isFull() ? KafkaLimits.STALL_TIMEOUT : KafkaLimits.TRANSFER_TIMEOUT;
         if (writtenBytes > 0 && hasPassed(lastSentNs, unreadTimeout)) {
             throw new Violation(
                     Reason.UNREAD_RESPONSE, "the client has not read its responses for " + unreadTimeout.toSeconds() + " s");
@@ -337,7 +337,7 @@ final class KafkaConnection {
 
     private void addUnsent(long bytes) {
         unsentBytes += bytes;
-        limits.responseBytes().add(bytes);
+        limits.shared().responseBytes().add(bytes);
     }
 
     private static long sizeOf(List<ByteBuffer> frame) {

@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.InFlightBytes;
-import io.tidemark.server.api.Limit;
 import java.time.Duration;
 
 /**
@@ -9,17 +9,13 @@ import java.time.Duration;
  *
  * @param maxProduceBytes of one Produce frame
  * @param budget the listener's own, for frames above {@link #SMALL_FRAME_BYTES} from their first bytes until they are handled
- * @param receivedBytes shared with gRPC, as are the next two: buffers of frames that are incomplete or wait for their turn
- * @param requestBytes an estimate of the heap of requests that wait for their responses
- * @param responseBytes responses that the socket has not taken
+ * @param shared with gRPC: connections, received frames, waiting requests and unsent responses
  */
 public record KafkaLimits(
         int maxProduceBytes,
         Duration maxIdle,
         InFlightBytes budget,
-        Limit receivedBytes,
-        Limit requestBytes,
-        Limit responseBytes) {
+        ClientBudgets shared) {
     /** Frames up to this size bypass the budget, so that large produces cannot delay heartbeats and fetches. */
     static final int SMALL_FRAME_BYTES = 64 << 10;
 

@@ -3,15 +3,16 @@ package io.tidemark.server.kafka;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ImmediateEventExecutor;
 import io.tidemark.model.Endpoint;
+import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.grpc.EndOfLoopExecutor;
 import io.tidemark.server.grpc.NettyLoops;
 import java.io.IOException;
@@ -36,15 +37,15 @@ public final class KafkaListener {
     /**
      * Binds, and serves from then on.
      *
-     * @param sockets makes the listening socket, which may limit the connections that it accepts
      * @throws IOException that names the address, if it cannot be bound
      */
     public KafkaListener(
-            Endpoint address, ChannelFactory<ServerChannel> sockets, KafkaContext context, KafkaSecurity security)
+            Endpoint address, KafkaContext context, KafkaSecurity security)
             throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(acceptor.group(), workers.group())
-                .channelFactory(sockets)
+                .channel(NettyLoops.listening())
+.handler(new Admission(context.limits().shared()))
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -108,5 +109,26 @@ public final class KafkaListener {
     private void closeLoops() {
         acceptor.close();
         workers.close();
+    }
+
+    /** Closes a connection beyond the limit as it is accepted, because the logs need file descriptors too. */
+    private static final class Admission extends ChannelInboundHandlerAdapter {
+        private final ClientBudgets budgets;
+
+        Admission(ClientBudgets budgets) {
+            this.budgets = budgets;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext server, Object accepted) {
+            Channel channel = (Channel) accepted;
+            if (budgets.tryOpenConnection()) {
+                var unused = channel.closeFuture().addListener(closed -> budgets.connectionClosed());
+                server.fireChannelRead(channel);
+            } else {
+                // It has no event loop yet, which an ordinary close needs.
+                channel.unsafe().closeForcibly();
+            }
+        }
     }
 }

@@ -7,14 +7,13 @@ import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.Principal;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
+import io.tidemark.server.security.CertificateJudge;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +38,9 @@ public final class KafkaSecurity {
     }
 
     /** A bad certificate fails the handshake, which Kafka's clients report as an authentication error and do not retry. */
-    public static KafkaSecurity mutualTls(Supplier<Credentials> own, Function<Principal, Caller> callers) {
-        Identifier identifier = shown -> Login.as(callers.apply(own.get().authenticate(shown)));
+    public static KafkaSecurity mutualTls(Supplier<Credentials> own, CertificateJudge judge) {
         return new KafkaSecurity(
-                Optional.of(TlsContext.ofListenerWithoutAlpn(own, ClientAuth.REQUIRE, identifier::login)), identifier);
+                Optional.of(TlsContext.ofListenerWithoutAlpn(own, ClientAuth.REQUIRE, judge::identify)), shown -> Login.as(judge.identify(shown)));
     }
 
     /** @param own the broker's certificates; empty for SASL_PLAINTEXT */
@@ -62,15 +60,6 @@ public final class KafkaSecurity {
 
     /** Checks the certificate again, because a resumed session skips the check in the handshake. */
     Login login(@Nullable SSLSession session) throws CertificateException {
-        try {
-            return identifier.login(
-                    session == null
-                            ? List.of()
-                            : Arrays.stream(session.getPeerCertificates())
-                                    .map(X509Certificate.class::cast)
-                                    .toList());
-        } catch (SSLPeerUnverifiedException e) {
-            return identifier.login(List.of());
-        }
+        return identifier.login(CertificateJudge.chainOf(session));
     }
 }

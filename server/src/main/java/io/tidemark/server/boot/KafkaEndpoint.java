@@ -1,0 +1,144 @@
+package io.tidemark.server.boot;
+
+import io.micrometer.core.instrument.Gauge;
+import io.tidemark.client.tls.Credentials;
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.KafkaConfig;
+import io.tidemark.core.config.Listener;
+import io.tidemark.model.Endpoint;
+import io.tidemark.server.api.BrokerApi;
+import io.tidemark.server.api.ClientBudgets;
+import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.api.RequestMeters;
+import io.tidemark.server.kafka.Disconnects;
+import io.tidemark.server.kafka.KafkaContext;
+import io.tidemark.server.kafka.KafkaLimits;
+import io.tidemark.server.kafka.KafkaListener;
+import io.tidemark.server.kafka.KafkaSecurity;
+import io.tidemark.server.kafka.Route;
+import io.tidemark.server.kafka.Routes;
+import io.tidemark.server.kafka.sasl.SaslMechanism;
+import io.tidemark.server.metrics.LoadMeters;
+import io.tidemark.server.security.CertificateJudge;
+import io.tidemark.server.security.Refusals;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Kafka listener of this broker, if {@code kafka.listeners} is set. */
+final class KafkaEndpoint {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaEndpoint.class);
+    private static final String LABEL = "kafka";
+
+    private final BrokerConfig config;
+    private final BrokerRuntime runtime;
+    private final Listeners.Inside inside;
+    private final @Nullable KafkaListener listener;
+
+    KafkaEndpoint(
+            BrokerConfig config, BrokerRuntime runtime, Listeners.Inside inside, BrokerApi api, ClientBudgets budgets)
+            throws IOException {
+        this.config = config;
+        this.runtime = runtime;
+        this.inside = inside;
+        // Also without a listener, so that all brokers have the same metrics.
+        Disconnects disconnects = new Disconnects(runtime.registry(), refusals(), runtime.clock());
+        Optional<Listener> address = config.kafka().listener();
+        this.listener = address.isEmpty() ? null : start(address.get(), context(api, budgets, disconnects));
+    }
+
+    /** The APIs that are served and advertised, besides ApiVersions and those of SASL. */
+    @SuppressWarnings("UnusedVariable")
+    private List<Route<?, ?>> routes(BrokerApi api) {
+        return List.of();
+    }
+
+    /** The mechanisms of {@link KafkaConfig#saslMechanisms}. */
+    private List<SaslMechanism> saslMechanisms() {
+        return List.of();
+    }
+
+    private KafkaContext context(BrokerApi api, ClientBudgets budgets, Disconnects disconnects) {
+        KafkaLimits limits = new KafkaLimits(
+                (int) Math.min(Listeners.messageLimits(config).clientMaxBytes(), budgets.messageBytes()),
+                config.kafka().maxIdle(),
+                new InFlightBytes(config.requests().clientBudgetBytes()),
+                budgets);
+        return new KafkaContext(
+                new Routes(routes(api)),
+                limits,
+                new RequestMeters(runtime.registry(), runtime.clock()),
+                disconnects,
+                runtime.clock(),
+                // The first push that a broker accepts is a full one.
+                () -> inside.metadata().view().controllerEpoch() >= 0,
+                runtime.storageFailures()::isTripped);
+    }
+
+    private KafkaSecurity security() {
+        KafkaConfig.Protocol protocol = config.kafka().protocol();
+        Security security = inside.security();
+        Refusals refusals = refusals();
+        Optional<Supplier<Credentials>> own = protocol.usesTls() ? security.credentials() : Optional.empty();
+        if (protocol.usesSasl()) {
+            if (!config.security().mutual()) {
+                LOG.warn("Kafka clients need a password, but gRPC clients need none: security.protocol is not mtls");
+            }
+            return KafkaSecurity.sasl(
+                    own, saslMechanisms(), user -> CertificateJudge.client(user, security::policy, refusals));
+        }
+        return config.security().mutual()
+                ? KafkaSecurity.mutualTls(
+                        own.orElseThrow(), CertificateJudge.ofClients(own.orElseThrow(), security::policy, refusals))
+                : KafkaSecurity.anonymous(own);
+    }
+
+    private Refusals refusals() {
+        return new Refusals(LABEL, runtime.registry(), runtime.clock());
+    }
+
+    private KafkaListener start(Listener address, KafkaContext context) throws IOException {
+        KafkaListener started = new KafkaListener(address.bind(), context, security());
+        started.collectIn(runtime.passes());
+        InFlightBytes budget = context.limits().budget();
+        Gauge.builder("tidemark.connections", started::connectionCount)
+                .tag("listener", LABEL)
+                .register(runtime.registry());
+        Gauge.builder("tidemark.inflight", budget::bytes)
+                .tag("listener", LABEL)
+                .baseUnit("bytes")
+                .register(runtime.registry());
+        LoadMeters.sampleBackpressure(runtime.registry(), runtime.scheduler(), LABEL, budget::hasRoom);
+        LOG.info(
+                "listening for Kafka clients on {} ({}), advertised as {}",
+                new Endpoint(address.bind().host(), started.port()),
+                config.kafka().protocol(),
+                address.advertisedWith(started.port()));
+        return started;
+    }
+
+    /** What Kafka's clients connect to; empty if the listener is off. */
+    Optional<Endpoint> advertised() {
+        KafkaListener open = listener;
+        return open == null
+                ? Optional.empty()
+                : config.kafka().listener().map(address -> address.advertisedWith(open.port()));
+    }
+
+    void beginStop() {
+        if (listener != null) {
+            listener.beginStop();
+        }
+    }
+
+    void stop(Duration grace) {
+        if (listener != null) {
+            listener.stop(grace);
+        }
+    }
+}

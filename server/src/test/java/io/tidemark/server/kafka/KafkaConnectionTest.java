@@ -1,0 +1,498 @@
+package io.tidemark.server.kafka;
+
+import static io.tidemark.server.kafka.Frames.FETCH;
+import static io.tidemark.server.kafka.Frames.METADATA;
+import static io.tidemark.server.kafka.Frames.PRODUCE;
+import static io.tidemark.server.kafka.Frames.fake;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.core.testkit.ManualEventLoops;
+import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.server.api.Caller;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class KafkaConnectionTest {
+    private static final int THROWS = -1;
+    private static final int LARGE = ListenerRig.BUDGET_BYTES;
+
+    private final ListenerRig rig = new ListenerRig();
+    private final ManualEventLoops loops = new ManualEventLoops(new ManualScheduler(rig.clock));
+    private final Map<Integer, Exchange<ByteBuffer>> started = new LinkedHashMap<>();
+    private final List<Integer> cancelled = new ArrayList<>();
+    private final List<Client> clients = new ArrayList<>();
+    private final KafkaContext context = rig.context(List.of(
+            new Route<>(FakeApi.PRODUCE, true, this::handle),
+            Route.of(FakeApi.FETCH, this::handle),
+            Route.of(FakeApi.METADATA, this::handle)));
+
+    private void handle(FakeApi.Request request, Exchange<ByteBuffer> exchange) {
+        if (request.id() == THROWS) {
+            throw new AssertionError("a bug in a handler");
+        }
+        assertThat(started.put(request.id(), exchange)).isNull();
+        exchange.cancelOnClose(() -> cancelled.add(request.id()));
+    }
+
+    /** The other end of a connection, and its transport. */
+    private final class Client implements Transport {
+        final KafkaConnection connection;
+        final List<ByteBuffer> responses = new ArrayList<>();
+        ByteBuffer input = ByteBuffer.allocate(0);
+        int unreadBytes;
+        boolean reading = true;
+        boolean closed;
+
+        Client(Login login) {
+            connection = new KafkaConnection(context, this, loops.open("kafka"), login);
+            clients.add(this);
+        }
+
+        Client send(byte[]... parts) {
+            byte[] bytes = Frames.join(parts);
+            input = ByteBuffer.allocate(input.remaining() + bytes.length).put(input).put(bytes).flip();
+            connection.onReceived();
+            loops.runAll();
+            return this;
+        }
+
+        void read(int bytes) {
+            unreadBytes -= bytes;
+            connection.onSent(bytes);
+            loops.runAll();
+        }
+
+        List<Integer> correlationIds() {
+            return responses.stream().map(response -> response.getInt(4)).toList();
+        }
+
+        ByteBuffer last() {
+            return responses.get(responses.size() - 1);
+        }
+
+        @Override
+        public String client() {
+            return "test";
+        }
+
+        @Override
+        public ByteBuffer received() {
+            return input.duplicate();
+        }
+
+        @Override
+        public void reserve(int frameBytes) {}
+
+        @Override
+        public void consume(int bytes) {
+            input.position(input.position() + bytes);
+        }
+
+        @Override
+        public int heldBytes() {
+            return input.remaining();
+        }
+
+        @Override
+        public void setReading(boolean on) {
+            reading = on;
+        }
+
+        @Override
+        public void write(List<ByteBuffer> frame) {
+            ByteBuffer whole = ByteBuffer.allocate(frame.stream().mapToInt(ByteBuffer::remaining).sum());
+            frame.forEach(piece -> whole.put(piece.duplicate()));
+            responses.add(whole.flip());
+            unreadBytes += whole.remaining();
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+        }
+    }
+
+    private Client connect() {
+        return new Client(Login.as(Caller.ANONYMOUS));
+    }
+
+    private Client connectWithSasl() {
+        return new Client(Login.bySasl(List.of(ListenerRig.MECHANISM), ListenerRig::caller));
+    }
+
+    private void respond(int id, int bytes) {
+        started.get(id).respond(ByteBuffer.allocate(bytes), ErrorCode.NONE);
+        loops.runAll();
+    }
+
+    private void assertClosesAfter(Client client, Duration time, String disconnects) {
+        loops.advance(time.minusMillis(1));
+        assertThat(client.closed).isFalse();
+        loops.advance(Duration.ofMillis(1));
+        assertThat(client.closed).isTrue();
+        assertThat(rig.disconnects()).isEqualTo(disconnects);
+    }
+
+    @AfterEach
+    void shouldHaveReleasedEverything() {
+        clients.forEach(client -> client.connection.close());
+        loops.runAll();
+        assertThat(rig.holdsNothing()).isTrue();
+    }
+
+    @Test
+    void shouldPipelineProducesAndRespondInOrder() {
+        Client client = connect()
+                .send(fake(PRODUCE, 1), fake(PRODUCE, 2), fake(FETCH, 3), fake(FETCH, 4), fake(PRODUCE, 5));
+        assertThat(started).containsOnlyKeys(1, 2);
+
+        respond(2, 0);
+        assertThat(client.responses).isEmpty();
+        respond(1, 0);
+        assertThat(started).containsOnlyKeys(1, 2, 3);
+        respond(3, 0);
+        respond(3, 0);
+        assertThat(started).containsOnlyKeys(1, 2, 3, 4);
+        respond(4, 0);
+        respond(5, 0);
+
+        assertThat(client.correlationIds()).containsExactly(1, 2, 3, 4, 5);
+        assertThat(rig.registry.get("tidemark.requests").tag("rpc", "KafkaFetch").counter().count())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void shouldWriteNothingForAcksZeroAndCloseOnItsError() {
+        Client client = connect().send(fake(PRODUCE, 1), fake(PRODUCE, 2), fake(PRODUCE, 3), fake(PRODUCE, 4));
+
+        started.get(1).respondNothing();
+        respond(2, 0);
+        started.get(3).close("not the leader");
+        loops.runAll();
+
+        assertThat(client.correlationIds()).containsExactly(2);
+        assertThat(rig.disconnects()).isEqualTo("request_failed=1");
+        assertThat(cancelled).contains(4).doesNotContain(1, 2);
+    }
+
+    @Test
+    void shouldBoundOpenRequestsAndStopReading() {
+        Client client = connect()
+                .send(IntStream.range(0, 5_000).mapToObj(id -> fake(PRODUCE, id)).toArray(byte[][]::new));
+        assertThat(started).hasSize(1_000);
+        assertThat(client.reading).isFalse();
+
+        IntStream.range(0, 1_000).forEach(id -> respond(id, 0));
+
+        assertThat(started).hasSize(2_000);
+        assertThat(client.reading).isTrue();
+    }
+
+    @Test
+    void shouldStartNothingWhileResponsesAreUnreadAndCloseWithoutProgress() {
+        Client client = connect().send(fake(FETCH, 1), fake(FETCH, 2));
+        respond(1, 2 << 20);
+        assertThat(rig.shared.responseBytes().used()).isEqualTo(client.unreadBytes);
+
+        loops.advance(Duration.ofSeconds(29));
+        client.read(1_000);
+
+        assertClosesAfter(client, KafkaLimits.TRANSFER_TIMEOUT, "unread_response=1");
+        assertThat(started).containsOnlyKeys(1);
+    }
+
+    @Test
+    void shouldFreeResponseMemoryWhenItIsFull() {
+        Client stalled = connect().send(fake(FETCH, 1));
+        Client small = connect().send(fake(METADATA, 2));
+        Client large = connect().send(fake(METADATA, 3));
+
+        respond(1, ListenerRig.SHARED_BYTES);
+        respond(2, 100);
+        small.read(small.unreadBytes);
+        respond(3, 100_000);
+
+        assertThat(large.closed).isTrue();
+        assertClosesAfter(stalled, KafkaLimits.STALL_TIMEOUT, "limit=1 unread_response=1");
+        assertThat(small.closed).isFalse();
+    }
+
+    @Test
+    void shouldCloseAtTheSharedLimitsButAllowOneSmallRequest() {
+        rig.shared.requestBytes().add(ListenerRig.SHARED_BYTES);
+        rig.shared.receivedBytes().add(ListenerRig.SHARED_BYTES);
+
+        assertThat(connect().send(fake(FETCH, 1)).closed).isFalse();
+        assertThat(connect().send(fake(FETCH, 2, 10_000)).closed).isTrue();
+        assertThat(connect().send(fake(PRODUCE, 3), fake(PRODUCE, 4)).closed).isTrue();
+        assertThat(connect().send(new byte[3]).closed).isTrue();
+
+        assertThat(rig.disconnects()).isEqualTo("limit=3");
+        rig.shared.requestBytes().add(-ListenerRig.SHARED_BYTES);
+        rig.shared.receivedBytes().add(-ListenerRig.SHARED_BYTES);
+    }
+
+    @Test
+    void shouldMakeLargeFramesWaitForTheBudgetAndLetSmallOnesPass() {
+        byte[] first = fake(PRODUCE, 1, LARGE);
+        Client slow = connect().send(Arrays.copyOf(first, 8));
+        Client waiting = connect().send(fake(PRODUCE, 2, LARGE));
+        connect().send(fake(PRODUCE, 3, 60_000));
+        waiting.connection.onInputEnded();
+        loops.advance(Duration.ofSeconds(3));
+        assertThat(started).containsOnlyKeys(3);
+        assertThat(rig.budget.bytes()).isEqualTo(first.length);
+        assertThat(waiting.reading).isFalse();
+
+        slow.send(Arrays.copyOfRange(first, 8, first.length));
+
+        assertThat(started.keySet()).containsExactly(3, 1, 2);
+        assertThat(rig.budget.bytes()).isZero();
+    }
+
+    @Test
+    void shouldCloseAStalledFrameThatFillsTheBudget() {
+        Client stalled = connect().send(Arrays.copyOf(fake(PRODUCE, 1, LARGE), 8));
+        connect().send(fake(PRODUCE, 2, LARGE));
+
+        assertClosesAfter(stalled, KafkaLimits.STALL_TIMEOUT, "incomplete_frame=1");
+        assertThat(started).containsOnlyKeys(2);
+    }
+
+    @Test
+    void shouldCloseAFrameThatArrivesTooSlowly() {
+        Client client = connect().send(new byte[1]);
+        loops.advance(Duration.ofSeconds(20));
+        client.send(new byte[1]);
+
+        assertClosesAfter(client, Duration.ofSeconds(10), "incomplete_frame=1");
+    }
+
+    @Test
+    void shouldCountNeitherIdleTimeNorAFramesTimeWhileARequestWaits() {
+        byte[] next = fake(FETCH, 2);
+        Client client = connect().send(fake(FETCH, 1), Arrays.copyOf(next, 5));
+        loops.advance(Duration.ofMinutes(5));
+        respond(1, 0);
+        client.send(Arrays.copyOfRange(next, 5, next.length));
+        respond(2, 0);
+        client.read(client.unreadBytes);
+
+        assertClosesAfter(client, ListenerRig.MAX_IDLE, "idle=1");
+    }
+
+    @Test
+    void shouldCancelALongPollWhenTheClientDisconnects() {
+        Client client = connect().send(fake(FETCH, 1), fake(FETCH, 2));
+        assertThat(client.reading).isTrue();
+
+        client.connection.onInputEnded();
+
+        assertClosesAfter(client, Duration.ofSeconds(1), "");
+        assertThat(started.get(1).isWanted()).isFalse();
+        started.get(1).cancelOnClose(() -> cancelled.add(-1));
+        assertThat(cancelled).containsExactly(1, -1);
+    }
+
+    @Test
+    void shouldHandleWhatAClientSentBeforeItDisconnected() {
+        Client client = connect()
+                .send(IntStream.range(0, 1_500).mapToObj(id -> fake(PRODUCE, id)).toArray(byte[][]::new));
+        client.connection.onInputEnded();
+
+        for (int id = 0; id < 1_500; id++) {
+            started.get(id).respondNothing();
+            loops.runAll();
+        }
+
+        assertThat(client.closed).isTrue();
+        assertThat(cancelled).isEmpty();
+    }
+
+    @Test
+    void shouldCloseOnlyTheConnectionWhoseHandlerThrows() {
+        Client other = connect().send(fake(FETCH, 1));
+
+        Client client = connect().send(fake(PRODUCE, 2), fake(PRODUCE, THROWS, LARGE), fake(PRODUCE, 3));
+        respond(1, 0);
+
+        assertThat(client.closed).isTrue();
+        assertThat(started).containsOnlyKeys(1, 2);
+        assertThat(cancelled).containsExactly(2);
+        assertThat(other.correlationIds()).containsExactly(1);
+        assertThat(rig.disconnects()).isEqualTo("internal_error=1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ffffffff, malformed",
+        "00000002, malformed",
+        "00000006 0003 0001 0000, malformed",
+        "0000000a 0003 0001 00000001 ffff, malformed",
+        "7fffffff, oversized",
+        "00800001 0003 0001, oversized",
+        "00900001, oversized",
+        "00000100 0063 0000, unsupported",
+        "00000100 0000 0000, unsupported",
+        "00000100 0003 0003, unsupported",
+        "00000100 0011 0002, unsupported",
+        "16030100, wrong_protocol",
+        "50524920, wrong_protocol",
+        "47455420, wrong_protocol"
+    })
+    void shouldCloseOnABadFrameAsSoonAsItShows(String hex, String reason) {
+        Client client = connect().send(HexFormat.of().parseHex(hex.replace(" ", "")));
+
+        assertThat(client.closed).isTrue();
+        assertThat(rig.disconnects()).isEqualTo(reason + "=1");
+    }
+
+    @Test
+    void shouldListItsRoutesAndRefuseATooNewApiVersionsInTheOldestLayout() {
+        Client client = connect().send(Frames.apiVersions(5, 7), Frames.apiVersions(0, 8));
+
+        assertThat(client.responses)
+                .map(response -> HexFormat.of().formatHex(response.array()))
+                .containsExactly(
+                        "00000010 00000007 0023 00000001 001200000004".replace(" ", ""),
+                        ("0000002e 00000008 0000 00000006 000000010002 000100010002 000300010002"
+                                        + " 001100000001 001200000004 002400000002")
+                                .replace(" ", ""));
+    }
+
+    @Test
+    void shouldServeNothingBeforeTheBrokerHasMetadata() {
+        rig.ready = false;
+        assertClosesAfter(connect().send(fake(METADATA, 1)), KafkaLimits.READY_TIMEOUT, "unavailable=1");
+        connect().send(fake(METADATA, 2));
+        assertThat(started).isEmpty();
+
+        rig.ready = true;
+        loops.advance(Duration.ofSeconds(1));
+
+        assertThat(started).containsOnlyKeys(2);
+    }
+
+    @Test
+    void shouldNotRespondAfterAStorageFailure() {
+        Client client = connect().send(fake(PRODUCE, 1));
+        rig.storageFailed = true;
+
+        respond(1, 0);
+
+        assertThat(client.responses).isEmpty();
+        assertThat(client.closed).isTrue();
+    }
+
+    @Test
+    void shouldSendOpenResponsesBeforeItStops() {
+        Client client = connect().send(fake(PRODUCE, 1));
+
+        client.connection.stop();
+        client.send(fake(PRODUCE, 2));
+        respond(1, 0);
+        assertThat(client.closed).isFalse();
+        client.read(client.unreadBytes);
+
+        assertThat(client.closed).isTrue();
+        assertThat(client.correlationIds()).containsExactly(1);
+        assertThat(started).containsOnlyKeys(1);
+        assertThat(started.get(1).isStopping()).isTrue();
+    }
+
+    @Test
+    void shouldAuthenticateInSeveralStepsAndOnlyOnce() {
+        Client client = connectWithSasl()
+                .send(
+                        Frames.apiVersions(0, 0),
+                        Frames.handshake(1, "FAKE"),
+                        Frames.authenticate("hello"),
+                        Frames.authenticate("alice:secret"),
+                        Frames.handshake(1, "FAKE"),
+                        Frames.authenticate("bob:secret"),
+                        fake(PRODUCE, 3, LARGE));
+
+        assertThat(client.responses).map(response -> (int) response.getShort(8)).containsExactly(0, 0, 0, 0, 34, 34);
+        assertThat(new String(client.responses.get(2).array(), ISO_8859_1)).endsWith("who?");
+        assertThat(started.get(3).caller().principal().name()).isEqualTo("alice");
+    }
+
+    @Test
+    void shouldExchangeBareTokensAfterHandshakeVersionZero() {
+        Client client = connectWithSasl()
+                .send(Frames.handshake(0, "FAKE"), Frames.token("hello"), Frames.token("alice:secret"), fake(FETCH, 3));
+        Client wrong = connectWithSasl().send(Frames.handshake(0, "FAKE"), Frames.token(""));
+        wrong.read(wrong.unreadBytes);
+
+        assertThat(client.responses.subList(1, 3))
+                .map(ByteBuffer::array)
+                .containsExactly(Frames.token("who?"), Frames.token(""));
+        assertThat(started.get(3).caller().principal().name()).isEqualTo("alice");
+        assertClosesAfter(wrong, Slot.FAILED_AUTHENTICATION_DELAY, "authentication=1");
+        assertThat(wrong.responses).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alice:wrong", "broker-1:secret"})
+    void shouldFailAfterADelayWithOneTextAndAllowNoSecondTry(String token) {
+        Client client = connectWithSasl()
+                .send(
+                        Frames.handshake(1, "FAKE"),
+                        Frames.authenticate(token),
+                        Frames.authenticate("alice:secret"),
+                        fake(FETCH, 3));
+        assertThat(client.responses).hasSize(1);
+
+        loops.advance(Slot.FAILED_AUTHENTICATION_DELAY);
+        client.read(client.unreadBytes);
+
+        assertThat(client.responses).hasSize(2);
+        assertThat((int) client.last().getShort(8)).isEqualTo(KafkaError.SASL_AUTHENTICATION_FAILED.code());
+        assertThat(new String(client.last().array(), ISO_8859_1)).contains(Login.FAILURE_TEXT);
+        assertThat(client.closed).isTrue();
+        assertThat(started).isEmpty();
+        assertThat(rig.registry.get("tidemark.security.refusals").tag("reason", "authentication").counter().count())
+                .isOne();
+    }
+
+    @Test
+    void shouldRefuseAnUnknownMechanismAndStepsOutOfOrder() {
+        List<Client> refused = List.of(
+                connectWithSasl().send(Frames.handshake(1, "GSSAPI")),
+                connectWithSasl().send(Frames.authenticate("alice:secret")),
+                connectWithSasl().send(Frames.handshake(1, "FAKE"), Frames.handshake(1, "FAKE")));
+
+        loops.advance(Slot.FAILED_AUTHENTICATION_DELAY);
+        refused.forEach(client -> client.read(client.unreadBytes));
+
+        assertThat(refused).allMatch(client -> client.closed);
+        assertThat(refused).map(client -> (int) client.last().getShort(8)).containsExactly(33, 34, 34);
+        assertThat(new String(refused.get(0).last().array(), ISO_8859_1)).endsWith("FAKE");
+    }
+
+    @Test
+    void shouldAllowLittleBeforeAuthentication() {
+        connectWithSasl().send(fake(METADATA, 1));
+        connectWithSasl().send(Frames.handshake(1, "FAKE"), Frames.authenticate("hello"), fake(PRODUCE, 2));
+        connectWithSasl().send(Frames.handshake(1, "FAKE"), Frames.authenticate("x".repeat(20_000)));
+        Client slow = connectWithSasl().send(Frames.handshake(1, "FAKE"));
+
+        assertClosesAfter(slow, KafkaLimits.AUTHENTICATION_TIMEOUT, "authentication=3 oversized=1");
+        assertThat(started).isEmpty();
+    }
+}
