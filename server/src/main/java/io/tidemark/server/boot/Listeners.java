@@ -63,7 +63,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The three listeners: clients, peers and control, HTTP. */
+/** The listeners: clients by gRPC and by Kafka's protocol, peers and control, HTTP. */
 final class Listeners {
     private static final Duration GRACE = Duration.ofSeconds(2);
     /** Records of plain publishes between their receipt and their answer. */
@@ -76,6 +76,7 @@ final class Listeners {
     private final BrokerApi api;
     private final Health health;
     private final GrpcListeners listeners;
+    private final KafkaEndpoint kafka;
     private final HttpEndpoint http;
     private final JvmMeters jvmMeters;
     private final TimeSearches timeSearches;
@@ -133,6 +134,7 @@ final class Listeners {
         plainAccess.listening(
                 new Endpoint(config.clientListener().bind().host(), listeners.clientPort()),
                 config.clientListener().advertisedWith(listeners.clientPort()));
+        kafka = new KafkaEndpoint(config, foundation, inside, api, budgets);
         jvmMeters = new JvmMeters(foundation.registry());
         LoadMeters.sampleBackpressure(
                 foundation.registry(), foundation.scheduler(), "clients", clients.budget()::hasRoom);
@@ -252,6 +254,11 @@ final class Listeners {
         return listeners.peerPort();
     }
 
+    /** What Kafka's clients connect to; empty if that listener is off. */
+    Optional<Endpoint> kafkaAddress() {
+        return kafka.advertised();
+    }
+
     int httpPort() {
         return http.port();
     }
@@ -261,9 +268,11 @@ final class Listeners {
      */
     void closeClients() {
         health.stopping();
+        kafka.beginStop();
         plain.stopPublishing(GRACE);
         publishes.stop();
         listeners.stopClients(GRACE);
+        kafka.stop(GRACE);
         plainAccess.close();
     }
 

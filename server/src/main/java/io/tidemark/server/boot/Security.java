@@ -59,7 +59,9 @@ final class Security {
     }
 
     private static List<Endpoint> advertised(BrokerConfig broker) {
-        return Stream.of(broker.clientListener(), broker.peerListener())
+        return Stream.concat(
+                        Stream.of(broker.clientListener(), broker.peerListener()),
+                        broker.kafka().listener().filter(kafka -> broker.kafka().protocol().usesTls()).stream())
                 .map(listener -> listener.advertisedWith(listener.bind().port()))
                 .toList();
     }

@@ -22,6 +22,7 @@ public final class LoadMeters {
     /** The threads that requests wait for, by how their names begin. */
     private static final List<String> POOLS = List.of(
             "clients-io",
+            "kafka-io",
             "peers-io",
             "peer-out",
             "replica-fetcher",
