@@ -253,7 +253,7 @@ final class DamagedStartTest {
         // then
         Log log = rig.log();
         assertThat(log.search(new TimeSearch(5, log.end().offset(), () -> true)))
-                .isEqualTo(new TimeSearch.Found(4));
+                .isEqualTo(new TimeSearch.Found(4, 5));
     }
 
     private static int timedBytes() {

@@ -115,7 +115,7 @@ final class LogLoaderTest {
             assertThat(rig.io.size(file(base, ".timeindex"))).isEqualTo(12);
         }
         assertThat(rig.log().search(new TimeSearch(1_001, 18, () -> true))).isEqualTo(new TimeSearch.None());
-        assertThat(rig.log().search(new TimeSearch(1_000, 18, () -> true))).isEqualTo(new TimeSearch.Found(0));
+        assertThat(rig.log().search(new TimeSearch(1_000, 18, () -> true))).isEqualTo(new TimeSearch.Found(0, 1_000));
     }
 
     /** DESIGN section 3: a start reads of a time index only its end, so a rebuilt one is on disk before anybody relies on it. */
@@ -142,7 +142,7 @@ final class LogLoaderTest {
             // then
             for (int i = 0; i < 30; i++) {
                 assertThat(rig.log().search(new TimeSearch(1_000 + i, 30, () -> true)))
-                        .isEqualTo(new TimeSearch.Found(i));
+                        .isEqualTo(new TimeSearch.Found(i, 1_000 + i));
             }
         }
     }

@@ -60,7 +60,7 @@ final class LogTimesModel {
             for (int i = 0; i < times.size(); i++) {
                 long offset = batch.base() + i;
                 if (offset >= startOffset && offset < search.boundOffset() && times.get(i) >= search.timestampMs()) {
-                    return new TimeSearch.Found(offset);
+                    return new TimeSearch.Found(offset, times.get(i));
                 }
             }
         }

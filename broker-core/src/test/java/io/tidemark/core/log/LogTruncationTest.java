@@ -37,7 +37,8 @@ final class LogTruncationTest {
             Log now = rig.log();
             assertThat(now.end().offset()).isEqualTo(left);
             assertThat(outline(now)).hasSize((int) left);
-            TimeSearch.Result newest = left == 0 ? new TimeSearch.None() : new TimeSearch.Found(left - 1);
+            TimeSearch.Result newest =
+                    left == 0 ? new TimeSearch.None() : new TimeSearch.Found(left - 1, 1_000 * (left - 1));
             assertThat(search(now, 1_000 * (left - 1))).isEqualTo(newest);
             assertThat(search(now, 1_000 * (left - 1) + 1)).isEqualTo(new TimeSearch.None());
             if (restart == 0) {

@@ -368,7 +368,7 @@ final class SweptLog {
         doing = Doing.READING;
         for (Written batch : visible(log.startOffset())) {
             assertThat(log.search(new TimeSearch(timesMs.get(batch), Long.MAX_VALUE, () -> true)))
-                    .isEqualTo(new TimeSearch.Found(Math.max(log.startOffset(), batch.base())));
+                    .isEqualTo(new TimeSearch.Found(Math.max(log.startOffset(), batch.base()), timesMs.get(batch)));
         }
         assertThat(log.search(new TimeSearch(timeOfNextMs(), Long.MAX_VALUE, () -> true)))
                 .isEqualTo(new TimeSearch.None());
