@@ -38,8 +38,8 @@ final class LogTimeSearchTest {
         return log.search(new TimeSearch(timestampMs, boundOffset, () -> true));
     }
 
-    private static TimeSearch.Found found(long offset) {
-        return new TimeSearch.Found(offset);
+    private static TimeSearch.Found found(long offset, long timestampMs) {
+        return new TimeSearch.Found(offset, timestampMs);
     }
 
     @Test
@@ -50,12 +50,12 @@ final class LogTimeSearchTest {
         append(log, 0, Batches.timed(200, 200, 300));
 
         // when / then
-        assertThat(search(log, 0)).isEqualTo(found(0));
-        assertThat(search(log, 100)).isEqualTo(found(0));
-        assertThat(search(log, 101)).isEqualTo(found(1));
-        assertThat(search(log, 200)).isEqualTo(found(1));
-        assertThat(search(log, 201)).isEqualTo(found(4));
-        assertThat(search(log, 300)).isEqualTo(found(4));
+        assertThat(search(log, 0)).isEqualTo(found(0, 100));
+        assertThat(search(log, 100)).isEqualTo(found(0, 100));
+        assertThat(search(log, 101)).isEqualTo(found(1, 200));
+        assertThat(search(log, 200)).isEqualTo(found(1, 200));
+        assertThat(search(log, 201)).isEqualTo(found(4, 300));
+        assertThat(search(log, 300)).isEqualTo(found(4, 300));
         assertThat(search(log, 301)).isEqualTo(new TimeSearch.None());
         assertThat(search(rig.log(), Long.MAX_VALUE)).isEqualTo(new TimeSearch.None());
     }
@@ -74,9 +74,9 @@ final class LogTimeSearchTest {
         append(log, 0, Batches.timed(200));
 
         // when / then
-        assertThat(search(log, 150)).isEqualTo(found(1));
-        assertThat(search(log, 300)).isEqualTo(found(1));
-        assertThat(search(log, 301)).isEqualTo(found(3));
+        assertThat(search(log, 150)).isEqualTo(found(1, 300));
+        assertThat(search(log, 300)).isEqualTo(found(1, 300));
+        assertThat(search(log, 301)).isEqualTo(found(3, 400));
     }
 
     @Test
@@ -85,8 +85,8 @@ final class LogTimeSearchTest {
             Log log = new LogRig().leader();
             append(log, 0, Batches.timed(codec, 10, 20, 30));
             append(log, 0, Batches.timed(codec, 40, 50, 60));
-            assertThat(search(log, 55)).as(codec.name()).isEqualTo(found(5));
-            assertThat(search(log, 50)).as(codec.name()).isEqualTo(found(4));
+            assertThat(search(log, 55)).as(codec.name()).isEqualTo(found(5, 60));
+            assertThat(search(log, 50)).as(codec.name()).isEqualTo(found(4, 50));
         }
     }
 
@@ -100,7 +100,7 @@ final class LogTimeSearchTest {
         append(log, 0, batch);
 
         // when / then
-        assertThat(search(log, 15)).isEqualTo(found(0));
+        assertThat(search(log, 15)).isEqualTo(found(0, 20));
         assertThat(search(log, 21)).isEqualTo(new TimeSearch.None());
     }
 
@@ -112,10 +112,10 @@ final class LogTimeSearchTest {
         append(log, 0, Batches.timed(400));
 
         // when / then
-        assertThat(search(log, 300, 3)).isEqualTo(found(2));
+        assertThat(search(log, 300, 3)).isEqualTo(found(2, 300));
         assertThat(search(log, 300, 2)).isEqualTo(new TimeSearch.None());
         assertThat(search(log, 400, 3)).isEqualTo(new TimeSearch.None());
-        assertThat(search(log, 400, 4)).isEqualTo(found(3));
+        assertThat(search(log, 400, 4)).isEqualTo(found(3, 400));
         assertThat(search(log, 0, 0)).isEqualTo(new TimeSearch.None());
     }
 
@@ -129,8 +129,8 @@ final class LogTimeSearchTest {
         log.advanceStartOffset(1);
 
         // when / then
-        assertThat(search(log, 0)).isEqualTo(found(1));
-        assertThat(search(log, 400)).isEqualTo(found(4));
+        assertThat(search(log, 0)).isEqualTo(found(1, 100));
+        assertThat(search(log, 400)).isEqualTo(found(4, 450));
         assertThat(search(log, 500)).isEqualTo(new TimeSearch.None());
     }
 
@@ -150,8 +150,8 @@ final class LogTimeSearchTest {
         faults.add(FaultRule.failing(FileOperation.READ, "00000000000000000000.log"));
 
         // then
-        assertThat(search(log, 40)).isEqualTo(found(15));
-        assertThat(search(log, 35)).isEqualTo(found(15));
+        assertThat(search(log, 40)).isEqualTo(found(15, 40));
+        assertThat(search(log, 35)).isEqualTo(found(15, 40));
         assertThatThrownBy(() -> search(log, 5)).isInstanceOf(KafkaStorageException.class);
     }
 
@@ -181,9 +181,9 @@ final class LogTimeSearchTest {
         append(log, 0, Batches.timed(60));
 
         // then
-        assertThat(search(log, 50)).isEqualTo(found(5));
-        assertThat(search(log, 20)).isEqualTo(found(5));
-        assertThat(search(log, 10)).isEqualTo(found(0));
+        assertThat(search(log, 50)).isEqualTo(found(5, 60));
+        assertThat(search(log, 20)).isEqualTo(found(5, 60));
+        assertThat(search(log, 10)).isEqualTo(found(0, 10));
     }
 
     @Test
@@ -290,7 +290,7 @@ final class LogTimeSearchTest {
                 for (LogRecord record : batch.records()) {
                     boolean inRange = record.offset() >= log.startOffset() && record.offset() < bound;
                     if (inRange && record.timestampMs() >= timestampMs) {
-                        return found(record.offset());
+                        return found(record.offset(), record.timestampMs());
                     }
                 }
                 at = batch.nextOffset();

@@ -34,8 +34,12 @@ final class ProducerStatesTest {
         end = stored.nextOffset();
     }
 
+    private static Verdict check(ProducerStates producers, RecordBatches batches) {
+        return producers.check(batches, UnknownProducers.NEW_ONLY);
+    }
+
     private Verdict check(int epoch, int sequence, int count) {
-        return states.check(RecordBatches.of(batch(PRODUCER, epoch, sequence, count)));
+        return check(states, RecordBatches.of(batch(PRODUCER, epoch, sequence, count)));
     }
 
     private static void assertRefused(Verdict verdict, ErrorCode error) {
@@ -45,6 +49,43 @@ final class ProducerStatesTest {
                         refused -> assertThat(refused.error())
                                 .as(refused.message())
                                 .isEqualTo(error));
+    }
+
+    @Test
+    void shouldAcceptAnEvictedProducerByTheRuleOfTheAppend() {
+        for (int id = 0; id <= ProducerStates.MAX_PRODUCERS; id++) {
+            append(batch(id, 0, 0, 1));
+        }
+        RecordBatches bumped = RecordBatches.of(batch(0, 1, 0, 1));
+        RecordBatches continued = RecordBatches.of(batch(0, 0, 1, 1));
+
+        assertRefused(states.check(bumped, UnknownProducers.NEW_ONLY), ErrorCode.UNKNOWN_PRODUCER_ID);
+        assertThat(states.check(bumped, UnknownProducers.FROM_SEQUENCE_ZERO)).isEqualTo(Verdict.Take.ALL);
+        assertRefused(states.check(continued, UnknownProducers.FROM_SEQUENCE_ZERO), ErrorCode.UNKNOWN_PRODUCER_ID);
+        assertThat(states.check(continued, UnknownProducers.ANY_SEQUENCE)).isEqualTo(Verdict.Take.ALL);
+    }
+
+    @Test
+    void shouldNotTakeNewBatchesForDuplicatesAfterTheLeaderLetSequencesStartAgain() {
+        // given: a follower that still knows a producer which its leader had forgotten
+        append(0, 0, 1);
+        append(0, 1, 1);
+
+        // when
+        append(0, 0, 1);
+
+        // then
+        assertThat(check(0, 1, 1)).isEqualTo(Verdict.Take.ALL);
+        assertThat(check(0, 0, 1)).isEqualTo(new Verdict.Repeated(2, 2));
+        assertThat(states.truncateTo(2)).as("the earlier state must be rebuilt").isFalse();
+    }
+
+    @Test
+    void shouldKeepEarlierBatchesAcrossAGapThatCompactionLeft() {
+        append(0, 0, 1);
+        append(0, 7, 1);
+
+        assertThat(check(0, 0, 1)).isEqualTo(new Verdict.Repeated(0, 0));
     }
 
     @Test
@@ -128,11 +169,11 @@ final class ProducerStatesTest {
 
         // then
         assertThat(restored.all().iterator().next().lastSequence()).isEqualTo(9);
-        assertThat(restored.check(RecordBatches.of(batch(PRODUCER, 0, Integer.MAX_VALUE - 10, 21))))
+        assertThat(check(restored, RecordBatches.of(batch(PRODUCER, 0, Integer.MAX_VALUE - 10, 21))))
                 .isEqualTo(new Verdict.Repeated(2_000, 2_020));
         assertRefused(
-                restored.check(RecordBatches.of(batch(PRODUCER, 0, 11, 1))), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(restored.check(RecordBatches.of(batch(PRODUCER, 0, 10, 1)))).isEqualTo(Verdict.Take.ALL);
+                check(restored, RecordBatches.of(batch(PRODUCER, 0, 11, 1))), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(check(restored, RecordBatches.of(batch(PRODUCER, 0, 10, 1)))).isEqualTo(Verdict.Take.ALL);
     }
 
     /** Fails if: silence does not begin anew with a batch, or an expired producer is known for anything. */
@@ -150,7 +191,7 @@ final class ProducerStatesTest {
         assertThat(states.expire(6_000, limit)).isEqualTo(1);
         assertRefused(check(1, 2, 1), ErrorCode.UNKNOWN_PRODUCER_ID);
         assertThat(check(0, 0, 1)).isEqualTo(Verdict.Take.ALL);
-        assertThat(states.check(RecordBatches.of(batch(9, 0, 2, 1)))).isEqualTo(Verdict.Take.ALL);
+        assertThat(check(states, RecordBatches.of(batch(9, 0, 2, 1)))).isEqualTo(Verdict.Take.ALL);
         assertThat(states.expire(6_998, limit)).isZero();
         assertThat(states.expire(6_999, limit)).isEqualTo(1);
         assertThat(states.size()).isZero();
@@ -162,14 +203,16 @@ final class ProducerStatesTest {
         append(0, 0, 2);
 
         // when / then
-        assertThat(states.check(RecordBatches.of(
-                        Batches.join(batch(PRODUCER, 0, 2, 2), batch(9, 0, 0, 1), batch(PRODUCER, 0, 4, 1)))))
+        assertThat(check(
+                        states,
+                        RecordBatches.of(
+                                Batches.join(batch(PRODUCER, 0, 2, 2), batch(9, 0, 0, 1), batch(PRODUCER, 0, 4, 1)))))
                 .isEqualTo(Verdict.Take.ALL);
         assertRefused(
-                states.check(RecordBatches.of(Batches.join(batch(PRODUCER, 0, 2, 2), batch(PRODUCER, 0, 5, 1)))),
+                check(states, RecordBatches.of(Batches.join(batch(PRODUCER, 0, 2, 2), batch(PRODUCER, 0, 5, 1)))),
                 ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertRefused(
-                states.check(RecordBatches.of(Batches.join(batch(PRODUCER, 0, 0, 2), batch(PRODUCER, 0, 2, 1)))),
+                check(states, RecordBatches.of(Batches.join(batch(PRODUCER, 0, 0, 2), batch(PRODUCER, 0, 2, 1)))),
                 ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
 
@@ -180,7 +223,7 @@ final class ProducerStatesTest {
         append(0, 2, 2);
 
         // when / then
-        assertThat(states.check(RecordBatches.of(Batches.join(batch(PRODUCER, 0, 0, 2), batch(PRODUCER, 0, 2, 2)))))
+        assertThat(check(states, RecordBatches.of(Batches.join(batch(PRODUCER, 0, 0, 2), batch(PRODUCER, 0, 2, 2)))))
                 .isEqualTo(new Verdict.Repeated(0, 3));
     }
 
@@ -222,8 +265,8 @@ final class ProducerStatesTest {
 
         // when / then
         assertThat(states.size()).isEqualTo(ProducerStates.MAX_PRODUCERS);
-        assertRefused(states.check(RecordBatches.of(batch(0, 0, 1, 1))), ErrorCode.UNKNOWN_PRODUCER_ID);
-        assertThat(states.check(RecordBatches.of(batch(1, 0, 1, 1)))).isEqualTo(Verdict.Take.ALL);
+        assertRefused(check(states, RecordBatches.of(batch(0, 0, 1, 1))), ErrorCode.UNKNOWN_PRODUCER_ID);
+        assertThat(check(states, RecordBatches.of(batch(1, 0, 1, 1)))).isEqualTo(Verdict.Take.ALL);
     }
 
     @Test
@@ -244,8 +287,8 @@ final class ProducerStatesTest {
         assertThat(snapshot.endOffset()).isEqualTo(end);
         assertThat(snapshot.lastEpoch()).isEqualTo(5);
         assertThat(snapshot.precedingBytes()).isEqualTo(77);
-        assertThat(restored.check(RecordBatches.of(batch(PRODUCER, 3, 2, 2)))).isEqualTo(new Verdict.Repeated(2, 3));
-        assertThat(restored.check(RecordBatches.of(batch(9, 0, 1, 1)))).isEqualTo(Verdict.Take.ALL);
+        assertThat(check(restored, RecordBatches.of(batch(PRODUCER, 3, 2, 2)))).isEqualTo(new Verdict.Repeated(2, 3));
+        assertThat(check(restored, RecordBatches.of(batch(9, 0, 1, 1)))).isEqualTo(Verdict.Take.ALL);
         assertThat(restored.truncateTo(1)).isFalse();
         assertThat(restored.all().iterator().next().producerId()).isEqualTo(PRODUCER);
     }

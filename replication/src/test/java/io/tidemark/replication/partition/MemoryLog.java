@@ -287,7 +287,7 @@ public final class MemoryLog implements Log {
             for (LogRecord record : RecordBatch.at(bytes, 0).records()) {
                 boolean inRange = record.offset() >= start && record.offset() < search.boundOffset();
                 if (inRange && record.timestampMs() >= search.timestampMs()) {
-                    return new TimeSearch.Found(record.offset());
+                    return new TimeSearch.Found(record.offset(), record.timestampMs());
                 }
             }
         }

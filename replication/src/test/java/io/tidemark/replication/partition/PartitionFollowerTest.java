@@ -163,7 +163,7 @@ final class PartitionFollowerTest {
         // when it is elected before any fetch
         partition.become(States.led(2, 6).replicas(2).at(2, 2), 0);
         // then it serves
-        assertThat(partition.lookup(OffsetLookup.Which.LATEST, 6)).isEqualTo(new OffsetLookup.Found(4, 6));
+        assertThat(partition.lookup(OffsetLookup.Which.LATEST, 6)).isEqualTo(new OffsetLookup.Found(4, 6, -1, 6));
         assertThat(partition.appendAsLeader(MemoryLog.batch("v"), 6, Acks.ALL))
                 .isInstanceOf(LeaderAppend.Appended.class);
         assertThat(partition.belowHighWatermarkCuts()).isZero();

@@ -395,9 +395,9 @@ final class PartitionLeaderTest {
         partition.become(States.led(1, 5).at(1, 1, 2), nowNs);
         assertThat(partition.lookup(OffsetLookup.Which.LATEST, 5))
                 .isEqualTo(new OffsetLookup.Refused(ErrorCode.OFFSET_NOT_AVAILABLE, -1, 5));
-        assertThat(partition.lookup(OffsetLookup.Which.EARLIEST, 5)).isEqualTo(new OffsetLookup.Found(0, 5));
+        assertThat(partition.lookup(OffsetLookup.Which.EARLIEST, 5)).isEqualTo(new OffsetLookup.Found(0, 5, -1, 0));
         counted(partition, TWO, 3, 0);
-        assertThat(partition.lookup(OffsetLookup.Which.LATEST, 5)).isEqualTo(new OffsetLookup.Found(3, 5));
+        assertThat(partition.lookup(OffsetLookup.Which.LATEST, 5)).isEqualTo(new OffsetLookup.Found(3, 5, -1, 5));
         assertThat(partition.lookup(OffsetLookup.Which.LATEST, 4))
                 .isEqualTo(new OffsetLookup.Refused(ErrorCode.FENCED_LEADER_EPOCH, -1, 5));
     }
@@ -412,12 +412,12 @@ final class PartitionLeaderTest {
         counted(partition, TWO, 2, 5);
 
         // when / then: what is not committed is answered with the high watermark
-        assertThat(partition.lookupTime(15, 5, () -> true)).isEqualTo(new OffsetLookup.Found(1, 5));
-        assertThat(partition.lookupTime(20, -1, () -> true)).isEqualTo(new OffsetLookup.Found(1, 5));
+        assertThat(partition.lookupTime(15, 5, () -> true)).isEqualTo(new OffsetLookup.Found(1, 5, 20, 5));
+        assertThat(partition.lookupTime(20, -1, () -> true)).isEqualTo(new OffsetLookup.Found(1, 5, 20, 5));
         assertThat(partition.lookupTime(25, 5, () -> true)).isEqualTo(new OffsetLookup.Found(2, 5));
         assertThat(partition.lookupTime(99, 5, () -> true)).isEqualTo(new OffsetLookup.Found(2, 5));
         counted(partition, TWO, 3, 5);
-        assertThat(partition.lookupTime(25, 5, () -> true)).isEqualTo(new OffsetLookup.Found(2, 5));
+        assertThat(partition.lookupTime(25, 5, () -> true)).isEqualTo(new OffsetLookup.Found(2, 5, 30, 5));
         assertThat(partition.lookupTime(99, 5, () -> true)).isEqualTo(new OffsetLookup.Found(3, 5));
     }
 

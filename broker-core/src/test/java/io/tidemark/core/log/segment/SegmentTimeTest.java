@@ -183,8 +183,8 @@ final class SegmentTimeTest {
         Segment opened = reopened(EVERY_BATCH);
 
         // then: 25 is first reached by offset 2, which the lie leads past
-        assertThat(search(opened, 25)).isEqualTo(TimeRead.found(2));
-        assertThat(search(opened, 45)).isEqualTo(TimeRead.found(4));
+        assertThat(search(opened, 25)).isEqualTo(TimeRead.found(2, 30));
+        assertThat(search(opened, 45)).isEqualTo(TimeRead.found(4, 50));
     }
 
     /** DESIGN section 3: a search starts from the largest entry below the time. */
@@ -199,7 +199,7 @@ final class SegmentTimeTest {
         write(segment.files().log(), log);
 
         // when / then
-        assertThat(search(segment, 50)).isEqualTo(TimeRead.found(4));
+        assertThat(search(segment, 50)).isEqualTo(TimeRead.found(4, 50));
     }
 
     /** S8, KAFKA-588: random changes against a look at every batch. */
@@ -270,7 +270,7 @@ final class SegmentTimeTest {
     private TimeRead bySight(Segment segment, long timestampMs) throws IOException {
         for (RecordBatch batch : batches(segment)) {
             if (batch.maxTimestampMs() >= timestampMs) {
-                return TimeRead.found(batch.lastOffset());
+                return TimeRead.found(batch.lastOffset(), batch.maxTimestampMs());
             }
         }
         return TimeRead.NOT_HERE;
