@@ -144,7 +144,8 @@ final class ConsumerFetches {
         int limitBytes = (int) Math.max(0, Math.min(entry.maxBytes(), pass.leftBytes));
         ConsumerRead outcome;
         try {
-            outcome = partition.readForConsumer(entry, limitBytes, pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH, pass.skipper);
+            outcome = partition.readForConsumer(
+                    entry, limitBytes, pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH, pass.skipper);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             pass.mustTell = true;

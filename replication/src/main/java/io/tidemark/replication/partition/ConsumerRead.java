@@ -11,7 +11,13 @@ public sealed interface ConsumerRead {
      * @param leaderEpoch in which the waiter must stay
      * @param onlyEmpty the batches hold no record for the consumer and only move it to the high watermark: they do not end its wait
      */
-    record Data(ByteBuffer batches, long highWatermark, long logStartOffset, long fetchPosition, int leaderEpoch, boolean onlyEmpty)
+    record Data(
+            ByteBuffer batches,
+            long highWatermark,
+            long logStartOffset,
+            long fetchPosition,
+            int leaderEpoch,
+            boolean onlyEmpty)
             implements ConsumerRead {
         /** Batches that count towards the consumer's minimum. */
         public Data(ByteBuffer batches, long highWatermark, long logStartOffset, long fetchPosition, int leaderEpoch) {

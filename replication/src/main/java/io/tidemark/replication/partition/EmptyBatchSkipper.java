@@ -48,7 +48,8 @@ public final class EmptyBatchSkipper {
             for (RecordBatch batch : RecordBatches.of(batches)) {
                 int at = batches.position() + skippedBytes;
                 if (hasRecordFrom(batch, offset)) {
-                    return new Read(within(request, data, batches.slice(at, batches.limit() - at), skippedBytes), false);
+                    return new Read(
+                            within(request, data, batches.slice(at, batches.limit() - at), skippedBytes), false);
                 }
                 lastEmpty = batches.slice(at, batch.sizeBytes());
                 skippedBytes += batch.sizeBytes();
@@ -62,7 +63,8 @@ public final class EmptyBatchSkipper {
                 // Each fetch starts at a random partition, so this one gets the whole budget in a later fetch.
                 return new Read(within(request, data, hasWholeBudget ? lastEmpty : ByteBuffer.allocate(0), 0), false);
             }
-            next = new ReadRequest(offset, Math.max(request.maxBytes(), STEP_BYTES), request.limitOffset(), request.minimum());
+            next = new ReadRequest(
+                    offset, Math.max(request.maxBytes(), STEP_BYTES), request.limitOffset(), request.minimum());
         }
     }
 
@@ -76,7 +78,8 @@ public final class EmptyBatchSkipper {
     }
 
     /** {@code read} with as many of {@code batches} as the request allows. */
-    private static ReadResult.Data within(ReadRequest request, ReadResult.Data read, ByteBuffer batches, int skippedBytes) {
+    private static ReadResult.Data within(
+            ReadRequest request, ReadResult.Data read, ByteBuffer batches, int skippedBytes) {
         int sizeBytes = 0;
         for (RecordBatch batch : RecordBatches.of(batches)) {
             boolean isOwed = sizeBytes == 0 && request.minimum() == ReadRequest.Minimum.ONE_BATCH;

@@ -17,10 +17,17 @@ public sealed interface LeaderAppend {
      * @param logAppendTimeMs of the batch in the log; -1 if it has none, or is a duplicate whose original cannot be read cheaply
      */
     record Appended(
-            long firstOffset, long lastOffset, int leaderEpoch, LogEnd end, long logStartOffset, Advance advance, long logAppendTimeMs)
+            long firstOffset,
+            long lastOffset,
+            int leaderEpoch,
+            LogEnd end,
+            long logStartOffset,
+            Advance advance,
+            long logAppendTimeMs)
             implements LeaderAppend {
         /** Without an append time. */
-        public Appended(long firstOffset, long lastOffset, int leaderEpoch, LogEnd end, long logStartOffset, Advance advance) {
+        public Appended(
+                long firstOffset, long lastOffset, int leaderEpoch, LogEnd end, long logStartOffset, Advance advance) {
             this(firstOffset, lastOffset, leaderEpoch, end, logStartOffset, advance, -1);
         }
     }

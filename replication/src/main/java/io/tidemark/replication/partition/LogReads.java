@@ -55,7 +55,12 @@ final class LogReads {
     }
 
     /** Whole batches below the high watermark, for a consumer that passed the fences (I15). */
-    ConsumerRead forConsumer(ConsumerFetch.Entry entry, PartitionView view, int maxBytes, ReadRequest.Minimum minimum, @Nullable EmptyBatchSkipper skipper) {
+    ConsumerRead forConsumer(
+            ConsumerFetch.Entry entry,
+            PartitionView view,
+            int maxBytes,
+            ReadRequest.Minimum minimum,
+            @Nullable EmptyBatchSkipper skipper) {
         long offset = entry.fetchOffset();
         Optional<EpochEnd> diverging = Fencing.divergence(log.epochs(), entry.lastFetchedEpoch(), offset);
         if (diverging.isPresent()) {
@@ -69,12 +74,18 @@ final class LogReads {
             return data(ByteBuffer.allocate(0), view, positionOf(offset, view, end));
         }
         ReadRequest request = new ReadRequest(offset, maxBytes, view.highWatermark(), minimum);
-        EmptyBatchSkipper.Read read = skipper == null ? new EmptyBatchSkipper.Read(log.read(request), false) : skipper.read(log, request);
+        EmptyBatchSkipper.Read read =
+                skipper == null ? new EmptyBatchSkipper.Read(log.read(request), false) : skipper.read(log, request);
         ReadResult result = read.result();
         if (result instanceof ReadResult.Data found) {
             long position = read.onlyEmpty() ? view.highWatermarkPosition() : found.position();
             return new ConsumerRead.Data(
-                    found.batches(), view.highWatermark(), log.startOffset(), position, view.leaderEpoch(), read.onlyEmpty());
+                    found.batches(),
+                    view.highWatermark(),
+                    log.startOffset(),
+                    position,
+                    view.leaderEpoch(),
+                    read.onlyEmpty());
         }
         if (result instanceof ReadResult.Corrupt corrupt) {
             return new ConsumerRead.Refused(
@@ -97,7 +108,11 @@ final class LogReads {
             return new OffsetLookup.Refused(ErrorCode.CORRUPT_MESSAGE, PartitionState.NO_LEADER, latest.leaderEpoch());
         }
         if (result instanceof TimeSearch.Found found) {
-            return new OffsetLookup.Found(found.offset(), latest.leaderEpoch(), found.timestampMs(), log.epochs().epochAt(found.offset()));
+            return new OffsetLookup.Found(
+                    found.offset(),
+                    latest.leaderEpoch(),
+                    found.timestampMs(),
+                    log.epochs().epochAt(found.offset()));
         }
         return result instanceof TimeSearch.None
                 ? new OffsetLookup.Found(latest.offset(), latest.leaderEpoch())
@@ -140,11 +155,14 @@ final class LogReads {
         }
         ReadResult result;
         try {
-            result = log.read(new ReadRequest(offset, duplicate.remaining(), ReadRequest.TO_END, ReadRequest.Minimum.NONE));
+            result = log.read(
+                    new ReadRequest(offset, duplicate.remaining(), ReadRequest.TO_END, ReadRequest.Minimum.NONE));
         } catch (LogClosedException e) {
             return -1;
         }
-        return result instanceof ReadResult.Data data && data.batches().hasRemaining() ? appendTimeMs(data.batches()) : -1;
+        return result instanceof ReadResult.Data data && data.batches().hasRemaining()
+                ? appendTimeMs(data.batches())
+                : -1;
     }
 
     private long positionOf(long offset, PartitionView view, LogEnd end) {

@@ -184,7 +184,11 @@ public final class Partition {
     }
 
     private LeaderAppend append(
-            Replica.Published now, ByteBuffer validatedBatches, int clientLeaderEpoch, Acks acks, UnknownProducers unknown) {
+            Replica.Published now,
+            ByteBuffer validatedBatches,
+            int clientLeaderEpoch,
+            Acks acks,
+            UnknownProducers unknown) {
         ErrorCode error = Fencing.client(now.view(), now.idleError(), clientLeaderEpoch);
         if (error == ErrorCode.NONE && acks == Acks.ALL && !now.view().gateOpen()) {
             error = ErrorCode.NOT_ENOUGH_REPLICAS;
@@ -203,7 +207,8 @@ public final class Partition {
             return appended(appended, leaderEpoch, LogReads.appendTimeMs(validatedBatches));
         }
         if (result instanceof AppendResult.Duplicate same) {
-            AppendResult.Appended original = new AppendResult.Appended(same.firstOffset(), same.lastOffset(), same.end());
+            AppendResult.Appended original =
+                    new AppendResult.Appended(same.firstOffset(), same.lastOffset(), same.end());
             return appended(original, leaderEpoch, reads.originalAppendTimeMs(validatedBatches, same.firstOffset()));
         }
         AppendResult.Refused refused = (AppendResult.Refused) result;
@@ -484,7 +489,13 @@ public final class Partition {
         Advance advance = locked(
                 () -> replica.published().view().leadsIn(leaderEpoch) ? replica.onLocalEnd() : replica.unmoved());
         return new LeaderAppend.Appended(
-                result.firstOffset(), result.lastOffset(), leaderEpoch, result.end(), log.startOffset(), advance, appendTimeMs);
+                result.firstOffset(),
+                result.lastOffset(),
+                leaderEpoch,
+                result.end(),
+                log.startOffset(),
+                advance,
+                appendTimeMs);
     }
 
     private LeaderAppend refusedAppend(ErrorCode error, String message, PartitionView view) {

@@ -146,7 +146,8 @@ public final class ProduceHandler {
             return refused(part, ErrorCode.INCONSISTENT_TOPIC_ID, TopicIdCheck.MISMATCH);
         }
         if (leadsOnLowDisk(found.get())) {
-            return refusedForNow(part, request, ErrorCode.DISK_LOW, "the leader's disk is below its floor of free space");
+            return refusedForNow(
+                    part, request, ErrorCode.DISK_LOW, "the leader's disk is below its floor of free space");
         }
         LogConfig topic = topics.apply(part.partition());
         TimestampRule timestamps = new TimestampRule(topic.messages(), clock.wallMs());
@@ -214,8 +215,16 @@ public final class ProduceHandler {
         }
         replicas.signals().appended(name);
         replicas.signals().advanced(name, appended.advance());
-        Produce.Result result =
-                new Produce.Result(name, ErrorCode.NONE, "", appended.firstOffset(), appended.logStartOffset(), -1, -1, true, appended.logAppendTimeMs());
+        Produce.Result result = new Produce.Result(
+                name,
+                ErrorCode.NONE,
+                "",
+                appended.firstOffset(),
+                appended.logStartOffset(),
+                -1,
+                -1,
+                true,
+                appended.logAppendTimeMs());
         return new Written(result, wait);
     }
 
@@ -226,7 +235,15 @@ public final class ProduceHandler {
     /** Nothing was written. */
     private static Written refused(Produce.Part part, LeaderAppend.Refused why, long logStartOffset) {
         Produce.Result result = new Produce.Result(
-                part.partition(), why.error(), why.message(), -1, logStartOffset, why.leader(), why.leaderEpoch(), false, -1);
+                part.partition(),
+                why.error(),
+                why.message(),
+                -1,
+                logStartOffset,
+                why.leader(),
+                why.leaderEpoch(),
+                false,
+                -1);
         return new Written(result, null);
     }
 
@@ -240,7 +257,10 @@ public final class ProduceHandler {
                 error = ErrorCode.KAFKA_STORAGE_ERROR;
             }
             Produce.Result result = part.result;
-            results.add(error == result.error() ? result : unacknowledged(result.partition(), error, result.logStartOffset()));
+            results.add(
+                    error == result.error()
+                            ? result
+                            : unacknowledged(result.partition(), error, result.logStartOffset()));
         }
         return results;
     }
