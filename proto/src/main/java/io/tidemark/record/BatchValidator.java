@@ -168,7 +168,7 @@ public final class BatchValidator {
             if (cursor.smallestTimestampMs() < limits.minTimestampMs()) {
                 return new Fault(
                         ErrorCode.INVALID_TIMESTAMP,
-                        "a record is dated " + cursor.smallestTimestampMs() + ", before the limit of "
+                        "a record has timestamp " + cursor.smallestTimestampMs() + ", before the limit of "
                                 + limits.minTimestampMs()
                                 + ", which is the broker's clock minus message.timestamp.before.max.ms");
             }
@@ -183,7 +183,7 @@ public final class BatchValidator {
                 ? null
                 : new Fault(
                         ErrorCode.INVALID_TIMESTAMP,
-                        "a record is dated " + batch.maxTimestampMs() + ", beyond the limit of " + maxTimestampMs
+                        "a record has timestamp " + batch.maxTimestampMs() + ", beyond the limit of " + maxTimestampMs
                                 + ", which is the broker's clock plus message.timestamp.after.max.ms");
     }
 
@@ -200,7 +200,7 @@ public final class BatchValidator {
             return "transactional and control batches are not supported";
         }
         if (batch.hasAppendTime()) {
-            return "append time is the broker's to set, not a client's";
+            return "a client must not set the timestamp type LogAppendTime";
         }
         return (attributes & RecordBatch.RESERVED_BITS) == 0 ? null : "reserved attribute bits are set: " + attributes;
     }

@@ -18,7 +18,7 @@ public record Placeholder(long baseOffset, long lastOffset, int leaderEpoch, lon
     /** @throws IllegalArgumentException if no batch can hold these offsets */
     public Placeholder {
         if (lastOffset < baseOffset || lastOffset - baseOffset > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("no batch reaches from " + baseOffset + " to " + lastOffset);
+            throw new IllegalArgumentException("a batch cannot span the offsets from " + baseOffset + " to " + lastOffset);
         }
     }
 

@@ -117,7 +117,7 @@ public final class RecordBatch {
         }
         int length = buffer.getInt(start + LENGTH_AT);
         if (length < MIN_LENGTH || length > Integer.MAX_VALUE - ENTRY_OVERHEAD_BYTES) {
-            throw new InvalidBatchException("batch length " + length + " is no length of a batch");
+            throw new InvalidBatchException("batch length " + length + " is out of range");
         }
         byte magic = buffer.get(start + MAGIC_AT);
         if (magic != MAGIC) {

@@ -239,7 +239,7 @@ final class RecordCursor implements AutoCloseable {
     private void end() {
         if (input.consumedBytes() != endOfRecord) {
             throw new InvalidBatchException("its fields end " + (input.consumedBytes() - endOfRecord)
-                    + " bytes behind the end that its length gives");
+                    + " bytes after the end that its length gives");
         }
         finishIfLast();
     }

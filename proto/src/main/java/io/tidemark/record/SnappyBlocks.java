@@ -33,7 +33,7 @@ final class SnappyBlocks extends InputStream {
         this.framed = startsWithMagic(source);
         if (framed) {
             if (source.remaining() < SnappyCodec.headerSize()) {
-                throw new IOException("the snappy stream's header is cut off");
+                throw new IOException("the snappy stream's header is truncated");
             }
             source.position(source.position() + SnappyCodec.headerSize());
         }
@@ -81,7 +81,7 @@ final class SnappyBlocks extends InputStream {
 
     private int blockLength() throws IOException {
         if (source.remaining() < Integer.BYTES) {
-            throw new IOException("the length of a snappy block is cut off");
+            throw new IOException("the length of a snappy block is truncated");
         }
         int length = source.getInt();
         if (length <= 0 || length > source.remaining()) {

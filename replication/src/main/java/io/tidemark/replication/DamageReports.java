@@ -43,9 +43,9 @@ public final class DamageReports {
             underWay.remove(report.partition());
         }
         if (error == ErrorCode.NONE) {
-            LOG.info("{} is counted on no more, and is to be fetched again", report.partition());
+            LOG.info("corrupt replica {} left the ISR and will be re-replicated", report.partition());
         } else {
-            LOG.debug("{} is damaged and keeps its places: {}", report.partition(), error);
+            LOG.debug("the controller did not remove corrupt replica {} from the ISR: {}", report.partition(), error);
         }
     }
 }

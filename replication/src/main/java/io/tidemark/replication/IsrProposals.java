@@ -165,7 +165,7 @@ public final class IsrProposals {
                 return;
             }
         }
-        LOG.info("{} is still in doubt after attempt {} ({})", errand.proposal, attempt, error);
+        LOG.info("the outcome of {} is still unknown after attempt {} ({})", errand.proposal, attempt, error);
         Cancellable pause = scheduler.schedule(pauseAfter(attempt), () -> retry(errand));
         synchronized (this) {
             if (isOpen(errand) && errand.sent == attempt) {

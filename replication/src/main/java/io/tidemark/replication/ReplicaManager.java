@@ -183,7 +183,7 @@ public final class ReplicaManager {
         SortedMap<String, Optional<TopicId>> byPath = new TreeMap<>();
         chosen.forEach(stray -> byPath.put(stray.path(), stray.topicId()));
         BiPredicate<TopicId, Path> isChosen = (id, path) -> Optional.of(id).equals(byPath.get(path.toString()));
-        LOG.info("an operator removes the stray replicas {}", byPath.keySet());
+        LOG.info("removing stray replicas at an operator's request: {}", byPath.keySet());
         deleteLogs(log -> strays.find(log.partition()).isPresent()
                 && isChosen.test(
                         log.topicId(),
@@ -412,7 +412,7 @@ public final class ReplicaManager {
                 .forEach(this::keepAsStray);
         strays.onFullUpdate();
         if (!strays().isEmpty()) {
-            LOG.warn("logs that the cluster does not place on this broker, kept and not served: {}", strays());
+            LOG.warn("stray logs, not assigned to this broker, are kept but not served: {}", strays());
         }
     }
 
@@ -489,12 +489,12 @@ public final class ReplicaManager {
             step.run();
         } catch (KafkaStorageException e) {
             storage.failures().onStorageFailure(e);
-            LOG.error("{} met a storage failure", name, e);
+            LOG.error("storage failure in {}", name, e);
             find(name).ifPresent(partition -> stop(partition, ErrorCode.KAFKA_STORAGE_ERROR));
         } catch (InvariantBrokenException e) {
             throw e;
         } catch (RuntimeException e) {
-            LOG.error("{} cannot take what the controller decided and stops", name, e);
+            LOG.error("stopping replica {}: cannot apply the controller's state", name, e);
             find(name).ifPresent(partition -> stop(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER));
         }
     }

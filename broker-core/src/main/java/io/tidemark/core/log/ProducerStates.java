@@ -98,7 +98,7 @@ final class ProducerStates {
             }
             if (taken && repeated != null) {
                 return new Verdict.Refused(
-                        ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, "an append mixes repeated batches with new ones");
+                        ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, "an append mixes duplicate batches with new ones");
             }
         }
         return repeated != null ? repeated : Verdict.Take.ALL;
@@ -133,7 +133,7 @@ final class ProducerStates {
             return new Verdict.Refused(
                     ErrorCode.UNKNOWN_PRODUCER_ID,
                     "producer " + batch.producerId()
-                            + " was evicted at the broker's limit of producer states; take a new id");
+                            + " was evicted at the broker's limit of producer states; request a new producer id");
         }
         return batch.baseSequence() == 0 || unknown == UnknownProducers.ANY_SEQUENCE
                 ? Verdict.Take.ALL
@@ -154,7 +154,7 @@ final class ProducerStates {
                 ? Verdict.Take.ALL
                 : new Verdict.Refused(
                         ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                        "producer " + batch.producerId() + " sent sequence " + batch.baseSequence() + ", expected is "
+                        "producer " + batch.producerId() + " sent sequence " + batch.baseSequence() + ", expected "
                                 + expected);
     }
 

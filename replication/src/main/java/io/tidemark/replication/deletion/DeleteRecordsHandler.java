@@ -78,7 +78,7 @@ public final class DeleteRecordsHandler {
         if (underWay.incrementAndGet() > MAX_REQUESTS) {
             underWay.decrementAndGet();
             answer.accept(DeleteRecords.Result.refused(
-                    ErrorCode.THROTTLED, "too many deletions of records are under way; try again"));
+                    ErrorCode.THROTTLED, "too many record deletions are in progress; try again"));
             return NOTHING_WAITS;
         }
         Open open = new Open(request, answer);
@@ -136,7 +136,7 @@ public final class DeleteRecordsHandler {
                 refuse(
                         ErrorCode.POLICY_VIOLATION,
                         "topic " + request.partition().topic()
-                                + " is only compacted: its cleanup.policy does not let records be deleted");
+                                + " is only compacted: its cleanup.policy does not allow deleting records");
                 return;
             }
             RecordDeletion outcome = partition.deleteRecords(request.beforeOffset());

@@ -325,7 +325,7 @@ final class FetcherState {
 
     /** What to do with an answer, in its order; the answered request is no longer outstanding. */
     List<FetcherStep> onAnswer(ReplicaFetch.Answer answer, long nowNs) {
-        Invariant.check(outstanding, "an answer without a request");
+        Invariant.check(outstanding, "a response without a request");
         outstanding = false;
         switch (answer.error()) {
             case NONE -> {
@@ -467,7 +467,7 @@ final class FetcherState {
     private Entry entryOf(TopicPartition partition) {
         Entry entry = entries.get(partition);
         if (entry == null) {
-            throw new Invariant.InvariantBrokenException("not copied by this fetcher: " + partition);
+            throw new Invariant.InvariantBrokenException("not assigned to this fetcher: " + partition);
         }
         return entry;
     }

@@ -134,13 +134,13 @@ final class ReplicaFetcherThread implements AutoCloseable {
             if (step instanceof DamageStep.Cut cut) {
                 drop(partition.partition());
                 LOG.warn(
-                        "{} is fetched again from offset {}: {}",
+                        "{} is fetched again from offset {}, because it is corrupt: {}",
                         partition.partition(),
                         cut.end().offset(),
                         cut.damage().message());
             } else if (step instanceof DamageStep.Kept kept) {
                 LOG.error(
-                        "{} keeps its damaged log, for {}: {}",
+                        "corrupt replica {} is not truncated, because {}: {}",
                         partition.partition(),
                         kept.reason(),
                         kept.damage().message());
@@ -149,7 +149,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
             stopped = true;
             environment.storageFailures().onStorageFailure(e);
         } catch (LogClosedException e) {
-            LOG.debug("{} is gone", partition.partition());
+            LOG.debug("the log of {} is closed", partition.partition());
         }
     }
 
@@ -303,7 +303,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
         if (failed && reachable) {
             LOG.warn("cannot fetch from broker {} at {}: {}", leaderId, leader, error);
         } else if (!failed && !reachable) {
-            LOG.info("fetches from broker {} at {} again", leaderId, leader);
+            LOG.info("resumed fetching from broker {} at {}", leaderId, leader);
         }
         reachable = !failed;
         if (failed) {
@@ -362,7 +362,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
                 return partition.truncateAsFollower(truncate.asked().currentLeaderEpoch(), truncate.diverging());
             }
             Restart restart = (Restart) step;
-            LOG.info("{} starts again at the leader's log start {}", step.partition(), restart.logStartOffset());
+            LOG.info("truncating {} fully to the leader's log start offset {}", step.partition(), restart.logStartOffset());
             return partition.restartAsFollower(restart.asked().currentLeaderEpoch(), restart.logStartOffset());
         } catch (KafkaStorageException e) {
             stopped = true;
@@ -372,7 +372,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
             stopped = true;
             throw e;
         } catch (RuntimeException e) {
-            LOG.error("{} cannot take what broker {} sent", step.partition(), leaderId, e);
+            LOG.error("{} cannot apply the fetch response of broker {}", step.partition(), leaderId, e);
             return new FollowerStep.Refused(ErrorCode.UNKNOWN_SERVER_ERROR, e.toString());
         }
     }
@@ -399,7 +399,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     /** A line for each reason: a leader that has not heard of its election yet refuses thousands of partitions. */
     private void logPauses() {
         pauses.forEach((reason, names) -> LOG.info(
-                "{} (and {} more) is not fetched from broker {} for a while: {}",
+                "pausing fetches of {} (and {} more) from broker {}: {}",
                 names.get(0),
                 names.size() - 1,
                 leaderId,

@@ -28,11 +28,11 @@ public sealed interface DamageStep {
     /** Why a damaged log is not cut. */
     enum Reason {
         /** It leads, or has no role: there is nobody to fetch from. Leadership is to move. */
-        NOT_FOLLOWING("it does not follow a leader that it could fetch from"),
+        NOT_FOLLOWING("it has no leader to fetch from"),
         /** It is in sync or eligible. It is to leave both sets. */
         COUNTED_ON("it is in sync or eligible, and may be elected"),
         /** It has fetched in this leader epoch. Another one is to begin. */
-        MAY_BE_PROPOSED("it has fetched in this leader epoch, and may be proposed for what it had");
+        MAY_BE_PROPOSED("it has fetched in this leader epoch, so the leader may add it to the ISR");
 
         private final String text;
 

@@ -39,8 +39,8 @@ final class Fencing {
     static String message(ErrorCode error, TopicPartition partition) {
         return switch (error) {
             case NOT_LEADER_OR_FOLLOWER -> "this broker does not lead " + partition;
-            case FENCED_LEADER_EPOCH -> "the leader epoch of " + partition + " has moved on";
-            case UNKNOWN_LEADER_EPOCH -> "this broker has not heard of that leader epoch of " + partition + " yet";
+            case FENCED_LEADER_EPOCH -> "the request has a stale leader epoch for " + partition;
+            case UNKNOWN_LEADER_EPOCH -> "the request's leader epoch for " + partition + " is newer than this broker's";
             case NOT_ENOUGH_REPLICAS -> partition + " has fewer in-sync replicas than min.insync.replicas";
             default -> error + " for " + partition;
         };

@@ -198,7 +198,7 @@ final class Replica {
 
     FollowerStep append(int leaderEpoch, ReplicaFetch.Result result) {
         if (result.error() != ErrorCode.NONE) {
-            return new FollowerStep.Refused(result.error(), "the leader answered " + result.error());
+            return new FollowerStep.Refused(result.error(), "the leader returned " + result.error());
         }
         if (result.batches().hasRemaining()
                 && log.appendAsFollower(result.batches(), leaderEpoch) instanceof AppendResult.Refused refused) {
@@ -423,7 +423,7 @@ final class Replica {
         if (highWatermark.offset() < highWatermarkBefore) {
             highWatermark.countCut();
             LOG.warn(
-                    "{} was cut below its high watermark {}, which is {} now; state {}",
+                    "{} was truncated below its high watermark {}, which is {} now; state {}",
                     log.partition(),
                     highWatermarkBefore,
                     highWatermark.offset(),

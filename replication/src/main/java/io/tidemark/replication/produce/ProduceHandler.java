@@ -147,7 +147,7 @@ public final class ProduceHandler {
         }
         if (leadsOnLowDisk(found.get())) {
             return refusedForNow(
-                    part, request, ErrorCode.DISK_LOW, "the leader's disk is below its floor of free space");
+                    part, request, ErrorCode.DISK_LOW, "the leader's free disk space is below log.dir.min.free.bytes");
         }
         LogConfig topic = topics.apply(part.partition());
         TimestampRule timestamps = new TimestampRule(topic.messages(), clock.wallMs());
@@ -269,7 +269,7 @@ public final class ProduceHandler {
     private Produce.Result unacknowledged(TopicPartition name, ErrorCode error, long logStartOffset) {
         String message = switch (error) {
             case NOT_LEADER_OR_FOLLOWER -> "leadership was lost before the records were committed";
-            case NOT_ENOUGH_REPLICAS_AFTER_APPEND -> "the in-sync set shrank below the minimum after the append";
+            case NOT_ENOUGH_REPLICAS_AFTER_APPEND -> "the ISR shrank below min.insync.replicas after the append";
             case REQUEST_TIMED_OUT -> "the records were not committed in time";
             default -> "this broker's storage has failed";
         };

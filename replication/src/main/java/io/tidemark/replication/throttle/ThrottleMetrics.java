@@ -29,7 +29,7 @@ public final class ThrottleMetrics {
                 .tag("dir", direction)
                 .register(registry);
         FunctionCounter.builder("tidemark.reassignment.throttled.seconds", lane, each -> each.shutNs() / NS_PER_SECOND)
-                .description("time for which the throttle let nothing through")
+                .description("time for which the throttle blocked replication")
                 .tag("dir", direction)
                 .register(registry);
     }

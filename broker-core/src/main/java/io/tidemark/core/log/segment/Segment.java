@@ -65,7 +65,7 @@ public final class Segment {
         Segment segment = new Segment(space, files, startPosition);
         Path file = segment.files.log();
         if (space.io().exists(file) && space.io().size(file) != 0) {
-            throw new KafkaStorageException("a segment with content is in the way: " + file);
+            throw new KafkaStorageException("cannot create a segment: a non-empty file exists: " + file);
         }
         segment.indexes.create();
         segment.openWriter();
@@ -115,7 +115,7 @@ public final class Segment {
         Segment segment = new Segment(space, files, startPosition);
         long sizeBytes = space.io().size(files.log());
         if (sizeBytes > Integer.MAX_VALUE) {
-            throw new KafkaStorageException(files.log() + " has " + sizeBytes + " bytes, more than any segment");
+            throw new KafkaStorageException(files.log() + " has " + sizeBytes + " bytes, more than the maximum segment size");
         }
         segment.sizeBytes = (int) sizeBytes;
         segment.times.onOpened();

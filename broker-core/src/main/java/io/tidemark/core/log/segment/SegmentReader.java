@@ -65,7 +65,7 @@ final class SegmentReader {
         int start = hint.position();
         if (start >= request.availableBytes()) {
             if (hint.lastOffset() != OffsetIndex.Hint.NO_ENTRY) {
-                throw new InvalidBatchException("the index points behind the segment: " + hint);
+                throw new InvalidBatchException("the index points past the end of the segment: " + hint);
             }
             return SegmentRead.none();
         }
@@ -162,7 +162,7 @@ final class SegmentReader {
     private static void requireRight(long hintedOffset, long foundOffset) {
         if (hintedOffset != OffsetIndex.Hint.NO_ENTRY && hintedOffset != foundOffset) {
             throw new InvalidBatchException(
-                    "the index promises a batch up to " + hintedOffset + ", found is one up to " + foundOffset);
+                    "the index entry has last offset " + hintedOffset + ", but the batch has " + foundOffset);
         }
     }
 
@@ -222,7 +222,7 @@ final class SegmentReader {
         ByteBuffer bytes = readAt(position, header.sizeBytes());
         RecordBatch batch = headerAt(bytes, 0, position);
         if (batch.sizeBytes() != bytes.limit()) {
-            throw new InvalidBatchException("another batch came to position " + position + " meanwhile: " + batch);
+            throw new InvalidBatchException("the batch at position " + position + " changed during the read: " + batch);
         }
         requireSound(batch, position, before);
         return new SegmentRead(bytes, position);
@@ -232,7 +232,7 @@ final class SegmentReader {
     private void requireCrc(int position) throws IOException {
         BatchScan scan = new BatchScan(file, position, request.availableBytes(), BatchScan.WINDOW_BYTES);
         if (!scan.next() || !scan.isCrcValid()) {
-            throw new InvalidBatchException("no sound batch, but one of an unusual size, at position " + position);
+            throw new InvalidBatchException("an oversized batch is corrupt at position " + position);
         }
     }
 
@@ -240,7 +240,7 @@ final class SegmentReader {
         ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);
         file.read(bytes, position);
         if (bytes.hasRemaining()) {
-            throw new InvalidBatchException("the file ends at " + (position + bytes.position()) + ", published are "
+            throw new InvalidBatchException("the file ends at " + (position + bytes.position()) + ", but should have "
                     + request.availableBytes() + " bytes");
         }
         return bytes.flip();
@@ -256,14 +256,14 @@ final class SegmentReader {
                 && batch.lastOffsetDelta() >= 0
                 && batch.lastOffset() < request.checks().upperOffset();
         if (!isPossible) {
-            throw new InvalidBatchException("impossible header at position " + (start + index) + ": " + batch);
+            throw new InvalidBatchException("invalid batch header at position " + (start + index) + ": " + batch);
         }
         return batch;
     }
 
     private static void requireRising(RecordBatch batch, int position, long last) {
         if (batch.baseOffset() <= last) {
-            throw new InvalidBatchException("offsets do not rise at position " + position + ": " + batch);
+            throw new InvalidBatchException("offsets do not increase at position " + position + ": " + batch);
         }
     }
 

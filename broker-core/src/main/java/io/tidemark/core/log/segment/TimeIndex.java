@@ -134,7 +134,7 @@ public final class TimeIndex {
         long relative = entry.lastOffset() - base;
         Invariant.check(
                 relative >= 0 && relative <= Integer.MAX_VALUE && entry.lastOffset() > last.lastOffset(),
-                () -> entry + " behind " + last + " is none of " + entries);
+                () -> entry + " after " + last + " is not among " + entries);
         append(entry.timestampMs(), (int) relative);
     }
 

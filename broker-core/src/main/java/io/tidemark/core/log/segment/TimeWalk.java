@@ -73,7 +73,7 @@ final class TimeWalk {
 
     private static void requireChecked(boolean isChecked, SegmentIndexes.TimeStart start) {
         if (!isChecked) {
-            throw new InvalidBatchException("the indexes promise " + start + ", which the walk has not met");
+            throw new InvalidBatchException("the indexes point to " + start + ", which the scan did not find");
         }
     }
 
@@ -84,7 +84,7 @@ final class TimeWalk {
         boolean isReached = scan.lastOffset() >= start.entry().lastOffset();
         if ((isHinted && scan.lastOffset() != hint.lastOffset())
                 || (isReached && !start.entry().describes(scan.header()))) {
-            throw new InvalidBatchException("the indexes promise " + start + ", found is " + scan.header());
+            throw new InvalidBatchException("the indexes point to " + start + ", but the scan found " + scan.header());
         }
         return isReached;
     }
