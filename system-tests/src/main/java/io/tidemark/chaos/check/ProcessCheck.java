@@ -27,8 +27,8 @@ final class ProcessCheck {
     private static final int MAX_ERRORS_PER_BROKER = 10_000;
     private static final Pattern ERROR = Pattern.compile("^(\\S+ ERROR |Exception in thread )");
 
-    /** A broker's own warning. It also tells of cuts that are made good between two samples. */
-    private static final Pattern CUT = Pattern.compile("^\\S+ WARN .* was cut below its high watermark");
+    /** A broker's own warning, in this or the first release. It also reports truncations that are repaired between two samples. */
+    private static final Pattern CUT = Pattern.compile("^\\S+ WARN .* was (cut|truncated) below its high watermark");
 
     /** The line that follows an entry and names its exception. */
     private static final Pattern EXCEPTION = Pattern.compile("^[\\w.$]+(Exception|Error)\\b");
