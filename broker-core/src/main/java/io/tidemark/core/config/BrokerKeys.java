@@ -12,7 +12,7 @@ import java.util.Optional;
 /** The keys of a broker's file, with the names and defaults that operators know. */
 final class BrokerKeys {
     static final ConfigKey<Integer> BROKER_ID = ConfigKey.integer("broker.id", 0, Integer.MAX_VALUE)
-            .doc("Number of this broker, different from all others of the cluster.");
+            .doc("This broker's id, unique in the cluster.");
     static final ConfigKey<String> BROKER_RACK = ConfigKey.string("broker.rack")
             .withDefault("")
             .doc("Failure domain; replicas of a partition are spread over racks.");
@@ -22,21 +22,21 @@ final class BrokerKeys {
     static final ConfigKey<Long> LOG_DIR_BALLAST_BYTES = ConfigKey.longInteger(
                     "log.dir.ballast.bytes", 0, Long.MAX_VALUE)
             .withDefault("0")
-            .doc("Size of the file named ballast in each log directory, which an operator may delete to gain space.");
+            .doc("Size of the file named ballast in each log directory, which an operator can delete to free space.");
     static final ConfigKey<Long> LOG_DIR_MIN_FREE_BYTES = ConfigKey.longInteger(
                     "log.dir.min.free.bytes", 0, Long.MAX_VALUE)
             .withDefault("536870912")
             .doc(
-                    "Free space below which produces are refused; below half of it followers stop copying. 0 for no floors.");
+                    "Free space below which produces are refused; below half of it, followers stop replicating. 0 turns both off.");
     static final ConfigKey<Double> LOG_DIR_MIN_FREE_RATIO = ConfigKey.ratio("log.dir.min.free.ratio")
             .withDefault("0.05")
-            .doc("The same floor as a part of the file system; the lower of the two counts.");
+            .doc("The same minimum as a fraction of the file system; the lower of the two applies.");
     static final ConfigKey<String> ZOOKEEPER_CONNECT = ConfigKey.of(
                     "zookeeper.connect", "host:port,host:port/chroot", BrokerKeys::connectString)
             .doc("ZooKeeper ensemble, with an optional chroot at the end.");
     static final ConfigKey<Duration> ZOOKEEPER_SESSION_TIMEOUT = ConfigKey.millis("zookeeper.session.timeout.ms", 500)
             .withDefault("6000")
-            .doc("How long a broker that is silent keeps its registration.");
+            .doc("How long a broker stays registered without contact with ZooKeeper.");
 
     static final ConfigKey<String> ZOOKEEPER_DIGEST_FILE = ConfigKey.string("zookeeper.digest.file")
             .withDefault("")
@@ -45,54 +45,54 @@ final class BrokerKeys {
     static final ConfigKey<Boolean> CONTROLLER_FAST_DETECTION = ConfigKey.bool("controller.fast.detection")
             .withDefault("true")
             .doc(
-                    "Whether a broker whose process has ended is noticed at once, or by the end of its ZooKeeper session.");
+                    "Whether a dead broker process is detected at once, or only when its ZooKeeper session expires.");
 
     static final ConfigKey<Duration> BROKER_UNRESPONSIVE_TIMEOUT = ConfigKey.millis("broker.unresponsive.timeout.ms", 0)
             .withDefault("6000")
             .doc(
-                    "How long a registered broker may be unreachable or stalled before it is reported; its leaderships move within twice this time. 0 turns this off; else at least 600.");
+                    "How long a registered broker may be unreachable or stalled before it is reported; its leaderships move within twice this time. 0 turns this off; otherwise at least 600.");
 
     static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE = ConfigKey.bool("auto.leader.rebalance.enable")
             .withDefault("true")
-            .doc("Whether leadership goes back to first replicas now and then; the broker that is controller decides.");
+            .doc("Whether leadership periodically returns to preferred replicas; the controller's setting applies.");
     static final ConfigKey<Duration> LEADER_IMBALANCE_CHECK_INTERVAL = ConfigKey.millis(
                     "leader.imbalance.check.interval.ms", 1_000)
             .withDefault("300000")
-            .doc("Time between two such elections.");
+            .doc("Interval between automatic preferred leader elections.");
 
     static final ConfigKey<Endpoint> LISTENERS =
             listener("listeners", "client", 9092).doc("Where clients connect.");
     static final ConfigKey<Optional<Endpoint>> ADVERTISED_LISTENERS =
-            advertised("advertised.listeners", "client").doc("What clients are told to connect to.");
+            advertised("advertised.listeners", "client").doc("The address that clients get in metadata.");
     static final ConfigKey<Endpoint> PEER_LISTENERS =
             listener("peer.listeners", "peer", 9093).doc("Where other brokers and the controller connect.");
     static final ConfigKey<Optional<Endpoint>> PEER_ADVERTISED_LISTENERS =
-            advertised("peer.advertised.listeners", "peer").doc("What other brokers are told to connect to.");
+            advertised("peer.advertised.listeners", "peer").doc("The address that other brokers connect to.");
     static final ConfigKey<Map<Endpoint, Endpoint>> PEER_ENDPOINTS_OVERRIDE = ConfigKey.of(
                     "peer.endpoints.override", "host:port=host:port, separated by commas", BrokerKeys::overrides)
             .withDefault("")
-            .doc("What this broker dials (right) instead of an address that a peer advertises (left).");
+            .doc("The address that this broker connects to (right) instead of one that a peer advertises (left).");
     static final ConfigKey<Endpoint> HTTP_LISTENERS =
             listener("http.listeners", "http", 9094).doc("Where /metrics, /healthz and /readyz are served.");
     static final ConfigKey<Optional<Endpoint>> HTTP_ADVERTISED_LISTENERS =
-            advertised("http.advertised.listeners", "http").doc("What monitoring is told to connect to.");
+            advertised("http.advertised.listeners", "http").doc("The HTTP address that is published for monitoring.");
 
     static final ConfigKey<Integer> NUM_PARTITIONS = ConfigKey.integer("num.partitions", 1, 10_000)
             .withDefault("1")
-            .doc("Partitions of a topic that is created without a number.");
+            .doc("Default number of partitions of a new topic.");
     static final ConfigKey<Integer> DEFAULT_REPLICATION_FACTOR = ConfigKey.integer("default.replication.factor", 1, 100)
             .withDefault("1")
-            .doc("Replicas of a topic that is created without a number.");
+            .doc("Default replication factor of a new topic.");
     static final ConfigKey<Integer> MIN_INSYNC_REPLICAS = ConfigKey.integer("min.insync.replicas", 1, 100)
             .withDefault("1")
-            .doc("Replicas that must have a record before acks=all is answered; a topic may set its own.");
+            .doc("Replicas that must have a record before an acks=all produce succeeds; a topic can override it.");
     static final ConfigKey<Boolean> UNCLEAN_LEADER_ELECTION = ConfigKey.bool("unclean.leader.election.enable")
             .withDefault("false")
-            .doc("Whether a replica may lead that may lack acknowledged records; a topic may set its own.");
+            .doc("Whether a replica that may lack acknowledged records can become leader; a topic can override it.");
 
     static final ConfigKey<Duration> REPLICA_LAG_TIME_MAX = ConfigKey.millis("replica.lag.time.max.ms", 1)
             .withDefault("30000")
-            .doc("A follower that was not caught up for so long leaves the ISR.");
+            .doc("A follower that has not caught up for this long leaves the ISR.");
     static final ConfigKey<Integer> NUM_REPLICA_FETCHERS =
             ConfigKey.integer("num.replica.fetchers", 1, 64).withDefault("1").doc("Fetcher loops per leader.");
     static final ConfigKey<Integer> REPLICA_FETCH_MAX_BYTES = ConfigKey.integer(
@@ -102,25 +102,25 @@ final class BrokerKeys {
     static final ConfigKey<Integer> REPLICA_FETCH_RESPONSE_MAX_BYTES = ConfigKey.integer(
                     "replica.fetch.response.max.bytes", 1, Integer.MAX_VALUE)
             .withDefault("10485760")
-            .doc("Bytes in the answer to a follower's fetch.");
+            .doc("Largest response to a follower's fetch, in bytes.");
     static final ConfigKey<Duration> REPLICA_FETCH_WAIT_MAX = ConfigKey.millis("replica.fetch.wait.max.ms", 1)
             .withDefault("500")
             .doc("Longest time that a follower's fetch waits at the leader for new records.");
     static final ConfigKey<Integer> REPLICA_FETCH_MIN_BYTES = ConfigKey.integer(
                     "replica.fetch.min.bytes", 1, Integer.MAX_VALUE)
             .withDefault("1")
-            .doc("Bytes that end the wait of a follower's fetch.");
+            .doc("A follower's fetch returns as soon as this many bytes are available.");
     static final ConfigKey<Duration> REPLICA_FETCH_BACKOFF = ConfigKey.millis("replica.fetch.backoff.ms", 0)
             .withDefault("1000")
             .doc("Pause after a follower's fetch that failed.");
     static final ConfigKey<TruncationMode> REPLICA_TRUNCATION = ConfigKey.oneOf(
                     "replica.truncation", TruncationMode.class)
             .withDefault("leader-epoch")
-            .doc("Where a new follower cuts its log; high-watermark loses acknowledged records.");
+            .doc("Where a new follower truncates its log; high-watermark can lose acknowledged records.");
     static final ConfigKey<Duration> HIGH_WATERMARK_CHECKPOINT_INTERVAL = ConfigKey.millis(
                     "replica.high.watermark.checkpoint.interval.ms", 1)
             .withDefault("5000")
-            .doc("Between two writes of the high watermarks; log.flush.interval.ms if only that is set.");
+            .doc("Interval between high watermark checkpoints; log.flush.interval.ms applies if only that is set.");
 
     static final ConfigKey<Integer> LOG_SEGMENT_BYTES = ConfigKey.integer("log.segment.bytes", 1_024, Integer.MAX_VALUE)
             .withDefault("1073741824")
@@ -132,32 +132,32 @@ final class BrokerKeys {
     static final ConfigKey<Integer> LOG_INDEX_SIZE_MAX_BYTES = ConfigKey.integer(
                     "log.index.size.max.bytes", 8, Integer.MAX_VALUE)
             .withDefault("10485760")
-            .doc("Largest file of either index; a segment ends when one of its indexes is full.");
+            .doc("Largest size of an index file; a segment rolls when one of its indexes is full.");
     static final ConfigKey<Integer> MESSAGE_MAX_BYTES = ConfigKey.integer("message.max.bytes", 1, Integer.MAX_VALUE)
             .withDefault("1048588")
             .doc("Largest batch that a producer may send.");
     static final ConfigKey<Duration> LOG_SEGMENT_DELETE_DELAY = ConfigKey.millis("log.segment.delete.delay.ms", 0)
             .withDefault("60000")
-            .doc("Between the rename of a segment to .deleted and its unlink.");
+            .doc("Delay between renaming a segment to .deleted and removing it.");
     static final ConfigKey<Long> LOG_RETENTION_MS = ConfigKey.longInteger("log.retention.ms", -1, Long.MAX_VALUE)
             .withDefault("604800000")
-            .doc("Age in milliseconds beyond which segments may go; -1 for no limit.");
+            .doc("Age in milliseconds after which segments are deleted; -1 for no limit.");
     static final ConfigKey<Long> LOG_RETENTION_BYTES = ConfigKey.longInteger("log.retention.bytes", -1, Long.MAX_VALUE)
             .withDefault("-1")
-            .doc("Size of a partition beyond which its oldest segments may go; -1 for no limit.");
+            .doc("Size of a partition above which its oldest segments are deleted; -1 for no limit.");
     static final ConfigKey<Duration> LOG_ROLL = ConfigKey.age("log.roll.ms", 1)
             .withDefault("604800000")
-            .doc("A segment ends when the time of a record is so far beyond that of its first.");
+            .doc("A segment rolls when a record's timestamp is this much later than that of its first record.");
     static final ConfigKey<Duration> LOG_ROLL_JITTER = ConfigKey.age("log.roll.jitter.ms", 0)
             .withDefault("0")
-            .doc("Up to so much is taken off log.roll.ms, another part for each segment.");
+            .doc("Largest jitter subtracted from log.roll.ms; it differs for each segment.");
     static final ConfigKey<TimestampType> LOG_TIMESTAMP_TYPE = ConfigKey.of(
                     "log.message.timestamp.type", "CreateTime or LogAppendTime", BrokerKeys::timestampType)
             .withDefault("CreateTime")
             .doc("Whether records carry the producer's time or that of the append.");
     static final ConfigKey<Duration> LOG_TIMESTAMP_AFTER_MAX = ConfigKey.age("log.message.timestamp.after.max.ms", 0)
             .withDefault("3600000")
-            .doc("A record dated so far in the future is refused.");
+            .doc("A record dated further in the future than this is refused.");
     static final ConfigKey<Duration> LOG_TIMESTAMP_BEFORE_MAX = MessageConfig.pastLimitKey(
                     "log.message.timestamp.before.max.ms")
             .withDefault(Long.toString(Long.MAX_VALUE))
@@ -166,10 +166,10 @@ final class BrokerKeys {
                     "log.cleanup.policy", "delete, compact or compact,delete", CleanupPolicy::parse)
             .withDefault("delete")
             .doc(
-                    "What happens to old records: segments go by age and size, or all but the last record of a key go, or both.");
+                    "Whether old segments are deleted by age and size, or only the last record of each key is kept, or both.");
     static final ConfigKey<Double> LOG_CLEANER_MIN_CLEANABLE_RATIO = ConfigKey.ratio("log.cleaner.min.cleanable.ratio")
             .withDefault("0.5")
-            .doc("Part of a log that must not have been cleaned before it is worth a pass.");
+            .doc("Fraction of a log that must be uncompacted before the cleaner compacts it.");
     static final ConfigKey<Duration> LOG_CLEANER_MIN_COMPACTION_LAG = ConfigKey.age(
                     "log.cleaner.min.compaction.lag.ms", 0)
             .withDefault("0")
@@ -199,11 +199,11 @@ final class BrokerKeys {
             .doc("Bytes that the cleaner reads and writes in a second, all threads together.");
     static final ConfigKey<Duration> LOG_CLEANER_BACKOFF = ConfigKey.millis("log.cleaner.backoff.ms", 0)
             .withDefault("15000")
-            .doc("Sleep of the cleaner when there is nothing to clean.");
+            .doc("How long the cleaner waits when there is nothing to clean.");
     static final ConfigKey<Duration> LOG_RETENTION_CHECK_INTERVAL = ConfigKey.millis(
                     "log.retention.check.interval.ms", 1)
             .withDefault("300000")
-            .doc("Between two looks for segments that may go.");
+            .doc("Interval between checks for segments to delete.");
     static final ConfigKey<Long> LOG_SCRUB_BYTES_PER_SECOND = ConfigKey.longInteger(
                     "log.scrub.bytes.per.second", 0, Long.MAX_VALUE)
             .withDefault("1048576")
@@ -212,22 +212,22 @@ final class BrokerKeys {
                     "log.scrub.start.bytes", 0, Long.MAX_VALUE)
             .withDefault("268435456")
             .doc(
-                    "How much of its logs a broker checks before it registers; damage found then makes it a new incarnation.");
+                    "How much of its logs a broker checks before it registers; if it finds damage, it registers as a broker that may have lost records.");
     static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MESSAGES = ConfigKey.longInteger(
                     "log.flush.interval.messages", 1, Long.MAX_VALUE)
             .withDefault(Long.toString(Long.MAX_VALUE))
-            .doc("Records after which a log is forced in the background.");
+            .doc("Number of records after which a log is flushed in the background.");
     static final ConfigKey<FlushMode> LOG_FLUSH_MODE = ConfigKey.oneOf("log.flush.mode", FlushMode.class)
             .withDefault("async")
             .doc(
-                    "Whether a replica counts, for acks=all, with what it appended (async) or with what it forced (sync).");
+                    "Whether acks=all waits for replicas to append a record (async) or to flush it (sync).");
     static final ConfigKey<Optional<Duration>> LOG_FLUSH_INTERVAL = ConfigKey.optionalMillis("log.flush.interval.ms", 1)
             .withDefault("")
-            .doc("Longest time that a record is not forced; empty leaves it to the operating system.");
+            .doc("Longest time before a record is flushed; empty leaves it to the operating system.");
     static final ConfigKey<Duration> LOG_FLUSH_OFFSET_CHECKPOINT_INTERVAL = ConfigKey.millis(
                     "log.flush.offset.checkpoint.interval.ms", 1)
             .withDefault("60000")
-            .doc("Between two writes of the recovery points.");
+            .doc("Interval between recovery point checkpoints.");
     static final ConfigKey<Integer> MAX_PARTITIONS_PER_BROKER = ConfigKey.integer(
                     "max.partitions.per.broker", 0, 1_000_000)
             .withDefault("0")
@@ -238,40 +238,40 @@ final class BrokerKeys {
             .doc("Logs of a directory that are checked at the same time after a crash.");
     static final ConfigKey<Duration> PRODUCER_ID_EXPIRATION = ConfigKey.millis("producer.id.expiration.ms", 1)
             .withDefault("86400000")
-            .doc("How long the state of a producer that is silent is kept.");
+            .doc("How long the state of an inactive producer is kept.");
 
     static final ConfigKey<Long> QUEUED_MAX_REQUEST_BYTES = ConfigKey.longInteger(
                     "queued.max.request.bytes", 1, Long.MAX_VALUE)
             .withDefault("67108864")
-            .doc("Request bytes of clients in memory; at the limit the broker reads no more.");
+            .doc("Memory for clients' requests, for gRPC and Kafka each; at the limit the broker stops reading.");
     static final ConfigKey<Long> PEER_QUEUED_MAX_REQUEST_BYTES = ConfigKey.longInteger(
                     "peer.queued.max.request.bytes", 1, Long.MAX_VALUE)
             .withDefault("67108864")
-            .doc("Request bytes of brokers and the controller in memory; at the limit the broker reads no more.");
+            .doc("Memory for requests of brokers and the controller; at the limit the broker stops reading.");
     static final ConfigKey<Integer> FETCH_MAX_BYTES = ConfigKey.integer("fetch.max.bytes", 1_024, Integer.MAX_VALUE)
             .withDefault("57671680")
-            .doc("Largest answer to a consumer's fetch.");
+            .doc("Largest response to a consumer's fetch.");
 
     static final ConfigKey<Boolean> CONTROLLED_SHUTDOWN_ENABLE = ConfigKey.bool("controlled.shutdown.enable")
             .withDefault("true")
-            .doc("Whether a broker hands its leaders over before it stops.");
+            .doc("Whether a broker moves its leaderships to other brokers before it stops.");
     static final ConfigKey<Integer> CONTROLLED_SHUTDOWN_MAX_RETRIES = ConfigKey.integer(
                     "controlled.shutdown.max.retries", 0, 100)
             .withDefault("3")
-            .doc("Attempts to hand leaders over after the first.");
+            .doc("Retries of a controlled shutdown that fails.");
     static final ConfigKey<Duration> CONTROLLED_SHUTDOWN_RETRY_BACKOFF = ConfigKey.millis(
                     "controlled.shutdown.retry.backoff.ms", 0)
             .withDefault("5000")
-            .doc("Pause between two attempts to hand leaders over.");
+            .doc("Pause between attempts at a controlled shutdown.");
 
     static final ConfigKey<String> FILE_FAULTS = ConfigKey.string("internal.file.faults")
             .withDefault("")
             .hidden()
-            .doc("For tests: file operations that go wrong.");
+            .doc("For tests: file operations that fail.");
     static final ConfigKey<Boolean> HOLD_UNFORCED_WRITES = ConfigKey.bool("internal.file.hold.unforced")
             .withDefault("false")
             .hidden()
-            .doc("For tests: unforced writes die with the process.");
+            .doc("For tests: unflushed writes are lost when the process ends.");
 
     static final ConfigDef ALL = new ConfigDef(List.of(
             BROKER_ID,

@@ -18,7 +18,7 @@ final class SecurityKeys {
                     "security.protocol", SecurityConfig.Protocol.class)
             .withDefault("auto")
             .doc(
-                    "With mtls clients need a certificate, with tls only brokers do; auto is mtls with tls.cert.file, else plaintext on loopback alone.");
+                    "With mtls clients need a certificate, with tls only brokers do; auto means mtls if tls.cert.file is set, otherwise plaintext on loopback only.");
     static final ConfigKey<Optional<Path>> CERT_FILE =
             file("tls.cert.file").doc("PEM file with this broker's certificate; its common name is broker-ID.");
     static final ConfigKey<Optional<Path>> KEY_FILE =
@@ -27,9 +27,9 @@ final class SecurityKeys {
             file("tls.ca.file").doc("PEM file with the certificate authorities that are trusted.");
     static final ConfigKey<Duration> RELOAD_INTERVAL = ConfigKey.millis("tls.reload.interval.ms", 100)
             .withDefault("10000")
-            .doc("Time between two checks of the PEM files for changes.");
+            .doc("Interval between checks of the PEM files for changes.");
     static final ConfigKey<Optional<Path>> ZOOKEEPER_CERT_FILE = file("zookeeper.tls.cert.file")
-            .doc("PEM file with a private key and its certificate; with it ZooKeeper is reached by TLS.");
+            .doc("PEM file with a private key and its certificate; if set, connections to ZooKeeper use TLS.");
     static final ConfigKey<Boolean> ACL_ENABLE = ConfigKey.bool("acl.enable")
             .withDefault("false")
             .doc("Whether clients may do only what ACLs allow. Needs mtls and zookeeper.digest.file.");
@@ -53,13 +53,13 @@ final class SecurityKeys {
             requireCertifiable(config, BrokerKeys.PEER_LISTENERS, BrokerKeys.PEER_ADVERTISED_LISTENERS);
         }
         if (config.value(ACL_ENABLE)) {
-            require(mutual, ACL_ENABLE, "security.protocol=mtls, which tells who a client is");
+            require(mutual, ACL_ENABLE, "security.protocol=mtls, which identifies clients");
             require(
                     config.given(BrokerKeys.ZOOKEEPER_DIGEST_FILE)
                             .filter(name -> !name.isEmpty())
                             .isPresent(),
                     ACL_ENABLE,
-                    "zookeeper.digest.file: without it whoever reaches ZooKeeper can change the ACLs");
+                    "zookeeper.digest.file: without it, anyone who can connect to ZooKeeper can change the ACLs");
         }
         return new SecurityConfig(
                 encrypted ? files(config, CERT_FILE, config.value(KEY_FILE)) : Optional.empty(),

@@ -69,7 +69,7 @@ public final class TlsContext extends SslContext {
             }
             return found;
         } catch (IOException | CertificateException e) {
-            LOG.warn("the certificates in use are kept: {}", e.getMessage());
+            LOG.warn("keeping the current certificates: {}", e.getMessage());
             return last;
         }
     }
