@@ -25,15 +25,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyFactory;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -43,11 +37,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,25 +123,8 @@ final class KafkaListenerIT {
         return socket;
     }
 
-    /** With the JDK's TLS, as Kafka's Java client. */
     private SSLSocket connectWithTls(Optional<Path> identity) throws Exception {
-        KeyStore store = KeyStore.getInstance("JKS");
-        store.load(null, null);
-        store.setCertificateEntry("ca", broker.authorities().get(0));
-        if (identity.isPresent()) {
-            Certificate[] chain = credentials(identity.get()).chain().toArray(Certificate[]::new);
-            byte[] key = Base64.getMimeDecoder()
-                    .decode(Files.readString(identity.get()).split("-----[A-Z]+ PRIVATE KEY-----", -1)[1]);
-            KeyFactory factory = KeyFactory.getInstance(chain[0].getPublicKey().getAlgorithm());
-            store.setKeyEntry("own", factory.generatePrivate(new PKCS8EncodedKeySpec(key)), new char[0], chain);
-        }
-        KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-        keys.init(store, new char[0]);
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        return (SSLSocket) tls.getSocketFactory().createSocket(connect(), "127.0.0.1", listener.port(), true);
+        return JdkTls.over(connect(), authority, identity);
     }
 
     private static byte[] receive(Socket socket) throws IOException {
