@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /** The keys of a broker's file, with the names and defaults that operators know. */
 final class BrokerKeys {
-    static final ConfigKey<Integer> BROKER_ID = ConfigKey.integer("broker.id", 0, Integer.MAX_VALUE)
-            .doc("This broker's id, unique in the cluster.");
+    static final ConfigKey<Integer> BROKER_ID =
+            ConfigKey.integer("broker.id", 0, Integer.MAX_VALUE).doc("This broker's id, unique in the cluster.");
     static final ConfigKey<String> BROKER_RACK = ConfigKey.string("broker.rack")
             .withDefault("")
             .doc("Failure domain; replicas of a partition are spread over racks.");
@@ -44,8 +44,7 @@ final class BrokerKeys {
                     "File with one line, user:password, for digest authentication; nodes are then created for that user alone. Needs a chroot.");
     static final ConfigKey<Boolean> CONTROLLER_FAST_DETECTION = ConfigKey.bool("controller.fast.detection")
             .withDefault("true")
-            .doc(
-                    "Whether a dead broker process is detected at once, or only when its ZooKeeper session expires.");
+            .doc("Whether a dead broker process is detected at once, or only when its ZooKeeper session expires.");
 
     static final ConfigKey<Duration> BROKER_UNRESPONSIVE_TIMEOUT = ConfigKey.millis("broker.unresponsive.timeout.ms", 0)
             .withDefault("6000")
@@ -219,8 +218,7 @@ final class BrokerKeys {
             .doc("Number of records after which a log is flushed in the background.");
     static final ConfigKey<FlushMode> LOG_FLUSH_MODE = ConfigKey.oneOf("log.flush.mode", FlushMode.class)
             .withDefault("async")
-            .doc(
-                    "Whether acks=all waits for replicas to append a record (async) or to flush it (sync).");
+            .doc("Whether acks=all waits for replicas to append a record (async) or to flush it (sync).");
     static final ConfigKey<Optional<Duration>> LOG_FLUSH_INTERVAL = ConfigKey.optionalMillis("log.flush.interval.ms", 1)
             .withDefault("")
             .doc("Longest time before a record is flushed; empty leaves it to the operating system.");

@@ -113,7 +113,8 @@ public final class TlsContext extends SslContext {
     /** As {@link #ofListener}, for a protocol other than HTTP/2. */
     public static TlsContext ofListenerWithoutAlpn(
             Supplier<Credentials> credentials, ClientAuth clientAuth, Admission admission) {
-        return new TlsContext(credentials, own -> server(own, clientAuth, admission).applicationProtocolConfig(null));
+        return new TlsContext(
+                credentials, own -> server(own, clientAuth, admission).applicationProtocolConfig(null));
     }
 
     private static SslContextBuilder server(Credentials own, ClientAuth clientAuth, Admission admission) {
@@ -125,10 +126,7 @@ public final class TlsContext extends SslContext {
     private Built build(Credentials from) {
         try {
             return new Built(
-                    from,
-                    recipe.apply(from)
-                            .protocols("TLSv1.3", "TLSv1.2")
-                            .build());
+                    from, recipe.apply(from).protocols("TLSv1.3", "TLSv1.2").build());
         } catch (SSLException e) {
             throw new UncheckedIOException("cannot set up TLS: " + e.getMessage(), e);
         }

@@ -61,7 +61,11 @@ final class Security {
     private static List<Endpoint> advertised(BrokerConfig broker) {
         return Stream.concat(
                         Stream.of(broker.clientListener(), broker.peerListener()),
-                        broker.kafka().listener().filter(kafka -> broker.kafka().protocol().usesTls()).stream())
+                        broker
+                                .kafka()
+                                .listener()
+                                .filter(kafka -> broker.kafka().protocol().usesTls())
+                                .stream())
                 .map(listener -> listener.advertisedWith(listener.bind().port()))
                 .toList();
     }

@@ -90,18 +90,22 @@ final class FrameCheck {
         }
         byte[] start = ByteBuffer.allocate(Integer.BYTES).putInt(length).array();
         if (start[0] == 0x16 && start[1] == 0x03) {
-            throw new Violation(Reason.WRONG_PROTOCOL, "the client sent a TLS hello, but this listener does not use TLS");
+            throw new Violation(
+                    Reason.WRONG_PROTOCOL, "the client sent a TLS hello, but this listener does not use TLS");
         }
         throw switch (new String(start, StandardCharsets.ISO_8859_1)) {
-            case "PRI " -> new Violation(
-                    Reason.WRONG_PROTOCOL, "the client speaks gRPC or HTTP/2; gRPC is served at \"listeners\"");
-            case "GET ", "HEAD", "POST", "PUT ", "OPTI", "DELE", "CONN" -> new Violation(
-                    Reason.WRONG_PROTOCOL, "the client speaks HTTP, which is served at \"http.listeners\"");
-            default -> length < 0
-                    ? new Violation(Reason.MALFORMED, "a frame has the negative length " + length)
-                    : new Violation(
-                            Reason.OVERSIZED,
-                            "a frame of " + length + " bytes exceeds the limit of " + maxBytes + " (" + scope + ")");
+            case "PRI " ->
+                new Violation(
+                        Reason.WRONG_PROTOCOL, "the client speaks gRPC or HTTP/2; gRPC is served at \"listeners\"");
+            case "GET ", "HEAD", "POST", "PUT ", "OPTI", "DELE", "CONN" ->
+                new Violation(Reason.WRONG_PROTOCOL, "the client speaks HTTP, which is served at \"http.listeners\"");
+            default ->
+                length < 0
+                        ? new Violation(Reason.MALFORMED, "a frame has the negative length " + length)
+                        : new Violation(
+                                Reason.OVERSIZED,
+                                "a frame of " + length + " bytes exceeds the limit of " + maxBytes + " (" + scope
+                                        + ")");
         };
     }
 }

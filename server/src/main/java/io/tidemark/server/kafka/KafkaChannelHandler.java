@@ -54,8 +54,8 @@ final class KafkaChannelHandler extends ChannelInboundHandlerAdapter {
 
     private void begin(ChannelHandlerContext channel, @Nullable SSLSession session) {
         try {
-            connection =
-                    new KafkaConnection(context, transport, new ChannelLoop(channel.executor()), security.login(session));
+            connection = new KafkaConnection(
+                    context, transport, new ChannelLoop(channel.executor()), security.login(session));
         } catch (CertificateException e) {
             abort(Reason.AUTHENTICATION, String.valueOf(e.getMessage()), null);
         }

@@ -286,7 +286,8 @@ final class KafkaConnection {
     }
 
     private <R> Slot<R> addSlot(Api<?, ?> api, int version, Function<R, List<ByteBuffer>> encoder) {
-        Slot<R> slot = new Slot<>(this, version, login.caller(), encoder, context.meters().of("Kafka" + api.name()));
+        Slot<R> slot = new Slot<>(
+                this, version, login.caller(), encoder, context.meters().of("Kafka" + api.name()));
         slot.isFetch = api.key() == FetchMessages.API.key();
         slots.add(slot);
         return slot;
@@ -314,7 +315,8 @@ final class KafkaConnection {
                 limits.shared().responseBytes().isFull() ? KafkaLimits.STALL_TIMEOUT : KafkaLimits.TRANSFER_TIMEOUT;
         if (writtenBytes > 0 && hasPassed(lastSentNs, unreadTimeout)) {
             throw new Violation(
-                    Reason.UNREAD_RESPONSE, "the client has not read its responses for " + unreadTimeout.toSeconds() + " s");
+                    Reason.UNREAD_RESPONSE,
+                    "the client has not read its responses for " + unreadTimeout.toSeconds() + " s");
         }
         if (!context.isReady().getAsBoolean() && hasPassed(openedNs, KafkaLimits.READY_TIMEOUT)) {
             throw new Violation(Reason.UNAVAILABLE, "the broker has no metadata from a controller yet");

@@ -11,11 +11,7 @@ import java.time.Duration;
  * @param budget the listener's own, for frames above {@link #SMALL_FRAME_BYTES} from their first bytes until they are handled
  * @param shared with gRPC: connections, received frames, waiting requests and unsent responses
  */
-public record KafkaLimits(
-        int maxProduceBytes,
-        Duration maxIdle,
-        InFlightBytes budget,
-        ClientBudgets shared) {
+public record KafkaLimits(int maxProduceBytes, Duration maxIdle, InFlightBytes budget, ClientBudgets shared) {
     /** Frames up to this size bypass the budget, so that large produces cannot delay heartbeats and fetches. */
     static final int SMALL_FRAME_BYTES = 64 << 10;
 

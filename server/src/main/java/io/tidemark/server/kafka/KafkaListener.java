@@ -39,13 +39,11 @@ public final class KafkaListener {
      *
      * @throws IOException that names the address, if it cannot be bound
      */
-    public KafkaListener(
-            Endpoint address, KafkaContext context, KafkaSecurity security)
-            throws IOException {
+    public KafkaListener(Endpoint address, KafkaContext context, KafkaSecurity security) throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(acceptor.group(), workers.group())
                 .channel(NettyLoops.listening())
-.handler(new Admission(context.limits().shared()))
+                .handler(new Admission(context.limits().shared()))
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)

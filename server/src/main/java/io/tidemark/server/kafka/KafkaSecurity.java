@@ -40,7 +40,8 @@ public final class KafkaSecurity {
     /** A bad certificate fails the handshake, which Kafka's clients report as an authentication error and do not retry. */
     public static KafkaSecurity mutualTls(Supplier<Credentials> own, CertificateJudge judge) {
         return new KafkaSecurity(
-                Optional.of(TlsContext.ofListenerWithoutAlpn(own, ClientAuth.REQUIRE, judge::identify)), shown -> Login.as(judge.identify(shown)));
+                Optional.of(TlsContext.ofListenerWithoutAlpn(own, ClientAuth.REQUIRE, judge::identify)),
+                shown -> Login.as(judge.identify(shown)));
     }
 
     /** @param own the broker's certificates; empty for SASL_PLAINTEXT */

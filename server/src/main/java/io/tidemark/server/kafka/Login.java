@@ -73,7 +73,8 @@ final class Login {
 
     void authenticate(SaslAuthenticateMessages.Request request, Slot<SaslAuthenticateMessages.Response> slot) {
         if (session == null) {
-            String why = caller == null ? "SaslHandshake must come first" : "the connection needs no SASL authentication";
+            String why =
+                    caller == null ? "SaslHandshake must come first" : "the connection needs no SASL authentication";
             refuse(slot, failure(KafkaError.ILLEGAL_SASL_STATE, why), "SaslAuthenticate");
             return;
         }
@@ -98,20 +99,23 @@ final class Login {
 
     private <R> void evaluate(byte[] token, Slot<R> slot, Function<byte[], R> response, Consumer<String> fail) {
         Objects.requireNonNull(session)
-                .evaluate(token, step -> slot.onLoop(() -> {
-                    if (step instanceof SaslStep.Challenge challenge) {
-                        slot.respond(response.apply(challenge.token()), ErrorCode.NONE);
-                    } else if (step instanceof SaslStep.Failure failure) {
-                        fail.accept(failure.reason());
-                    } else if (step instanceof SaslStep.Success success && !success.principal().isBroker()) {
-                        caller = callers.apply(success.principal());
-                        session = null;
-                        slot.respond(response.apply(success.token()), ErrorCode.NONE);
-                    } else {
-                        // Brokers are exempt from ACLs, so only a certificate may prove such a name.
-                        fail.accept("a SASL user may not have a broker's name");
-                    }
-                }));
+                .evaluate(
+                        token,
+                        step -> slot.onLoop(() -> {
+                            if (step instanceof SaslStep.Challenge challenge) {
+                                slot.respond(response.apply(challenge.token()), ErrorCode.NONE);
+                            } else if (step instanceof SaslStep.Failure failure) {
+                                fail.accept(failure.reason());
+                            } else if (step instanceof SaslStep.Success success
+                                    && !success.principal().isBroker()) {
+                                caller = callers.apply(success.principal());
+                                session = null;
+                                slot.respond(response.apply(success.token()), ErrorCode.NONE);
+                            } else {
+                                // Brokers are exempt from ACLs, so only a certificate may prove such a name.
+                                fail.accept("a SASL user may not have a broker's name");
+                            }
+                        }));
     }
 
     /** As in Kafka, a client that is authenticated already keeps its connection. */

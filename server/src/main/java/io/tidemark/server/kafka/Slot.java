@@ -35,7 +35,9 @@ final class Slot<R> implements Exchange<R> {
     // Confined to the loop, and kept by the connection.
     boolean isFetch;
     long requestBytes;
-    @Nullable List<ByteBuffer> frame;
+
+    @Nullable
+    List<ByteBuffer> frame;
 
     Slot(
             KafkaConnection connection,

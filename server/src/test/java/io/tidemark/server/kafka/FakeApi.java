@@ -35,6 +35,10 @@ record FakeApi(int key, String name) implements Api<FakeApi.Request, ByteBuffer>
     @Override
     public List<ByteBuffer> writeResponse(int correlationId, int version, ByteBuffer response) {
         return List.of(
-                ByteBuffer.allocate(8).putInt(4 + response.remaining()).putInt(correlationId).flip(), response);
+                ByteBuffer.allocate(8)
+                        .putInt(4 + response.remaining())
+                        .putInt(correlationId)
+                        .flip(),
+                response);
     }
 }

@@ -25,7 +25,8 @@ final class Frames {
 
     /** For a {@link FakeApi}. */
     static byte[] fake(int apiKey, int id, int paddingBytes) {
-        return of(apiKey, 1, id, ByteBuffer.allocate(4 + paddingBytes).putInt(id).array());
+        return of(
+                apiKey, 1, id, ByteBuffer.allocate(4 + paddingBytes).putInt(id).array());
     }
 
     static byte[] fake(int apiKey, int id) {
@@ -56,11 +57,15 @@ final class Frames {
     }
 
     static byte[] sized(byte[] bytes) {
-        return ByteBuffer.allocate(4 + bytes.length).putInt(bytes.length).put(bytes).array();
+        return ByteBuffer.allocate(4 + bytes.length)
+                .putInt(bytes.length)
+                .put(bytes)
+                .array();
     }
 
     static byte[] join(byte[]... parts) {
-        ByteBuffer all = ByteBuffer.allocate(Arrays.stream(parts).mapToInt(part -> part.length).sum());
+        ByteBuffer all = ByteBuffer.allocate(
+                Arrays.stream(parts).mapToInt(part -> part.length).sum());
         Arrays.stream(parts).forEach(all::put);
         return all.array();
     }

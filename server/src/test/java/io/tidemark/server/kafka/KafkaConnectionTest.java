@@ -65,7 +65,10 @@ final class KafkaConnectionTest {
 
         Client send(byte[]... parts) {
             byte[] bytes = Frames.join(parts);
-            input = ByteBuffer.allocate(input.remaining() + bytes.length).put(input).put(bytes).flip();
+            input = ByteBuffer.allocate(input.remaining() + bytes.length)
+                    .put(input)
+                    .put(bytes)
+                    .flip();
             connection.onReceived();
             loops.runAll();
             return this;
@@ -115,7 +118,8 @@ final class KafkaConnectionTest {
 
         @Override
         public void write(List<ByteBuffer> frame) {
-            ByteBuffer whole = ByteBuffer.allocate(frame.stream().mapToInt(ByteBuffer::remaining).sum());
+            ByteBuffer whole = ByteBuffer.allocate(
+                    frame.stream().mapToInt(ByteBuffer::remaining).sum());
             frame.forEach(piece -> whole.put(piece.duplicate()));
             responses.add(whole.flip());
             unreadBytes += whole.remaining();
@@ -157,8 +161,8 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldPipelineProducesAndRespondInOrder() {
-        Client client = connect()
-                .send(fake(PRODUCE, 1), fake(PRODUCE, 2), fake(FETCH, 3), fake(FETCH, 4), fake(PRODUCE, 5));
+        Client client =
+                connect().send(fake(PRODUCE, 1), fake(PRODUCE, 2), fake(FETCH, 3), fake(FETCH, 4), fake(PRODUCE, 5));
         assertThat(started).containsOnlyKeys(1, 2);
 
         respond(2, 0);
@@ -172,7 +176,11 @@ final class KafkaConnectionTest {
         respond(5, 0);
 
         assertThat(client.correlationIds()).containsExactly(1, 2, 3, 4, 5);
-        assertThat(rig.registry.get("tidemark.requests").tag("rpc", "KafkaFetch").counter().count())
+        assertThat(rig.registry
+                        .get("tidemark.requests")
+                        .tag("rpc", "KafkaFetch")
+                        .counter()
+                        .count())
                 .isEqualTo(2);
     }
 
@@ -193,7 +201,9 @@ final class KafkaConnectionTest {
     @Test
     void shouldBoundOpenRequestsAndStopReading() {
         Client client = connect()
-                .send(IntStream.range(0, 5_000).mapToObj(id -> fake(PRODUCE, id)).toArray(byte[][]::new));
+                .send(IntStream.range(0, 5_000)
+                        .mapToObj(id -> fake(PRODUCE, id))
+                        .toArray(byte[][]::new));
         assertThat(started).hasSize(1_000);
         assertThat(client.reading).isFalse();
 
@@ -312,7 +322,9 @@ final class KafkaConnectionTest {
     @Test
     void shouldHandleWhatAClientSentBeforeItDisconnected() {
         Client client = connect()
-                .send(IntStream.range(0, 1_500).mapToObj(id -> fake(PRODUCE, id)).toArray(byte[][]::new));
+                .send(IntStream.range(0, 1_500)
+                        .mapToObj(id -> fake(PRODUCE, id))
+                        .toArray(byte[][]::new));
         client.connection.onInputEnded();
 
         for (int id = 0; id < 1_500; id++) {
@@ -466,7 +478,11 @@ final class KafkaConnectionTest {
         assertThat(new String(client.last().array(), ISO_8859_1)).contains(Login.FAILURE_TEXT);
         assertThat(client.closed).isTrue();
         assertThat(started).isEmpty();
-        assertThat(rig.registry.get("tidemark.security.refusals").tag("reason", "authentication").counter().count())
+        assertThat(rig.registry
+                        .get("tidemark.security.refusals")
+                        .tag("reason", "authentication")
+                        .counter()
+                        .count())
                 .isOne();
     }
 

@@ -64,11 +64,14 @@ final class KafkaEndpointIT {
     private Endpoint registeredAddress() throws Exception {
         try (ZkInspector inspector =
                 ZkInspector.open(settings.get("zookeeper.connect"), Duration.ofSeconds(20), Optional.empty())) {
-            byte[] node = Awaitility.await()
+            String node = Awaitility.await()
                     .until(() -> inspector.get(ZkPaths.broker(1)), Optional::isPresent)
                     .orElseThrow()
                     .content();
-            return ZkCodec.decodeBroker(1, new ZkNode(node, ZkStat.NONE)).orThrow().kafka().orElseThrow();
+            return ZkCodec.decodeBroker(1, new ZkNode(node, ZkStat.NONE))
+                    .orThrow()
+                    .kafka()
+                    .orElseThrow();
         }
     }
 

@@ -39,7 +39,8 @@ final class KafkaFuzzTest {
         List<Route<?, ?>> routes = new ArrayList<>();
         Apis.ALL.stream().filter(api -> !BUILT_IN.contains(api.key())).forEach(api -> routes.add(route(api)));
         routes.add(Route.of(
-                ECHO, (request, exchange) -> exchange.respond(ByteBuffer.allocate(request.id() & 0x3ffff), ErrorCode.NONE)));
+                ECHO,
+                (request, exchange) -> exchange.respond(ByteBuffer.allocate(request.id() & 0x3ffff), ErrorCode.NONE)));
         return routes;
     }
 
@@ -112,7 +113,8 @@ final class KafkaFuzzTest {
     }
 
     private void send(EmbeddedChannel channel, byte[] bytes) {
-        for (int at = 0; at < bytes.length && channel.isOpen() && channel.config().isAutoRead(); ) {
+        for (int at = 0;
+                at < bytes.length && channel.isOpen() && channel.config().isAutoRead(); ) {
             int length = Math.min(bytes.length - at, 1 + random.nextInt(random.nextInt(4) == 0 ? 16 : 65_536));
             channel.writeInbound(allocator.directBuffer(length).writeBytes(bytes, at, length));
             channel.releaseOutbound();
@@ -146,7 +148,11 @@ final class KafkaFuzzTest {
     private static byte[] produce(int recordBytes) {
         ByteBuffer body = ByteBuffer.allocate(27 + recordBytes);
         body.putShort((short) -1).putShort((short) 1).putInt(1_000).putInt(1).put(Frames.string("t"));
-        return Frames.of(Frames.PRODUCE, 3, 1, body.putInt(1).putInt(0).putInt(recordBytes).array());
+        return Frames.of(
+                Frames.PRODUCE,
+                3,
+                1,
+                body.putInt(1).putInt(0).putInt(recordBytes).array());
     }
 
     /** Small bytes make lengths and counts that fit, so the codec gets beyond its first field. */

@@ -61,12 +61,16 @@ final class KafkaListenerIT {
     private final List<Socket> sockets = new ArrayList<>();
     private final KafkaContext context = rig.context(List.of(
             new Route<>(FakeApi.PRODUCE, true, (request, exchange) -> {
-                ByteBuffer copy = ByteBuffer.allocate(request.rest().remaining()).put(request.rest()).flip();
+                ByteBuffer copy = ByteBuffer.allocate(request.rest().remaining())
+                        .put(request.rest())
+                        .flip();
                 CompletableFuture.delayedExecutor(request.id() % 3, TimeUnit.MILLISECONDS)
                         .execute(() -> exchange.respond(copy, ErrorCode.NONE));
             }),
-            Route.of(FakeApi.METADATA, (request, exchange) -> exchange.respond(
-                    UTF_8.encode(exchange.caller().principal().name()), ErrorCode.NONE)),
+            Route.of(
+                    FakeApi.METADATA,
+                    (request, exchange) -> exchange.respond(
+                            UTF_8.encode(exchange.caller().principal().name()), ErrorCode.NONE)),
             Route.of(FakeApi.FETCH, (request, exchange) -> {
                 exchange.cancelOnClose(fetchCancelled::countDown);
                 fetches.add(exchange);
@@ -105,7 +109,9 @@ final class KafkaListenerIT {
     }
 
     private static void until(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(20)).until(condition);
+        await().pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofSeconds(20))
+                .until(condition);
     }
 
     private static Credentials credentials(Path pem) throws IOException {
@@ -156,8 +162,7 @@ final class KafkaListenerIT {
         }
 
         CompletableFuture<Void> sent = CompletableFuture.runAsync(
-                () -> assertThatCode(
-                                () -> socket.getOutputStream().write(Frames.join(frames.toArray(byte[][]::new))))
+                () -> assertThatCode(() -> socket.getOutputStream().write(Frames.join(frames.toArray(byte[][]::new))))
                         .doesNotThrowAnyException(),
                 task -> new Thread(task).start());
 
@@ -211,7 +216,8 @@ final class KafkaListenerIT {
         listen(KafkaSecurity.mutualTls(
                 () -> broker, CertificateJudge.ofClients(() -> broker, () -> policy, rig.refusals)));
 
-        assertThat(whoAmI(connectWithTls(Optional.of(authority.client("alice"))))).isEqualTo("alice");
+        assertThat(whoAmI(connectWithTls(Optional.of(authority.client("alice")))))
+                .isEqualTo("alice");
         for (Socket refused : List.of(
                 connectWithTls(Optional.empty()),
                 connectWithTls(Optional.of(TestAuthority.in(foreign).client("alice"))),
