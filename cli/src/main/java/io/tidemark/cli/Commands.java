@@ -1,19 +1,18 @@
 package io.tidemark.cli;
 
 import io.tidemark.cli.acl.AclCommand;
-import io.tidemark.cli.completion.CompletionCommand;
+import io.tidemark.cli.broker.BrokerCommand;
+import io.tidemark.cli.cluster.ClusterCommand;
 import io.tidemark.cli.config.ConfigCommand;
 import io.tidemark.cli.demo.DemoCommand;
 import io.tidemark.cli.dev.DevCommand;
 import io.tidemark.cli.errors.ErrorCommand;
 import io.tidemark.cli.log.LogCommand;
+import io.tidemark.cli.partition.PartitionCommand;
 import io.tidemark.cli.perf.PerfCommand;
 import io.tidemark.cli.reassign.ReassignCommand;
 import io.tidemark.cli.records.ConsumeCommand;
 import io.tidemark.cli.records.ProduceCommand;
-import io.tidemark.cli.topic.BrokerCommand;
-import io.tidemark.cli.topic.ClusterCommand;
-import io.tidemark.cli.topic.PartitionCommand;
 import io.tidemark.cli.topic.TopicCommand;
 import io.tidemark.cli.zk.ZkCommand;
 import java.util.List;

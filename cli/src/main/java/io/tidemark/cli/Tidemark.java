@@ -1,5 +1,7 @@
 package io.tidemark.cli;
 
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Failures;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import picocli.CommandLine;

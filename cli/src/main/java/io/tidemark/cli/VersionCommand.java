@@ -1,6 +1,8 @@
 package io.tidemark.cli;
 
 import com.google.gson.JsonObject;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.ReportOption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

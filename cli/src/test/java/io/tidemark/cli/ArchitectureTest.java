@@ -1,5 +1,7 @@
 package io.tidemark.cli;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.tidemark.architecture.ArchitectureContract;
@@ -21,6 +23,11 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected DescribedPredicate<JavaClass> mappers() {
         return nobody();
+    }
+
+    @Test
+    void shouldHaveNoPackageCycles() {
+        check(slices().matching("io.tidemark.(**)").should().beFreeOfCycles());
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.tidemark.cli.acl;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.Principal;

@@ -1,13 +1,13 @@
 package io.tidemark.cli.acl;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.Confirmation;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;

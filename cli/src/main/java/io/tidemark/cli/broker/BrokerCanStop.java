@@ -2,11 +2,11 @@ package io.tidemark.cli.broker;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.model.StopObstacle;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Facts;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.PropertyTable;
 import io.tidemark.model.BrokerStatus;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -29,7 +29,7 @@ public final class BrokerDescribe implements Callable<Integer> {
     @Override
     public Integer call() {
         BrokerStatus broker = BrokerSession.talk(cluster, output, session -> session.broker(brokerId));
-        Facts facts = new Facts(Integer.toString(brokerId))
+        PropertyTable facts = new PropertyTable(Integer.toString(brokerId))
                 .with("id", brokerId)
                 .with("state", BrokerReport.state(broker))
                 .with("address", broker.client().toString())

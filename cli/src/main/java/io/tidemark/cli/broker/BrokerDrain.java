@@ -1,9 +1,9 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerStatus;
 import java.util.concurrent.Callable;

@@ -1,10 +1,10 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.Confirmation;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.client.net.Wire;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerStatus;

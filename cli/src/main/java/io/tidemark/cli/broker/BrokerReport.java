@@ -2,10 +2,10 @@ package io.tidemark.cli.broker;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PartitionName;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
 import io.tidemark.model.BrokerStatus;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.tidemark.cli.broker;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.client.net.Metadata;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,6 +1,6 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.Output;
+import io.tidemark.cli.support.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.broker.RestartJournal.Mark;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.model.BrokerStatus;
 import java.util.Comparator;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
 import io.tidemark.cli.broker.RestartJournal.Mark;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
 import io.tidemark.model.BrokerAction;

@@ -1,2 +1,2 @@
-/** Commands that take brokers out of service and back: drain, can-stop, rolling restart, removal, the controller. */
+/** Commands that inspect, drain, restart and remove brokers. */
 package io.tidemark.cli.broker;

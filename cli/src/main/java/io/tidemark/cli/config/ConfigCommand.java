@@ -1,9 +1,9 @@
 package io.tidemark.cli.config;
 
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.model.ConfigEntry;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,11 +1,11 @@
 package io.tidemark.cli.config;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.Confirmation;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Wire;
 import io.tidemark.model.BrokerPolicy;
@@ -45,7 +45,8 @@ abstract class ConfigEdit implements Callable<Integer> {
             if (dryRun.isAsked()) {
                 return checked;
             }
-            new ConfigConsent(cluster, admin, target.kind(), target.name()).require(confirmation, set, unset, checked);
+            new ConfigConfirmation(cluster, admin, target.kind(), target.name())
+                    .require(confirmation, set, unset, checked);
             return alter(admin, set, unset, Wire.Effect.APPLIED);
         });
         JsonObject overrides = new JsonObject();

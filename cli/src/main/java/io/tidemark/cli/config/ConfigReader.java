@@ -1,11 +1,11 @@
 package io.tidemark.cli.config;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.ClosestName;

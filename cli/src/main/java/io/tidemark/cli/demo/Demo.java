@@ -1,9 +1,9 @@
 package io.tidemark.cli.demo;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Progress;
 import io.tidemark.cli.dev.LocalCluster;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Progress;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;

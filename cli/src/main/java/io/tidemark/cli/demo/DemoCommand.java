@@ -1,12 +1,12 @@
 package io.tidemark.cli.demo;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressOption;
-import io.tidemark.cli.ReportOption;
 import io.tidemark.cli.dev.LocalCluster;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.ReportOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tidemark.cli.demo;
 
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressLine;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressLine;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
 import java.util.function.LongSupplier;

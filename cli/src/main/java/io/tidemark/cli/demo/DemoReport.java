@@ -1,8 +1,8 @@
 package io.tidemark.cli.demo;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.Facts;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.PropertyTable;
+import io.tidemark.cli.support.Units;
 
 /**
  * What a demonstration found.
@@ -43,8 +43,8 @@ record DemoReport(
         return json;
     }
 
-    Facts facts() {
-        return new Facts("demo")
+    PropertyTable facts() {
+        return new PropertyTable("demo")
                 .with("sent", Units.count(sent))
                 .with("acknowledged", Units.count(acked))
                 .with("acknowledged at the kill", Units.count(killedAtAcked))

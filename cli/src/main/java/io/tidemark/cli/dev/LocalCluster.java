@@ -1,8 +1,9 @@
 package io.tidemark.cli.dev;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.dev.ClusterFile.BrokerEntry;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.model.Endpoint;
 import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;

@@ -1,7 +1,8 @@
 package io.tidemark.cli.dev;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,13 @@
 package io.tidemark.cli.errors;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Facts;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ErrorGuide;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.PropertyTable;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,7 +44,7 @@ public final class ErrorCommand implements Callable<Integer> {
         ErrorGuide.Entry entry = ErrorGuide.named(wanted).orElseThrow(() -> unknown(wanted));
         out.facts(
                 json(entry),
-                new Facts(entry.code().name())
+                new PropertyTable(entry.code().name())
                         .with("error", entry.code().name())
                         .with("meaning", entry.meaning())
                         .with("outcome", entry.outcome())

@@ -2,11 +2,11 @@ package io.tidemark.cli.log;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.ReportOption;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.ReportOption;
 import io.tidemark.core.checkpoint.BrokerEpochStamp;
 import io.tidemark.core.checkpoint.MetaProperties;
 import io.tidemark.core.checkpoint.OffsetCheckpointFile.Kind;

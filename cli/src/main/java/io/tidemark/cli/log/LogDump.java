@@ -1,9 +1,9 @@
 package io.tidemark.cli.log;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.ReportOption;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.ReportOption;
 import io.tidemark.core.log.offline.IndexEntry;
 import io.tidemark.core.log.offline.LogFileReader;
 import io.tidemark.core.log.offline.LogFiles;

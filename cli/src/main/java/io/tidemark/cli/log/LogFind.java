@@ -1,14 +1,14 @@
 package io.tidemark.cli.log;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PointInTime;
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressOption;
-import io.tidemark.cli.ReportOption;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PointInTime;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.ReportOption;
+import io.tidemark.cli.support.Units;
 import io.tidemark.core.log.offline.FoundRecord;
 import io.tidemark.core.log.offline.LogFiles;
 import io.tidemark.core.log.offline.OfflineTarget;
@@ -80,13 +80,14 @@ final class LogFind implements Callable<Integer> {
                 EnumSet.of(OfflineTarget.Kind.LOG, OfflineTarget.Kind.PARTITION),
                 "a partition's directory or a .log file");
         Output out = output.output();
-        Heard heard = new Heard();
-        Optional<FoundRecord> found = find(sought, heard, out);
-        heard.findings()
+        FindingCollector collector = new FindingCollector();
+        Optional<FoundRecord> found = find(sought, collector, out);
+        collector
+                .findings()
                 .forEach(damage -> out.note(damage.file() + " position " + damage.position() + ": " + damage.what()
                         + "; " + damage.next()));
-        if (heard.notKept() > 0) {
-            out.note(heard.notKept() + " more damages are not shown");
+        if (collector.notKept() > 0) {
+            out.note(collector.notKept() + " more damages are not shown");
         }
         if (found.isEmpty()) {
             JsonObject json = new JsonObject();
@@ -99,10 +100,10 @@ final class LogFind implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private Optional<FoundRecord> find(Sought sought, Heard heard, Output out) throws IOException {
+    private Optional<FoundRecord> find(Sought sought, FindingCollector collector, Output out) throws IOException {
         try (Progress line =
-                progress.start(progress.mode(out), () -> "read " + Units.bytes(heard.bytes()) + " of batches")) {
-            Optional<FoundRecord> found = LogFiles.finder(heard).find(path, sought);
+                progress.start(progress.mode(out), () -> "read " + Units.bytes(collector.bytes()) + " of batches")) {
+            Optional<FoundRecord> found = LogFiles.finder(collector).find(path, sought);
             line.end();
             return found;
         }

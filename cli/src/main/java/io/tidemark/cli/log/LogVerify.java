@@ -2,13 +2,13 @@ package io.tidemark.cli.log;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressOption;
-import io.tidemark.cli.ReportOption;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.ReportOption;
+import io.tidemark.cli.support.Units;
 import io.tidemark.core.log.offline.Finding;
 import io.tidemark.core.log.offline.LogFiles;
 import io.tidemark.core.log.offline.LogVerifier;
@@ -66,7 +66,7 @@ final class LogVerify implements Callable<Integer> {
     @Mixin
     private ProgressOption progress = new ProgressOption();
 
-    private final Heard heard = new Heard();
+    private final FindingCollector collector = new FindingCollector();
 
     @Override
     public Integer call() throws IOException {
@@ -75,7 +75,8 @@ final class LogVerify implements Callable<Integer> {
                 EnumSet.complementOf(EnumSet.of(OfflineTarget.Kind.OTHER)),
                 "a log directory, a partition's directory or a file of one");
         Output out = output.output();
-        LogVerifier verifier = LogFiles.verifier(deep ? LogVerifier.Depth.RECORDS : LogVerifier.Depth.BATCHES, heard);
+        LogVerifier verifier =
+                LogFiles.verifier(deep ? LogVerifier.Depth.RECORDS : LogVerifier.Depth.BATCHES, collector);
         Verification result = verify(verifier, out);
         List<Numbered> shown = numbered();
         out.tree(json(result), List.of(), LISTING, shown);
@@ -85,7 +86,7 @@ final class LogVerify implements Callable<Integer> {
 
     private Verification verify(LogVerifier verifier, Output out) throws IOException {
         long totalBytes = verifier.sizeBytes(path);
-        try (Progress line = progress.start(progress.mode(out), () -> progressLine(heard.bytes(), totalBytes))) {
+        try (Progress line = progress.start(progress.mode(out), () -> progressLine(collector.bytes(), totalBytes))) {
             Verification result = verifier.verify(path);
             line.end();
             return result;
@@ -99,7 +100,7 @@ final class LogVerify implements Callable<Integer> {
 
     private List<Numbered> numbered() {
         List<Numbered> rows = new ArrayList<>();
-        for (Finding finding : heard.findings()) {
+        for (Finding finding : collector.findings()) {
             rows.add(new Numbered(rows.size() + 1, finding));
         }
         return rows;
@@ -112,8 +113,8 @@ final class LogVerify implements Callable<Integer> {
                     .add(Integer.toString(row.number()));
         }
         nexts.forEach((next, numbers) -> out.remark("next for " + String.join(", ", numbers) + ": " + next));
-        if (heard.notKept() > 0) {
-            out.remark(heard.notKept() + " more findings are not shown");
+        if (collector.notKept() > 0) {
+            out.remark(collector.notKept() + " more findings are not shown");
         }
         result.unknown().forEach(what -> out.remark("not known: " + what));
         out.remark(Units.count(result.files()) + " files, " + Units.count(result.batches()) + " batches"
@@ -131,7 +132,7 @@ final class LogVerify implements Callable<Integer> {
         json.addProperty("bytes", result.bytes());
         json.addProperty("findingCount", result.findings());
         JsonArray findings = new JsonArray();
-        heard.findings().forEach(finding -> findings.add(json(finding)));
+        collector.findings().forEach(finding -> findings.add(json(finding)));
         json.add("findings", findings);
         JsonArray unknown = new JsonArray();
         result.unknown().forEach(unknown::add);

@@ -1,7 +1,7 @@
 package io.tidemark.cli.log;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.core.log.offline.LogFiles;
 import io.tidemark.core.log.offline.OfflineTarget;
 import java.io.IOException;

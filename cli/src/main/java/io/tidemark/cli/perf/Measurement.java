@@ -1,7 +1,7 @@
 package io.tidemark.cli.perf;
 
-import io.tidemark.cli.Output;
-import io.tidemark.cli.Progress;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Progress;
 import io.tidemark.runtime.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.ConcurrentHistogram;

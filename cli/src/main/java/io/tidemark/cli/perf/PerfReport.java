@@ -1,9 +1,9 @@
 package io.tidemark.cli.perf;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.Facts;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PropertyTable;
+import io.tidemark.cli.support.Units;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ final class PerfReport {
     private static final double[] PERCENTILES = {50, 95, 99, 99.9};
 
     private final JsonObject json = new JsonObject();
-    private final Facts facts = new Facts("perf");
+    private final PropertyTable facts = new PropertyTable("perf");
 
     PerfReport(long records, long failed, long bytes, long durationNs, @Nullable Histogram latencyNs) {
         double seconds = Math.max(1, durationNs) / NANOS_PER_SECOND;

@@ -1,12 +1,12 @@
 package io.tidemark.cli.reassign;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.Confirmation;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PartitionName;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentStatus;
@@ -76,8 +76,8 @@ abstract class AlterCommand extends SessionCommand {
                     session,
                     status,
                     new ReassignmentAction.Throttle(bytesPerSecond),
-                    "the throttle goes from " + Notation.throttle(status.throttleBytesPerSecond()) + " to "
-                            + Notation.throttle(bytesPerSecond));
+                    "the throttle goes from " + PlanFormat.throttle(status.throttleBytesPerSecond()) + " to "
+                            + PlanFormat.throttle(bytesPerSecond));
         }
     }
 
@@ -116,7 +116,7 @@ abstract class AlterCommand extends SessionCommand {
                     session,
                     status,
                     new ReassignmentAction.Resume(),
-                    "its moves go on" + Notation.window(status.window()));
+                    "its moves go on" + PlanFormat.window(status.window()));
         }
     }
 
@@ -143,7 +143,7 @@ abstract class AlterCommand extends SessionCommand {
             }
             ReassignmentStatus status = session.status(id);
             String effect =
-                    confirmed(Notation.count(ClusterLayout.unfinished(status).count(), "partition"));
+                    confirmed(PlanFormat.count(ClusterLayout.unfinished(status).count(), "partition"));
             if (watch.isWanted() && !dryRun.isAsked()) {
                 return watch.await(
                         session,

@@ -1,10 +1,10 @@
 package io.tidemark.cli.reassign;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.Confirmation;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.client.reassign.PlanCheck;
@@ -58,7 +58,7 @@ public abstract class DecommissionCommand extends SessionCommand {
         return "broker " + broker + " holds "
                 + (replicas == 0
                         ? "no replicas; stop it, then: tidemark broker remove " + broker
-                        : Notation.count(replicas, "replica"));
+                        : PlanFormat.count(replicas, "replica"));
     }
 
     /** {@code tidemark broker decommission}. */
@@ -102,7 +102,7 @@ public abstract class DecommissionCommand extends SessionCommand {
                 throw new CommandFailure(
                         ExitCode.REFUSED,
                         "nothing is changed: "
-                                + Notation.count(plan.unsatisfiable().size(), "partition") + " cannot leave broker "
+                                + PlanFormat.count(plan.unsatisfiable().size(), "partition") + " cannot leave broker "
                                 + broker,
                         "add a broker, or see --allow-rf-reduction, --allow-rack-reduction and --disk-limit");
             }

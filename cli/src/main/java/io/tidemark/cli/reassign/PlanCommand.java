@@ -1,8 +1,8 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.cli.PartitionName;
-import io.tidemark.cli.Units;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.Pause;
+import io.tidemark.cli.support.Units;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.client.reassign.Planner;
@@ -92,7 +92,7 @@ final class PlanCommand extends SessionCommand {
     private RuleOptions rules = new RuleOptions();
 
     @Mixin
-    private Proposal proposal = new Proposal();
+    private PlanOutput proposal = new PlanOutput();
 
     @Override
     int run(Session session) {

@@ -6,12 +6,12 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PartitionName;
-import io.tidemark.cli.Units;
-import io.tidemark.cli.Yaml;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.Units;
+import io.tidemark.cli.support.Yaml;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.model.PartitionMove;
@@ -46,14 +46,14 @@ final class PlanFile {
         JsonObject json = new JsonObject();
         json.addProperty("formatVersion", VERSION);
         json.addProperty("clusterId", plan.clusterId());
-        json.add("moves", Notation.array(plan.moves(), PlanFile::json));
-        json.add("unsatisfiable", Notation.array(plan.unsatisfiable(), Notation::problem));
+        json.add("moves", PlanFormat.array(plan.moves(), PlanFile::json));
+        json.add("unsatisfiable", PlanFormat.array(plan.unsatisfiable(), PlanFormat::problem));
         json.addProperty("deferred", plan.deferred());
         return json;
     }
 
     static JsonObject json(Plan.Move move) {
-        JsonObject json = Notation.move(move.move());
+        JsonObject json = PlanFormat.move(move.move());
         json.addProperty("sizeBytes", move.sizeBytes());
         json.addProperty("reason", move.reason());
         json.addProperty("topicId", move.move().topicId().toString());
@@ -64,9 +64,9 @@ final class PlanFile {
     static JsonObject kafkaJson(Plan plan) {
         JsonObject json = new JsonObject();
         json.addProperty("version", VERSION);
-        json.add("partitions", Notation.array(plan.moves(), each -> {
-            JsonObject partition = Notation.partition(each.move().partition());
-            partition.add("replicas", Notation.array(each.move().to(), JsonPrimitive::new));
+        json.add("partitions", PlanFormat.array(plan.moves(), each -> {
+            JsonObject partition = PlanFormat.partition(each.move().partition());
+            partition.add("replicas", PlanFormat.array(each.move().to(), JsonPrimitive::new));
             return partition;
         }));
         return json;

@@ -1,10 +1,10 @@
 package io.tidemark.cli.reassign;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PartitionName;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.Units;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.client.reassign.PlanCheck;
@@ -23,8 +23,8 @@ final class PlanReport {
     private static final Listing<Plan.Move> MOVES = Listing.<Plan.Move>of(
                     PlanFile::json, each -> PartitionName.of(each.move().partition()))
             .text("PARTITION", each -> PartitionName.of(each.move().partition()))
-            .text("FROM", each -> Notation.ids(each.move().from()))
-            .text("TO", each -> Notation.ids(each.move().to()))
+            .text("FROM", each -> PlanFormat.ids(each.move().from()))
+            .text("TO", each -> PlanFormat.ids(each.move().to()))
             .amount("COPIES", each -> Units.bytes(each.copyBytes()))
             .text("REASON", Plan.Move::reason);
 
@@ -66,7 +66,7 @@ final class PlanReport {
         table(output, RACKS, effect.racks().entrySet());
         table(
                 output,
-                Notation.PROBLEMS,
+                PlanFormat.PROBLEMS,
                 Stream.concat(plan.unsatisfiable().stream(), check.conflicts().stream())
                         .toList());
         output.remark(cost());
@@ -82,9 +82,10 @@ final class PlanReport {
             return "no moves";
         }
         boolean timed = throttle != ReassignmentSpec.UNTHROTTLED && plan.copyBytes() > 0;
-        return Notation.count(plan.moves().size(), "move") + ", " + Units.bytes(plan.copyBytes()) + " to copy"
+        return PlanFormat.count(plan.moves().size(), "move") + ", " + Units.bytes(plan.copyBytes()) + " to copy"
                 + (timed
-                        ? ", about " + Units.seconds(effect.secondsAt(throttle)) + " at " + Notation.throttle(throttle)
+                        ? ", about " + Units.seconds(effect.secondsAt(throttle)) + " at "
+                                + PlanFormat.throttle(throttle)
                         : "");
     }
 
@@ -98,13 +99,13 @@ final class PlanReport {
 
     private static void remark(Output output, int partitions, String text) {
         if (partitions > 0) {
-            output.remark(Notation.count(partitions, "partition") + " " + text);
+            output.remark(PlanFormat.count(partitions, "partition") + " " + text);
         }
     }
 
     private JsonObject json() {
         JsonObject json = PlanFile.json(plan);
-        json.add("conflicts", Notation.array(check.conflicts(), Notation::problem));
+        json.add("conflicts", PlanFormat.array(check.conflicts(), PlanFormat::problem));
         json.addProperty("alreadyDone", check.alreadyDone());
         json.addProperty("staleEpochs", check.staleEpochs());
         json.addProperty("totalBytes", plan.copyBytes());
@@ -113,8 +114,8 @@ final class PlanReport {
                 throttle == ReassignmentSpec.UNTHROTTLED
                         ? null
                         : TimeUnit.SECONDS.toMillis(effect.secondsAt(throttle)));
-        json.add("brokers", Notation.array(effect.brokers(), PlanReport::broker));
-        json.add("racks", Notation.array(effect.racks().entrySet(), PlanReport::rack));
+        json.add("brokers", PlanFormat.array(effect.brokers(), PlanReport::broker));
+        json.add("racks", PlanFormat.array(effect.racks().entrySet(), PlanReport::rack));
         return json;
     }
 

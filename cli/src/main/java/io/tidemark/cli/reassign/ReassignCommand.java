@@ -1,10 +1,10 @@
 package io.tidemark.cli.reassign;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.client.reassign.PlanCheck;
@@ -209,7 +209,7 @@ public final class ReassignCommand {
         private RuleOptions rules = new RuleOptions();
 
         @Mixin
-        private Proposal proposal = new Proposal();
+        private PlanOutput proposal = new PlanOutput();
 
         @Override
         int run(Session session) {
@@ -255,9 +255,9 @@ public final class ReassignCommand {
             boolean verified = completed && problems.isEmpty();
             JsonObject json = StatusReport.header(status);
             json.addProperty("verified", verified);
-            json.add("problems", Notation.array(problems, Notation::problem));
+            json.add("problems", PlanFormat.array(problems, PlanFormat::problem));
             if (!session.output().isForPrograms()) {
-                PlanReport.table(session.output(), Notation.PROBLEMS, problems);
+                PlanReport.table(session.output(), PlanFormat.PROBLEMS, problems);
             }
             session.output()
                     .sentence(

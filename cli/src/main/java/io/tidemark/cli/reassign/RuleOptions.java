@@ -1,7 +1,7 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.PlacementRules;
 import io.tidemark.client.reassign.Plan;

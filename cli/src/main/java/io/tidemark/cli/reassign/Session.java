@@ -1,11 +1,11 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.reassign.ClusterLayout;
@@ -91,11 +91,11 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
         if (throttleBytesPerSecond == ReassignmentSpec.UNTHROTTLED) {
             return;
         }
-        String throttle = "a throttle of " + Notation.throttle(throttleBytesPerSecond);
+        String throttle = "a throttle of " + PlanFormat.throttle(throttleBytesPerSecond);
         if (throttleBytesPerSecond < Arguments.MIN_THROTTLE_BYTES_PER_SECOND) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
-                    throttle + " is below " + Notation.throttle(Arguments.MIN_THROTTLE_BYTES_PER_SECOND),
+                    throttle + " is below " + PlanFormat.throttle(Arguments.MIN_THROTTLE_BYTES_PER_SECOND),
                     "check the unit, or use --force");
         }
         ClusterLayout before = layout();
@@ -106,9 +106,9 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
         if (throttleBytesPerSecond <= inflow) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
-                    throttle + " would never finish: one broker needs " + Notation.throttle(inflow)
+                    throttle + " would never finish: one broker needs " + PlanFormat.throttle(inflow)
                             + " just to keep up with producers",
-                    "use a throttle above " + Notation.throttle(inflow) + ", or --force");
+                    "use a throttle above " + PlanFormat.throttle(inflow) + ", or --force");
         }
     }
 

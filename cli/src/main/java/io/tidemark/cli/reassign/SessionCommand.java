@@ -1,7 +1,7 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.OutputOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;

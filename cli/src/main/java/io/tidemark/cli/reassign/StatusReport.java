@@ -1,10 +1,10 @@
 package io.tidemark.cli.reassign;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PartitionName;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.Units;
 import io.tidemark.client.reassign.CopyProgress;
 import io.tidemark.client.reassign.CopyRate;
 import io.tidemark.model.ReassignmentSpec;
@@ -21,15 +21,15 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
             .text("ID", ReassignmentStatus::id)
             .text("STATE", each -> Output.word(each.state()))
             .amount("DONE", each -> done(each) + "/" + each.moves().size())
-            .amount("THROTTLE", each -> Notation.throttle(each.throttleBytesPerSecond()))
+            .amount("THROTTLE", each -> PlanFormat.throttle(each.throttleBytesPerSecond()))
             .text("OWNER", ReassignmentStatus::owner)
-            .text("ACCEPTED", each -> Notation.time(each.acceptedAtMs()));
+            .text("ACCEPTED", each -> PlanFormat.time(each.acceptedAtMs()));
 
     private static final Listing<CopyProgress.Move> MOVES = Listing.<CopyProgress.Move>of(
                     StatusReport::move, StatusReport::name)
             .text("PARTITION", StatusReport::name)
-            .text("FROM", each -> Notation.ids(each.status().move().from()))
-            .text("TO", each -> Notation.ids(each.status().move().to()))
+            .text("FROM", each -> PlanFormat.ids(each.status().move().from()))
+            .text("TO", each -> PlanFormat.ids(each.status().move().to()))
             .amount("TOTAL", each -> Units.bytes(each.totalBytes()))
             .amount("LEFT", each -> each.isKnown() ? Units.bytes(each.bytesLeft()) : "?")
             .text("STEP", each -> step(each.status()));
@@ -69,13 +69,13 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
     void printSummary(Output output) {
         String pace = status().state().hasEnded()
                 ? ""
-                : "\nthrottle " + Notation.throttle(status().throttleBytesPerSecond()) + ", inflow "
+                : "\nthrottle " + PlanFormat.throttle(status().throttleBytesPerSecond()) + ", inflow "
                         + Units.bytes(rate.inflowBytesPerSecond()) + "/s, batch " + status().batchSize()
                         + (status().movesPerBroker() == ReassignmentSpec.UNCAPPED
                                 ? ""
                                 : " (" + status().movesPerBroker() + " per broker)")
-                        + Notation.window(status().window()) + ", owner "
-                        + status().owner() + ", accepted " + Notation.time(status().acceptedAtMs());
+                        + PlanFormat.window(status().window()) + ", owner "
+                        + status().owner() + ", accepted " + PlanFormat.time(status().acceptedAtMs());
         output.sentence(json(), status().id(), status().id() + " " + line() + pace);
     }
 
@@ -121,8 +121,8 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
         json.addProperty(
                 "etaMs",
                 rate.etaSeconds(progress).map(TimeUnit.SECONDS::toMillis).orElse(null));
-        json.add("brokers", Notation.array(flows(), Flow::json));
-        json.add("moves", Notation.array(progress.moves(), StatusReport::move));
+        json.add("brokers", PlanFormat.array(flows(), Flow::json));
+        json.add("moves", PlanFormat.array(progress.moves(), StatusReport::move));
         return json;
     }
 
@@ -165,7 +165,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
     }
 
     private static JsonObject move(CopyProgress.Move move) {
-        JsonObject json = Notation.move(move.status().move());
+        JsonObject json = PlanFormat.move(move.status().move());
         json.addProperty("step", Output.word(move.status().step()));
         json.addProperty("reason", move.status().reason());
         json.addProperty("totalBytes", move.totalBytes());

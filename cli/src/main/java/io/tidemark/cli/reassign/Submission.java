@@ -1,13 +1,13 @@
 package io.tidemark.cli.reassign;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.Confirmation;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PartitionName;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.PlacementRules;
@@ -78,7 +78,7 @@ final class Submission {
         if (movesPerBroker < 0) {
             throw Arguments.expected("a --moves-per-broker from 0", String.valueOf(movesPerBroker));
         }
-        String when = Notation.window(Arguments.window(window));
+        String when = PlanFormat.window(Arguments.window(window));
         if (dryRun.isAsked() || !session.output().isForPrograms()) {
             report(check, layout).print(session.output());
         }
@@ -117,14 +117,14 @@ final class Submission {
 
     /** Tells of a reassignment that was accepted, and waits for it if that is wanted; answers the exit code. */
     static int announce(Session session, ReassignmentStatus status, Watch watch) {
-        String sentence =
-                "reassignment " + status.id() + " is " + Output.word(status.state()) + Notation.window(status.window());
+        String sentence = "reassignment " + status.id() + " is " + Output.word(status.state())
+                + PlanFormat.window(status.window());
         if (watch.isWanted()) {
             session.output().progress(sentence);
             return watch.await(session, status, ReassignmentStatus.State.COMPLETED);
         }
         JsonObject json = StatusReport.header(status);
-        json.add("moves", Notation.array(status.moves(), each -> Notation.move(each.move())));
+        json.add("moves", PlanFormat.array(status.moves(), each -> PlanFormat.move(each.move())));
         session.output().sentence(json, status.id(), sentence);
         session.output().progress("next: " + Watch.attach(status));
         return ExitCode.OK;
@@ -140,7 +140,7 @@ final class Submission {
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     "nothing is started: the plan has "
-                            + Notation.count(check.conflicts().size(), "conflict") + "; "
+                            + PlanFormat.count(check.conflicts().size(), "conflict") + "; "
                             + PartitionName.of(first.partition()) + ": " + first.reason(),
                     "remove the cause, or make a new plan");
         }

@@ -1,13 +1,13 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PartitionName;
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressOption;
-import io.tidemark.cli.Seconds;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.Pause;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.Seconds;
 import io.tidemark.client.reassign.CopyProgress;
 import io.tidemark.client.reassign.CopyRate;
 import io.tidemark.model.ReassignmentStatus;

@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.Units;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.Progress;
+import io.tidemark.cli.support.Progress;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.tidemark.cli.records;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressOption;
-import io.tidemark.cli.ReportOption;
-import io.tidemark.cli.Terminals;
-import io.tidemark.cli.TopicLookup;
-import io.tidemark.cli.errors.Explanation;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Explanation;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.ReportOption;
+import io.tidemark.cli.support.Terminals;
+import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.net.Metadata;

@@ -2,7 +2,7 @@ package io.tidemark.cli.records;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.Output;
+import io.tidemark.cli.support.Output;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.record.Header;
 import java.io.IOException;

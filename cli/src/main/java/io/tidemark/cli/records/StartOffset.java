@@ -1,8 +1,8 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.PointInTime;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.PointInTime;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.runtime.Clock;
 import java.time.DateTimeException;

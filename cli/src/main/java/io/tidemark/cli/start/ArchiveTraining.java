@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Runs the commands that people wait for, against a {@link CannedBroker} in this process, so that a JVM started with {@code
+ * Runs the commands that people wait for, against a {@link StubBroker} in this process, so that a JVM started with {@code
  * -XX:DumpLoadedClassList} lists the classes that they need. Prints nothing; ends by itself.
  */
 public final class ArchiveTraining {
@@ -18,8 +18,8 @@ public final class ArchiveTraining {
             "topic list",
             "topic list -o json",
             "topic list -o name",
-            "topic describe " + CannedBroker.TOPIC,
-            "topic describe " + CannedBroker.TOPIC + " -o json",
+            "topic describe " + StubBroker.TOPIC,
+            "topic describe " + StubBroker.TOPIC + " -o json",
             "broker list",
             "cluster info",
             "error NOT_CONTROLLER",
@@ -35,14 +35,14 @@ public final class ArchiveTraining {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         System.setOut(nowhere);
         System.setErr(nowhere);
-        try (CannedBroker broker = new CannedBroker()) {
+        try (StubBroker broker = new StubBroker()) {
             for (String command : COMMANDS) {
                 Tidemark.execute((command + bootstrap(command, broker)).split(" ", -1));
             }
         }
     }
 
-    private static String bootstrap(String command, CannedBroker broker) {
+    private static String bootstrap(String command, StubBroker broker) {
         boolean asks = command.startsWith("topic") || command.startsWith("broker") || command.startsWith("cluster");
         return asks ? " -b " + broker.address() : "";
     }

@@ -1,7 +1,7 @@
 package io.tidemark.cli.topic;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

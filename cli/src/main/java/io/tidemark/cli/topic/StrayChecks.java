@@ -1,9 +1,9 @@
 package io.tidemark.cli.topic;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Units;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.StraySurvey;
 import io.tidemark.client.net.Metadata;

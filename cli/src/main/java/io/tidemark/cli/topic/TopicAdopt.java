@@ -2,12 +2,12 @@ package io.tidemark.cli.topic;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark topic adopt orders --dry-run", "  tidemark topic adopt orders -c cleanup.policy=compact"})
-final class TopicAdopt implements Callable<Integer> {
+public final class TopicAdopt implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -68,7 +68,7 @@ final class TopicAdopt implements Callable<Integer> {
     private boolean createMissingPartitions;
 
     /** The value of {@code --topic-id}. */
-    static TopicId topicId(String text) {
+    public static TopicId topicId(String text) {
         try {
             return TopicId.parse(text);
         } catch (IllegalArgumentException e) {

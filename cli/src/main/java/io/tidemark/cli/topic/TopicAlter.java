@@ -1,14 +1,14 @@
 package io.tidemark.cli.topic;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.Confirmation;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.OutputOption;
-import io.tidemark.cli.TopicLookup;
-import io.tidemark.cli.config.ConfigConsent;
+import io.tidemark.cli.config.ConfigConfirmation;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Wire;
 import java.util.ArrayList;
@@ -92,7 +92,7 @@ final class TopicAlter implements Callable<Integer> {
         Function<Wire.Effect, SortedMap<String, String>> alter = effect -> cluster.answer(
                 what, admin.alterTopic(new Wire.TopicAlteration(name, new TreeMap<>(set), unset, effect)));
         if (!dryRun.isAsked()) {
-            ConfigConsent.ofTopic(cluster, admin, name)
+            ConfigConfirmation.ofTopic(cluster, admin, name)
                     .require(confirmation, set, unset, alter.apply(Wire.Effect.SAID));
         }
         return alter.apply(dryRun.effect());

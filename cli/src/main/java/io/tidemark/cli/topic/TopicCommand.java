@@ -1,13 +1,13 @@
 package io.tidemark.cli.topic;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.Confirmation;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.OutputOption;
-import io.tidemark.cli.TopicLookup;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.net.Metadata;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

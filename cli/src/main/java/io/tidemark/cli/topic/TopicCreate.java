@@ -1,16 +1,16 @@
 package io.tidemark.cli.topic;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.OutputOption;
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressOption;
-import io.tidemark.cli.TopicLookup;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.Pause;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;

@@ -2,11 +2,11 @@ package io.tidemark.cli.topic;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.OutputOption;
-import io.tidemark.cli.TopicLookup;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.net.Metadata;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = "Show a topic's settings, leaders and in-sync replicas, and which partitions are in trouble.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark topic describe orders", "  tidemark topic describe orders -o json"})
-final class TopicDescribe implements Callable<Integer> {
+public final class TopicDescribe implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -80,7 +80,7 @@ final class TopicDescribe implements Callable<Integer> {
                 .text("STATE", TopicDescribe::state);
     }
 
-    static String state(Metadata.Partition partition) {
+    public static String state(Metadata.Partition partition) {
         if (partition.isOffline()) {
             return "offline";
         }
@@ -93,11 +93,11 @@ final class TopicDescribe implements Callable<Integer> {
         return partition.isReassigning() ? "reassigning" : "ok";
     }
 
-    static String joined(List<Integer> ids) {
+    public static String joined(List<Integer> ids) {
         return ids.isEmpty() ? "-" : ids.stream().map(Object::toString).collect(Collectors.joining(","));
     }
 
-    static JsonObject json(Metadata.Topic topic) {
+    public static JsonObject json(Metadata.Topic topic) {
         JsonObject configs = new JsonObject();
         topic.configs().forEach(configs::addProperty);
         JsonArray partitions = new JsonArray();
@@ -110,7 +110,7 @@ final class TopicDescribe implements Callable<Integer> {
         return json;
     }
 
-    static JsonObject json(Metadata.Partition partition) {
+    public static JsonObject json(Metadata.Partition partition) {
         JsonObject json = new JsonObject();
         json.addProperty("partition", partition.partition());
         json.addProperty("leader", partition.leader());

@@ -1,2 +1,2 @@
-/** Commands about topics, partitions, brokers and the cluster. */
+/** Commands that manage topics. */
 package io.tidemark.cli.topic;

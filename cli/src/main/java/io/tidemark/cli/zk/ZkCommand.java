@@ -1,11 +1,11 @@
 package io.tidemark.cli.zk;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.OutputOption;
-import io.tidemark.cli.TlsOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.TlsOptions;
 import io.tidemark.coordination.zookeeper.inspect.RestoreAnnouncement;
 import io.tidemark.coordination.zookeeper.inspect.ZkEntry;
 import io.tidemark.coordination.zookeeper.inspect.ZkInspector;

@@ -2,9 +2,9 @@ package io.tidemark.cli.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
 import io.tidemark.model.PendingSetting;
 import java.io.PrintWriter;
 import java.io.StringWriter;

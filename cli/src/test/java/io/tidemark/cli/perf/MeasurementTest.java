@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tidemark.cli.Output;
+import io.tidemark.cli.support.Output;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.LogRecord;

@@ -3,9 +3,9 @@ package io.tidemark.cli.reassign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.Tidemark;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.params.ParameterizedTest;

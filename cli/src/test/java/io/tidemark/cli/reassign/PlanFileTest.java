@@ -3,7 +3,7 @@ package io.tidemark.cli.reassign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;

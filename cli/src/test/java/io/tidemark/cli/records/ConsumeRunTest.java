@@ -3,7 +3,7 @@ package io.tidemark.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.cli.Progress;
+import io.tidemark.cli.support.Progress;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.LogRecord;

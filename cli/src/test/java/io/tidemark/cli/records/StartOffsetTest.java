@@ -3,7 +3,7 @@ package io.tidemark.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.cli.CommandFailure;
+import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.runtime.Clock;
 import java.time.Instant;

@@ -1,0 +1,2 @@
+/** Commands that show the cluster and check its health. */
+package io.tidemark.cli.cluster;

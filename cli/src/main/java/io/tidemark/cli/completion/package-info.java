@@ -1,2 +1,0 @@
-/** Completion for shells. */
-package io.tidemark.cli.completion;

@@ -1,0 +1,63 @@
+package io.tidemark.cli.config;
+
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.model.ConfigEntry;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Asks before a change of settings that can cost records, whichever command makes it. Blocks. */
+public final class ConfigConfirmation {
+    private static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
+
+    /** Keys whose change can delete records, under a broker's or a topic's name. */
+    private static final Pattern DELETING = Pattern.compile("(log\\.)?(retention\\.(ms|bytes)|cleanup\\.policy)");
+
+    private final ClusterOptions cluster;
+    private final Admin admin;
+    private final ConfigTarget.Kind kind;
+    private final String name;
+
+    ConfigConfirmation(ClusterOptions cluster, Admin admin, ConfigTarget.Kind kind, String name) {
+        this.cluster = cluster;
+        this.admin = admin;
+        this.kind = kind;
+        this.name = name;
+    }
+
+    /** For the settings of a topic. */
+    public static ConfigConfirmation ofTopic(ClusterOptions cluster, Admin admin, String topic) {
+        return new ConfigConfirmation(cluster, admin, ConfigTarget.Kind.topic, topic);
+    }
+
+    /** Fails the command unless the change, which leaves the overrides {@code after}, is harmless or confirmed. */
+    public void require(
+            Confirmation confirmation, Map<String, String> set, Collection<String> unset, Map<String, String> after) {
+        String label = (kind + " " + name).strip();
+        String refusal = label + " is not changed";
+        boolean deletes = Stream.concat(set.keySet().stream(), unset.stream()).anyMatch(DELETING.asMatchPredicate());
+        String effect = "The overrides of " + label + " will be " + after + "."
+                + (deletes ? " Records that these settings do not keep will be deleted." : "");
+        if (set.getOrDefault(UNCLEAN_ELECTION, "").trim().equals("true")
+                || (unset.contains(UNCLEAN_ELECTION) && inheritsUncleanElections())) {
+            confirmation.require(
+                    name.isEmpty() ? label : name,
+                    effect + " A replica that lacks acknowledged records may lead then, and they are gone.",
+                    refusal);
+        } else if (deletes) {
+            confirmation.require(effect, refusal);
+        }
+    }
+
+    /** Whether the value beneath the one in force allows them. */
+    private boolean inheritsUncleanElections() {
+        ConfigEntry entry = ConfigReader.select(
+                        new ConfigReader(cluster, admin).read(kind, name), List.of(UNCLEAN_ELECTION))
+                .get(0);
+        return entry.values().values().stream().skip(1).limit(1).anyMatch("true"::equals);
+    }
+}

@@ -1,2 +1,0 @@
-/** Whether the cluster is well, as each of its members sees it. */
-package io.tidemark.cli.health;

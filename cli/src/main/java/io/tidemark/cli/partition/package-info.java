@@ -1,0 +1,2 @@
+/** Commands that inspect partitions and elect their leaders. */
+package io.tidemark.cli.partition;

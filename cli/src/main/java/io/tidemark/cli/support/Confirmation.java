@@ -1,0 +1,82 @@
+package io.tidemark.cli.support;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * Lets a person think again; mixed into each destructive command. Asks on standard error, and only at a terminal.
+ * What is not confirmed fails the command with {@link ExitCode#REFUSED}.
+ */
+public final class Confirmation {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "do not ask; default: ask on a terminal, refuse elsewhere")
+    private boolean yes;
+
+    @Option(
+            names = "--confirm-name",
+            paramLabel = "NAME",
+            description = "the answer, where a name is to be typed back; default: ask")
+    private @Nullable String confirmedName;
+
+    /**
+     * Goes on with {@code --yes}, or if the person answers yes.
+     *
+     * @param question what will happen
+     * @param refusal what otherwise is not done
+     */
+    public void require(String question, String refusal) {
+        if (!yes && !typed(question + " Go on? [y/N] ").matches("(?i)y|yes")) {
+            throw refused(refusal, "answer y when asked, or use --yes in scripts");
+        }
+    }
+
+    /** Goes on with {@code --yes}, or if {@code name} is typed back; never if {@code --confirm-name} says another. */
+    public void require(String name, String question, String refusal) {
+        if ((!yes || confirmedName != null) && !isTypedBack(name, question)) {
+            throw refused(refusal, "type " + name + " when asked, or use --yes or --confirm-name in scripts");
+        }
+    }
+
+    /** Goes on only if {@code name} is typed back or given by {@code --confirm-name}: {@code --yes} is not enough. */
+    public void requireName(String name, String question, String refusal) {
+        if (!isTypedBack(name, question)) {
+            throw refused(
+                    refusal, "type " + name + " when asked, or use --confirm-name in scripts; --yes is not enough");
+        }
+    }
+
+    private boolean isTypedBack(String name, String question) {
+        return name.equals(confirmedName == null ? typed(question + " Type " + name + " to go on: ") : confirmedName);
+    }
+
+    /** Empty if nobody can be asked. */
+    private String typed(String prompt) {
+        if (yes || !Terminals.current().input() || !Terminals.current().error()) {
+            return "";
+        }
+        PrintWriter err = command.commandLine().getErr();
+        err.print(prompt);
+        err.flush();
+        try {
+            String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            return line == null ? "" : line.strip();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private static CommandFailure refused(String refusal, String next) {
+        return new CommandFailure(ExitCode.REFUSED, refusal + ": not confirmed", next);
+    }
+}
