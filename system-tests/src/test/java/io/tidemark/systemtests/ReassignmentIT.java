@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tidemark.cli.ExitCode;
 import io.tidemark.cli.dev.LocalCluster;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;

@@ -2,7 +2,7 @@ package io.tidemark.chaos.cluster;
 
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.Recording;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.ClusterHealth;

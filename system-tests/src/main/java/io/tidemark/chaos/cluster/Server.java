@@ -4,7 +4,7 @@ import io.tidemark.chaos.machine.Shell;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Recording;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.Pause;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

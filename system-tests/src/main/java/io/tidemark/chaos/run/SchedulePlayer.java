@@ -14,7 +14,7 @@ import io.tidemark.chaos.schedule.Fault;
 import io.tidemark.chaos.schedule.Round;
 import io.tidemark.chaos.schedule.Schedule;
 import io.tidemark.chaos.workload.Workload;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
