@@ -46,26 +46,26 @@ final class Commands {
     }
 
     static final List<Entry> ALL = List.of(
-            new Entry("demo", "Show that a leader's death loses nothing.", () -> DemoCommand.class),
-            new Entry("dev", "A local cluster of real processes, in the background.", () -> DevCommand.class),
+            new Entry("demo", "Demonstrate leader failover without data loss.", () -> DemoCommand.class),
+            new Entry("dev", "Run a local development cluster in the background.", () -> DevCommand.class),
             new Entry("topic", "Create, list, describe, change and delete topics.", () -> TopicCommand.class),
-            new Entry("partition", "Find and change single partitions.", () -> PartitionCommand.class),
+            new Entry("partition", "Inspect partitions and elect leaders.", () -> PartitionCommand.class),
             new Entry("broker", "Show, drain, restart and remove brokers.", () -> BrokerCommand.class),
-            new Entry("cluster", "Show the cluster and whether it is well.", () -> ClusterCommand.class),
+            new Entry("cluster", "Show cluster health.", () -> ClusterCommand.class),
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
             new Entry(
                     "config",
-                    "Show and change settings of the cluster, a broker or a topic.",
+                    "Show and change cluster, broker and topic settings.",
                     () -> ConfigCommand.class),
-            new Entry("acl", "Show, change and test who may do what.", () -> AclCommand.class),
-            new Entry("produce", "Write each line of a file as a record.", () -> ProduceCommand.class),
-            new Entry("consume", "Read committed records of a topic.", () -> ConsumeCommand.class),
-            new Entry("perf", "Measure producers and consumers.", () -> PerfCommand.class),
-            new Entry("log", "Look into log files, without a cluster.", () -> LogCommand.class),
-            new Entry("zk", "Read the cluster's nodes in ZooKeeper, or announce a restore.", () -> ZkCommand.class),
+            new Entry("acl", "Manage and test access control lists (ACLs).", () -> AclCommand.class),
+            new Entry("produce", "Produce each input line as a record.", () -> ProduceCommand.class),
+            new Entry("consume", "Consume committed records from a topic.", () -> ConsumeCommand.class),
+            new Entry("perf", "Measure producer and consumer performance.", () -> PerfCommand.class),
+            new Entry("log", "Inspect log files offline.", () -> LogCommand.class),
+            new Entry("zk", "Read ZooKeeper nodes, or announce a ZooKeeper restore.", () -> ZkCommand.class),
             new Entry("error", "Explain an error code.", () -> ErrorCommand.class),
-            new Entry("version", "Print the version of this command line.", () -> VersionCommand.class),
-            new Entry("completion", "Print a completion script for a shell.", () -> CompletionCommand.class));
+            new Entry("version", "Print the version.", () -> VersionCommand.class),
+            new Entry("completion", "Print a shell completion script.", () -> CompletionCommand.class));
 
     private Commands() {}
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** {@code tidemark completion}. */
 @Command(
         name = "completion",
-        description = "Print a completion script for a shell.",
+        description = "Print a shell completion script.",
         footerHeading = "%nExamples:%n",
         footer = {"  source <(tidemark completion bash)", "  tidemark completion bash > /etc/bash_completion.d/tidemark"
         },
@@ -25,7 +25,7 @@ public final class CompletionCommand {
             name = "bash",
             description = {
                 "Print the completion script for bash.",
-                "Topics are asked of the cluster that TIDEMARK_BOOTSTRAP names: at most 1 second, kept for 30."
+                "Topic names are fetched from TIDEMARK_BOOTSTRAP with a 1 second timeout, and cached for 30 seconds."
             },
             footerHeading = "%nExamples:%n",
             footer = {

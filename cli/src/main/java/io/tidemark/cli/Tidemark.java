@@ -25,9 +25,9 @@ import picocli.CommandLine.Spec;
             "  tidemark dev start --brokers 3 --dir /tmp/tm",
             "  tidemark topic list -b 127.0.0.1:9092",
             "",
-            "Every command explains itself with --help. TIDEMARK_BOOTSTRAP stands for -b.",
-            "Exit codes: 0 done, 1 failed, 2 the answer is no, 3 the time ran out,",
-            "4 refused, 5 cannot connect, 64 wrong usage, 130 interrupted."
+            "Use --help with any command. TIDEMARK_BOOTSTRAP sets the default for -b.",
+            "Exit codes: 0 success, 1 failed, 2 check failed, 3 timed out,",
+            "4 refused, 5 cannot connect, 64 usage error, 130 interrupted."
         })
 public final class Tidemark implements Runnable {
     private static final String HELP = "help";
@@ -54,7 +54,7 @@ public final class Tidemark implements Runnable {
             return ExitCode.FAILED;
         }
         if (code == ExitCode.OK && System.out.checkError()) {
-            line.getErr().println("tidemark: standard output could not be written to its end");
+            line.getErr().println("tidemark: could not write to standard output");
             return ExitCode.FAILED;
         }
         return code;
@@ -78,7 +78,7 @@ public final class Tidemark implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is needed");
+        throw new ParameterException(spec.commandLine(), "missing command");
     }
 
     private static CommandLine empty() {

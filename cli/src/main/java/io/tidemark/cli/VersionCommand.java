@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 /** {@code tidemark version}. */
 @Command(
         name = "version",
-        description = "Print the version of this command line.",
+        description = "Print the version.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark version", "  tidemark version -o json"})
 final class VersionCommand implements Callable<Integer> {

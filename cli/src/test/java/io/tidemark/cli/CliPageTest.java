@@ -74,7 +74,7 @@ final class CliPageTest {
                 .map(option -> "`" + option.longestName() + "`")
                 .collect(Collectors.joining(", "));
         return "\n" + heading + " " + command.qualifiedName() + "\n\n"
-                + prose(command.usageMessage().description()) + "\n"
+                + description(command.usageMessage().description()) + "\n"
                 + (ownRows.isEmpty() ? "" : TABLE_HEADER + ownRows)
                 + (commonNames.isEmpty() ? "" : "\nCommon options: " + commonNames + ".\n");
     }
@@ -88,6 +88,16 @@ final class CliPageTest {
                 + (argument.isMultiValue() ? " (repeatable)" : "");
         return "| `" + syntax.replace("|", "\\|") + "`" + notes + " | "
                 + prose(argument.description()).replace("|", "\\|") + " |\n";
+    }
+
+    /** Indented lines are columns in the help, and become a code block. */
+    private static String description(String[] lines) {
+        return Stream.of(lines)
+                .map(line -> line.startsWith("  ") ? "\n\n  " + line + "\n\n" : prose(new String[] {line}) + " ")
+                .collect(Collectors.joining())
+                .replace("\n\n\n\n", "\n")
+                .replace(" \n", "\n")
+                .strip();
     }
 
     /** Help text as one line of Markdown. */

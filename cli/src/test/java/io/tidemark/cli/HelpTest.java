@@ -15,7 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** OPERATIONS 1.1: every command explains itself, from one model. */
+/** Every command explains itself, from one model. */
 final class HelpTest {
     private static final int WIDTH = 80;
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
@@ -102,6 +102,16 @@ final class HelpTest {
         if (!option.required()) {
             assertThat(description).as(option.longestName()).contains("default");
         }
+    }
+
+    /** A command list shows only the first element of a description. */
+    @ParameterizedTest
+    @MethodSource("commands")
+    void shouldSummarizeInOneCompleteSentence(String name) {
+        assertThat(spec(name).usageMessage().description()[0])
+                .matches("[A-Z].*\\.")
+                .doesNotContain(". ")
+                .hasSizeLessThanOrEqualTo(WIDTH);
     }
 
     @Test

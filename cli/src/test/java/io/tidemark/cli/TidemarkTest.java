@@ -99,7 +99,7 @@ final class TidemarkTest {
     @Test
     void shouldNeedACommand() {
         assertThat(run()).isEqualTo(64);
-        assertThat(err.toString()).contains("a command is needed");
+        assertThat(err.toString()).contains("missing command");
     }
 
     @ParameterizedTest
@@ -139,7 +139,7 @@ final class TidemarkTest {
 
         // then
         assertThat(code).isEqualTo(1);
-        assertThat(err.toString()).isEqualTo("tidemark log dump: there is no file /nonexistent/0.log\n");
+        assertThat(err.toString()).isEqualTo("tidemark log dump: no such file: /nonexistent/0.log\n");
     }
 
     @ParameterizedTest

@@ -18,7 +18,7 @@ final class AccessOptions {
             names = "--principal",
             required = true,
             paramLabel = "NAME",
-            description = "the common name of a certificate; in an ACL, * is everybody")
+            description = "certificate common name; in an ACL, * matches any principal")
     private String principal = "";
 
     @Option(
@@ -32,10 +32,10 @@ final class AccessOptions {
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "a topic; in an ACL, a * at the end makes it a prefix; no default")
+            description = "topic name; in an ACL, a trailing * makes it a prefix; no default")
     private @Nullable String topic;
 
-    @Option(names = "--cluster", description = "the cluster instead of a topic; no default")
+    @Option(names = "--cluster", description = "use the cluster as the resource instead of a topic; no default")
     private boolean cluster;
 
     Principal principal() {
@@ -66,7 +66,7 @@ final class AccessOptions {
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.USAGE,
-                        "--operation is one of " + Arrays.toString(Access.Operation.values()) + ", not " + name));
+                        "--operation must be one of " + Arrays.toString(Access.Operation.values()) + ", not " + name));
     }
 
     private static <T> T checked(Supplier<T> value) {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 /** {@code tidemark acl}. */
 @Command(
         name = "acl",
-        description = "Show, change and test who may do what.",
+        description = "Manage and test access control lists (ACLs).",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark acl list", "  tidemark acl create --principal app --operation read --topic orders"},
         subcommands = {AclCommand.Show.class, AclCommand.Create.class, AclCommand.Delete.class, AclCommand.Test.class})
@@ -50,7 +50,7 @@ public final class AclCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
-        @Option(names = "--principal", paramLabel = "NAME", description = "only those that apply to it; default: all")
+        @Option(names = "--principal", paramLabel = "NAME", description = "only ACLs that apply to this principal; default: all")
         private @Nullable String principal;
 
         @Override
@@ -78,7 +78,7 @@ public final class AclCommand {
         @Mixin
         private DryRun dryRun = new DryRun();
 
-        @Option(names = "--deny", description = "ACLs that deny, whatever others allow; default: ACLs that allow")
+        @Option(names = "--deny", description = "select deny ACLs, which override allow ACLs; default: allow ACLs")
         private boolean deny;
 
         List<Acl> acls() {
@@ -99,7 +99,7 @@ public final class AclCommand {
 
     @Command(
             name = "create",
-            description = "Create one ACL for each operation, unless it exists.",
+            description = {"Create one ACL per operation.", "Existing ACLs are left unchanged."},
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark acl create --principal app --operation read,write --topic 'eu.*'",
@@ -118,7 +118,7 @@ public final class AclCommand {
 
     @Command(
             name = "delete",
-            description = "Delete ACLs, named as they were created; exit code 2 if there is none.",
+            description = {"Delete ACLs.", "The options must match those used to create them. Exit code 2 if none matches."},
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark acl delete --principal app --operation write --topic 'eu.*'",
@@ -135,7 +135,7 @@ public final class AclCommand {
         public Integer call() {
             List<Acl> acls = edit.acls();
             if (!edit.dryRun.isAsked()) {
-                confirmation.require("This deletes " + acls + ", also for running clients.", "no ACL is deleted");
+                confirmation.require("This deletes " + acls + ", which also affects connected clients.", "no ACL was deleted");
             }
             return edit.apply(new AclChange(List.of(), acls), "deleted") ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
         }
@@ -143,7 +143,7 @@ public final class AclCommand {
 
     @Command(
             name = "test",
-            description = "Say whether the ACLs allow something; exit code 2 if they do not.",
+            description = {"Check whether the ACLs allow an operation.", "Exit code 2 if they do not."},
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark acl test --principal app --operation write --topic orders",
@@ -186,7 +186,7 @@ public final class AclCommand {
     private static AclPolicy policy(ClusterOptions cluster, Output output) {
         AclPolicy policy = cluster.ask("cannot read the ACLs", Admin::describeAcls);
         if (!policy.isEnforced()) {
-            output.note("ACLs are not enforced: the broker that answered has acl.enable=false");
+            output.note("ACLs are not enforced: the responding broker has acl.enable=false");
         }
         return policy;
     }

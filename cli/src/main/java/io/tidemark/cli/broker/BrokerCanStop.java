@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "can-stop",
         description = {
-            "Say whether brokers can be stopped together without stopping writes.",
-            "Exit status 0: they can; 2: they cannot, for the reasons shown."
+            "Check whether brokers can stop without blocking writes.",
+            "Exit code 2 if they cannot be stopped together; the reasons are listed."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker can-stop 2", "  tidemark broker can-stop 2 5 -o json"})
@@ -36,7 +36,7 @@ public final class BrokerCanStop implements Callable<Integer> {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "ID", arity = "1..*", description = "ids of the brokers")
+    @Parameters(paramLabel = "ID", arity = "1..*", description = "broker ids")
     private List<Integer> brokerIds = new ArrayList<>();
 
     @Override

@@ -44,7 +44,7 @@ public final class BrokerCommand {
     /** Lists live brokers. */
     @Command(
             name = "list",
-            description = "List live brokers, how many partitions each leads, and which is the controller.",
+            description = "List live brokers, their leader counts and the controller.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark broker list", "  tidemark broker list -o name | wc -l"})
     static final class ListAll implements Callable<Integer> {
@@ -71,7 +71,7 @@ public final class BrokerCommand {
         @Option(
                 names = "--all",
                 description =
-                        "ask the controller, which also knows brokers that are down or removed; default: live ones")
+                        "include brokers that are down or removed (queries the controller); default: live brokers only")
         private boolean all;
 
         @Override

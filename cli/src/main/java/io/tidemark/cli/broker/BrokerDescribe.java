@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark broker describe}. */
 @Command(
         name = "describe",
-        description = "Show a broker as the controller knows it, live or not.",
+        description = "Show the controller's view of a broker, live or not.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker describe 2", "  tidemark broker describe 2 -o json"})
 public final class BrokerDescribe implements Callable<Integer> {
@@ -23,7 +23,7 @@ public final class BrokerDescribe implements Callable<Integer> {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "ID", description = "id of the broker")
+    @Parameters(paramLabel = "ID", description = "broker id")
     private int brokerId;
 
     @Override
@@ -38,7 +38,7 @@ public final class BrokerDescribe implements Callable<Integer> {
                 .with("replicas", broker.replicas())
                 .with("out of sync", broker.outOfSync())
                 .with("leads", broker.leaders())
-                .with("nobody can take over", broker.pinned().isEmpty() ? "-" : BrokerReport.pinned(broker));
+                .with("no alternative leader", broker.pinned().isEmpty() ? "-" : BrokerReport.pinned(broker));
         output.output().facts(BrokerReport.json(broker), facts);
         return ExitCode.OK;
     }

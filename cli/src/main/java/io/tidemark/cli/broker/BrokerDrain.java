@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "drain",
         description = {
-            "Move leaderships off a broker, and keep them and new replicas away.",
-            "The drain lasts until undrain, across restarts. The broker keeps its replicas, and leads where nobody else can."
+            "Move leadership off a broker and place no new replicas on it.",
+            "The drain lasts until undrain, even across restarts. The broker keeps its replicas, and " + "leads a partition only if no other replica can."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker drain 2 --dry-run", "  tidemark broker drain 2 --wait --timeout 120"})
@@ -31,12 +31,12 @@ public final class BrokerDrain implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Parameters(paramLabel = "ID", description = "id of the broker")
+    @Parameters(paramLabel = "ID", description = "broker id")
     private int brokerId;
 
     @Option(
             names = "--wait",
-            description = "wait until it leads nothing, at most for --timeout; default: answer at once")
+            description = "wait until the broker leads no partitions, up to --timeout; default: return immediately")
     private boolean wait;
 
     @Override
@@ -44,7 +44,7 @@ public final class BrokerDrain implements Callable<Integer> {
         BrokerStatus broker = BrokerSession.talk(cluster, output, this::drain);
         BrokerReport.printChange(output.output(), broker, dryRun, "drained");
         if (!broker.pinned().isEmpty()) {
-            output.output().note("nobody else can lead yet: " + BrokerReport.pinned(broker));
+            output.output().note("no other replica can lead yet: " + BrokerReport.pinned(broker));
         }
         return ExitCode.OK;
     }

@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "log-dirs",
         description = {
-            "Show the log directories of brokers, what they hold and how full they are.",
-            "Exit code 1 if a broker does not answer; the others are shown."
+            "Show the contents and disk usage of log directories.",
+            "Exit code 1 if a broker does not respond; the others are still shown."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker log-dirs", "  tidemark broker log-dirs 2 --replicas -o json"})
@@ -58,10 +58,10 @@ final class BrokerLogDirs implements Callable<Integer> {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "ID", arity = "0..*", description = "which brokers; all live ones without it")
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "broker ids; default: all live brokers")
     private List<Integer> ids = new ArrayList<>();
 
-    @Option(names = "--replicas", description = "a line for each replica; default: for each directory")
+    @Option(names = "--replicas", description = "show one row per replica; default: one row per directory")
     private boolean byReplica;
 
     private record Directory(int broker, BrokerReplicas.Directory disk, List<Replica> replicas) {

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         description = {
-            "Retire the id of a stopped broker that holds no replicas.",
-            "The id can never register again. Asks on a terminal; elsewhere it needs --yes."
+            "Permanently remove a stopped broker that holds no replicas.",
+            "The id can never register again. Prompts on a terminal; otherwise requires --yes."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker remove 4 --dry-run", "  tidemark broker remove 4 --yes"})
@@ -35,7 +35,7 @@ public final class BrokerRemove implements Callable<Integer> {
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
-    @Parameters(paramLabel = "ID", description = "id of the broker")
+    @Parameters(paramLabel = "ID", description = "broker id")
     private int brokerId;
 
     @Override
@@ -51,7 +51,7 @@ public final class BrokerRemove implements Callable<Integer> {
         }
         confirmation.require(
                 "Broker " + brokerId + ", last at " + broker.client() + ", can never join the cluster again.",
-                "broker " + brokerId + " is not removed");
+                "broker " + brokerId + " was not removed");
         return session.alter(brokerId, BrokerAction.REMOVE, Wire.Effect.APPLIED);
     }
 }

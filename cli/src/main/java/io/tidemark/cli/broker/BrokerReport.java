@@ -50,8 +50,8 @@ public final class BrokerReport {
                 "broker " + broker.id() + (dryRun.isAsked() ? " would be " : " is ") + done
                         + (broker.replicas() == 0
                                 ? ""
-                                : "; it leads " + broker.leaders() + " of its " + broker.replicas()
-                                        + " partitions now"));
+                                : "; it currently leads " + broker.leaders() + " of its " + broker.replicas()
+                                        + " partitions"));
     }
 
     static String state(BrokerStatus broker) {

@@ -65,7 +65,7 @@ final class BrokerSession {
     }
 
     List<StopObstacle> obstacles(List<Integer> brokerIds) {
-        return cluster.answer("cannot tell whether it is safe to stop", admin.checkStop(brokerIds));
+        return cluster.answer("cannot determine whether it is safe to stop", admin.checkStop(brokerIds));
     }
 
     BrokerStatus alter(int brokerId, BrokerAction action, Wire.Effect effect) {
@@ -93,7 +93,7 @@ final class BrokerSession {
         await(limit, () -> {
             BrokerStatus broker = broker(brokerId);
             if (!broker.drained()) {
-                throw new CommandFailure(ExitCode.FAILED, "broker " + brokerId + " was undrained by somebody else");
+                throw new CommandFailure(ExitCode.FAILED, "broker " + brokerId + " was undrained by another client");
             }
             return broker.leaders() == 0
                     ? Optional.empty()
@@ -111,7 +111,7 @@ final class BrokerSession {
                 return Optional.empty();
             }
             var unused = cluster.answer("the controller cannot resign", admin.resignController(now.controllerEpoch()));
-            return Optional.of("broker " + before.controllerId() + " has no successor as the controller yet");
+            return Optional.of("broker " + before.controllerId() + " has not yet been replaced as the controller");
         });
         return Objects.requireNonNull(last.get());
     }

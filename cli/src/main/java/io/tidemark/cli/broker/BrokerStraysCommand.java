@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark broker strays}. */
 @Command(
         name = "strays",
-        description = "List and remove logs that the cluster does not assign to the broker that has them.",
+        description = "List and remove stray (unassigned) replicas.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker strays list", "  tidemark broker strays remove 3 --topic-id $ID"},
         subcommands = {BrokerStraysCommand.ListAll.class, BrokerStraysCommand.Remove.class})
@@ -73,7 +73,7 @@ final class BrokerStraysCommand {
             name = "list",
             description = {
                 "List the stray replicas of brokers.",
-                "Exit code 1 if a broker does not answer; the others are shown."
+                "Exit code 1 if a broker does not respond; the others are still shown."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark broker strays list", "  tidemark broker strays list 3 -o json"})
@@ -84,7 +84,7 @@ final class BrokerStraysCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
-        @Parameters(paramLabel = "BROKER", arity = "0..*", description = "which brokers; all live ones without it")
+        @Parameters(paramLabel = "BROKER", arity = "0..*", description = "broker ids; default: all live brokers")
         private List<Integer> ids = new ArrayList<>();
 
         @Override
@@ -111,8 +111,8 @@ final class BrokerStraysCommand {
     @Command(
             name = "remove",
             description = {
-                "Delete a broker's stray replicas of one topic; an assigned replica is never deleted.",
-                "Asks on a terminal; elsewhere it needs --yes."
+                "Delete a broker's stray replicas of one topic.", "Assigned replicas are never deleted.",
+                "Prompts on a terminal; otherwise requires --yes."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -132,20 +132,20 @@ final class BrokerStraysCommand {
         @Mixin
         private DryRun dryRun = new DryRun();
 
-        @Parameters(paramLabel = "BROKER", description = "id of the broker")
+        @Parameters(paramLabel = "BROKER", description = "broker id")
         private int brokerId;
 
         @Option(
                 names = "--topic-id",
                 paramLabel = "ID",
                 required = true,
-                description = "id of the topic, as broker strays list shows it")
+                description = "topic id, as shown by broker strays list")
         private String topicId = "";
 
         @Option(
                 names = {"-p", "--partition"},
                 paramLabel = "P",
-                description = "number of a partition; may be repeated; default: all")
+                description = "partition number; default: all")
         private List<Integer> partitions = new ArrayList<>();
 
         @Override
@@ -168,7 +168,7 @@ final class BrokerStraysCommand {
                     .strays();
             if (chosen.isEmpty()) {
                 throw new CommandFailure(
-                        ExitCode.FAILED, what + ": it has none that match", "tidemark broker strays list " + brokerId);
+                        ExitCode.FAILED, what + ": no stray replicas match", "tidemark broker strays list " + brokerId);
             }
             // The last name in order is the least shortened. The partitions are fixed here, so that only what was
             // confirmed goes.
@@ -178,8 +178,8 @@ final class BrokerStraysCommand {
             if (!dryRun.isAsked()) {
                 confirmation.require(
                         "The stray replicas of partitions " + numbers + " of " + topic + " on broker " + brokerId + " ("
-                                + size(chosen) + ") will be gone; they may be the only copies.",
-                        "stray replicas of broker " + brokerId + " are not removed");
+                                + size(chosen) + ") will be deleted; they may be the only copies.",
+                        "stray replicas of broker " + brokerId + " were not removed");
             }
             print(cluster.answer(
                     what,

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark broker undrain}. */
 @Command(
         name = "undrain",
-        description = "End a drain: the broker leads again where it is preferred and in sync.",
+        description = "Undrain a broker so that it can lead partitions again.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker undrain 2", "  tidemark broker undrain 2 --dry-run"})
 public final class BrokerUndrain implements Callable<Integer> {
@@ -27,7 +27,7 @@ public final class BrokerUndrain implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Parameters(paramLabel = "ID", description = "id of the broker")
+    @Parameters(paramLabel = "ID", description = "broker id")
     private int brokerId;
 
     @Override

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 /** {@code tidemark cluster controller}. */
 @Command(
         name = "controller",
-        description = "Show the controller, or have another broker take over.",
+        description = "Show the controller, or force a controller failover.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark cluster controller show", "  tidemark cluster controller resign"},
         subcommands = {ControllerCommand.Show.class, ControllerCommand.Resign.class})
@@ -22,7 +22,7 @@ public final class ControllerCommand {
     /** Names the controller. */
     @Command(
             name = "show",
-            description = "Show which broker is the controller, and its epoch.",
+            description = "Show the current controller and its epoch.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark cluster controller show", "  tidemark cluster controller show -o name"})
     static final class Show implements Callable<Integer> {
@@ -43,7 +43,7 @@ public final class ControllerCommand {
     /** Moves the office. */
     @Command(
             name = "resign",
-            description = "End the controller's term, and wait until another broker has taken over.",
+            description = "Make the controller resign, and wait for a new one.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark cluster controller resign", "  tidemark cluster controller resign --dry-run"})
     static final class Resign implements Callable<Integer> {
@@ -73,7 +73,7 @@ public final class ControllerCommand {
             Metadata before = session.metadata();
             if (before.brokers().size() < 2) {
                 throw new CommandFailure(
-                        ExitCode.REFUSED, "no other broker is live to take over", "tidemark broker list --all");
+                        ExitCode.REFUSED, "no other live broker can take over", "tidemark broker list --all");
             }
             return dryRun.isAsked() ? before : session.replaceController(before, cluster.timeout());
         }

@@ -94,11 +94,11 @@ final class RollingRestart {
         if (!process.waitFor(pace.limit().toSeconds(), TimeUnit.SECONDS)) {
             throw new CommandFailure(
                     ExitCode.TIMED_OUT,
-                    "the command is still running after " + pace.limit().toSeconds() + " s, as process "
+                    "the restart command is still running after " + pace.limit().toSeconds() + " s, as process "
                             + process.pid());
         }
         if (process.exitValue() != 0) {
-            throw new CommandFailure(ExitCode.FAILED, "the command ended with status " + process.exitValue());
+            throw new CommandFailure(ExitCode.FAILED, "the restart command exited with status " + process.exitValue());
         }
     }
 
@@ -115,7 +115,7 @@ final class RollingRestart {
             }
             return inARow.incrementAndGet() >= pace.checks()
                     ? Optional.empty()
-                    : Optional.of(inARow + " of " + pace.checks() + " checks were good");
+                    : Optional.of(inARow + " of " + pace.checks() + " checks passed");
         });
     }
 

@@ -30,8 +30,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rolling-restart",
         description = {
-            "Restart all brokers, one at a time, without stopping reads or writes.",
-            "Each is drained, restarted by your command, and back in sync before the next. Asks on a terminal; elsewhere it needs --yes."
+            "Restart all brokers, one at a time, without downtime.",
+            "Each broker is drained and restarted with the --exec command, and must be back in sync " + "before the next. Prompts on a terminal; otherwise requires --yes."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -55,7 +55,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
             names = "--exec",
             paramLabel = "COMMAND",
             required = true,
-            description = "shell command that stops and starts one broker; {id} and {host} stand for it")
+            description = "shell command that restarts one broker; {id} and {host} are substituted")
     private String template = "";
 
     @Option(names = "--skip-done", description = "resume an unfinished run; default: restart all brokers")
@@ -63,7 +63,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
 
     @Option(
             names = "--controller-last",
-            description = "take the controller last, so that the office moves once; default: by id")
+            description = "restart the controller last, so that it fails over only once; default: in id order")
     private boolean controllerLast;
 
     @Option(
@@ -71,7 +71,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "3",
             description =
-                    "good checks in a row before a broker leads again, and again before the next; default ${DEFAULT-VALUE}")
+                    "consecutive health checks to pass before undraining a broker, and again before the next " + "broker; default ${DEFAULT-VALUE}")
     private int checks;
 
     @Option(
@@ -79,7 +79,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "1s",
-            description = "before each check; default ${DEFAULT-VALUE}")
+            description = "delay before each check; default ${DEFAULT-VALUE}")
     private int intervalSeconds;
 
     @Option(
@@ -87,13 +87,13 @@ public final class RollingRestartCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "10m",
-            description = "how long the command and each wait may take; default ${DEFAULT-VALUE}")
+            description = "timeout for the restart command and for each wait; default ${DEFAULT-VALUE}")
     private int stepSeconds;
 
     @Option(
             names = "--journal",
             paramLabel = "FILE",
-            description = "where progress is kept for --skip-done; default: ~/.local/state/tidemark/restart-CLUSTER")
+            description = "file that records progress for --skip-done; default: ~/.local/state/tidemark/restart-CLUSTER")
     private @Nullable Path journalFile;
 
     @Override
@@ -111,7 +111,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
             refuseIfUnsafe(session, journal, plan);
             if (!dryRun.isAsked()) {
                 plan.forEach(step -> output.output().note("plan: broker " + step.brokerId() + ": " + step.command()));
-                confirmation.require("These brokers will be restarted in this order.", "no broker is restarted");
+                confirmation.require("These brokers will be restarted in this order.", "no broker was restarted");
                 run(session, journal, plan);
             }
             output.output()
@@ -128,11 +128,11 @@ public final class RollingRestartCommand implements Callable<Integer> {
     private void checkUsage() {
         if (checks < 1 || stepSeconds < 1 || intervalSeconds < 0) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--checks and --step-timeout are at least 1, --interval at least 0");
+                    ExitCode.USAGE, "--checks and --step-timeout must be at least 1, and --interval must not be negative");
         }
         if (!template.contains("{id}") && !template.contains("{host}")) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--exec has neither {id} nor {host}: it would not know which broker to restart");
+                    ExitCode.USAGE, "--exec must contain {id} or {host} to identify the broker to restart");
         }
     }
 
@@ -167,7 +167,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
         RollingRestart.Pace pace =
                 new RollingRestart.Pace(Duration.ofSeconds(stepSeconds), checks, Duration.ofSeconds(intervalSeconds));
         RollingRestart restart = new RollingRestart(session, journal, pace, output.output());
-        output.output().progress("if this is interrupted, the same command with --skip-done resumes it");
+        output.output().progress("if interrupted, run the same command with --skip-done to resume");
         for (Step step : plan) {
             try {
                 restart.restart(step);
@@ -175,7 +175,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
                 throw new CommandFailure(
                         e.exitCode(),
                         "stopped at broker " + step.brokerId() + ": " + e.getMessage(),
-                        "the same command with --skip-done resumes; to give up: tidemark broker undrain "
+                        "run the same command with --skip-done to resume; to abort: tidemark broker undrain "
                                 + step.brokerId());
             }
         }

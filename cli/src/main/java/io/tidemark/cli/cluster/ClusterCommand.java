@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 /** {@code tidemark cluster}. */
 @Command(
         name = "cluster",
-        description = "Show the cluster and whether it is well.",
+        description = "Show cluster health.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark cluster info", "  tidemark cluster health", "  tidemark cluster health --wait-healthy"},
         subcommands = {ClusterCommand.Info.class, HealthCommand.class, ControllerCommand.class})
@@ -23,7 +23,7 @@ public final class ClusterCommand {
     /** Shows the cluster at a glance. */
     @Command(
             name = "info",
-            description = "Show the cluster at a glance: its controller, its size, and what is in trouble.",
+            description = "Show the controller, cluster size and unhealthy partition counts.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark cluster info", "  tidemark cluster info -o json -b 10.0.0.1:9092"})
     static final class Info implements Callable<Integer> {
@@ -52,7 +52,7 @@ public final class ClusterCommand {
             PropertyTable facts = new PropertyTable(metadata.clusterId())
                     .with("cluster id", metadata.clusterId())
                     .with("controller", controller(metadata))
-                    .with("answered by", "broker " + metadata.answeredBy())
+                    .with("responding broker", "broker " + metadata.answeredBy())
                     .with("brokers", metadata.brokers().size())
                     .with("topics", metadata.topics().size())
                     .with("partitions", partitions)

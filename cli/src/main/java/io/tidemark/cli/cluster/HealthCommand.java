@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "health",
         description = {
-            "Say whether the cluster is well: every live broker is asked for its own view.",
-            "Exit status 0: it is; 2: it is not; 3: it was not when the time of --wait-healthy was over."
+            "Check cluster health by querying every live broker.",
+            "Exit code 0: healthy; 2: unhealthy; 3: --wait-healthy timed out."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         })
 public final class HealthCommand implements Callable<Integer> {
     private static final Clock CLOCK = new SystemClock();
-    private static final String WHAT = "cannot tell whether the cluster is well";
+    private static final String WHAT = "cannot determine cluster health";
 
     /** Brokers hear of a change one after the other: views that differ are looked at again after so long. */
     private static final Duration NEWS_TRAVELS = Duration.ofMillis(500);
@@ -49,7 +49,7 @@ public final class HealthCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait-healthy",
-            description = "wait until it is well, at most for --timeout; default: answer at once")
+            description = "wait until the cluster is healthy, up to --timeout; default: return immediately")
     private boolean wait;
 
     @Option(
@@ -61,7 +61,7 @@ public final class HealthCommand implements Callable<Integer> {
             names = "--checks",
             paramLabel = "N",
             defaultValue = "1",
-            description = "how often in a row it has to be well; default ${DEFAULT-VALUE}")
+            description = "consecutive checks that must pass; default ${DEFAULT-VALUE}")
     private int checks;
 
     @Option(
@@ -69,7 +69,7 @@ public final class HealthCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "1s",
-            description = "between two checks; default ${DEFAULT-VALUE}")
+            description = "time between checks; default ${DEFAULT-VALUE}")
     private int intervalSeconds;
 
     @Override
@@ -77,10 +77,10 @@ public final class HealthCommand implements Callable<Integer> {
         if (checks < 1 || intervalSeconds < 1) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--checks and --interval are at least 1, not " + checks + " and " + intervalSeconds);
+                    "--checks and --interval must be at least 1, not " + checks + " and " + intervalSeconds);
         }
         if (watch && (wait || checks > 1)) {
-            throw new CommandFailure(ExitCode.USAGE, "--watch goes with neither --wait-healthy nor --checks");
+            throw new CommandFailure(ExitCode.USAGE, "--watch cannot be combined with --wait-healthy or --checks");
         }
         if (watch) {
             return cluster.talk(this::watch);
@@ -143,7 +143,7 @@ public final class HealthCommand implements Callable<Integer> {
             if (inARow >= checks || !hasTime) {
                 return inARow >= checks ? health : unfinished(health, inARow);
             }
-            output.output().progress(health.isHealthy() ? "well, check " + inARow + " of " + checks : summary(health));
+            output.output().progress(health.isHealthy() ? "healthy, check " + inARow + " of " + checks : summary(health));
             Pause.rest(interval);
         }
     }
@@ -155,7 +155,7 @@ public final class HealthCommand implements Callable<Integer> {
         }
         throw new CommandFailure(
                 ExitCode.TIMED_OUT,
-                "the cluster was well at " + inARow + " checks in a row, not at " + checks + ", when the time was over",
+                "timed out: the cluster passed " + inARow + " consecutive checks of the " + checks + "required",
                 "use a longer --timeout");
     }
 

@@ -58,7 +58,7 @@ final class HealthPoll {
             return new Statement.Said(answer.join());
         } catch (CompletionException e) {
             if (e.getCause() instanceof TimeoutException) {
-                return new Statement.Silent("no answer within " + patience.toMillis() + " ms");
+                return new Statement.Silent("no response within " + patience.toMillis() + " ms");
             }
             if (e.getCause() instanceof TidemarkException failure) {
                 return new Statement.Silent(String.valueOf(failure.getMessage()));

@@ -22,7 +22,7 @@ final class HealthReport {
             .number("BROKER", member -> member.broker().id())
             .text("ADDRESS", member -> member.broker().client().toString())
             .text("CONTROLLER", HealthReport::controller)
-            .text("ANSWER", member -> member.statement() instanceof Statement.Silent silent ? silent.reason() : "ok");
+            .text("RESPONSE", member -> member.statement() instanceof Statement.Silent silent ? silent.reason() : "ok");
 
     private final ClusterHealth health;
 
@@ -36,7 +36,7 @@ final class HealthReport {
                 .map(Member::broker)
                 .filter(Metadata.Broker::drained)
                 .forEach(broker ->
-                        output.remark("drained: broker " + broker.id() + " leads only where nobody else can"));
+                        output.remark("drained: broker " + broker.id() + " leads a partition only if no other replica can"));
         List<Problem> problems = health.problems();
         problems.stream()
                 .limit(SHOWN_PROBLEMS)

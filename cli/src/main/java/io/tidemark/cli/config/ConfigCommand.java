@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "config",
         description = {
-            "Show and change settings of the cluster, a broker or a topic.",
-            "A topic's value overrides a broker's, that the cluster's, and that the broker's file."
+            "Show and change cluster, broker and topic settings.",
+            "Precedence, highest first: topic override, broker override, cluster override, the broker's" + " configuration file."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark config describe broker 2", "  tidemark config set cluster min.insync.replicas=2"},
@@ -35,7 +35,7 @@ public final class ConfigCommand {
     /** Prints one value. */
     @Command(
             name = "get",
-            description = "Print the value in force of one key.",
+            description = "Print the effective value of a setting.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark config get cluster log.retention.ms",
@@ -53,7 +53,7 @@ public final class ConfigCommand {
 
         @Override
         public Integer call() {
-            ConfigEntry entry = read(cluster, target.kind(), target.name(), target.arguments(1, 1, "one key"))
+            ConfigEntry entry = read(cluster, target.kind(), target.name(), target.arguments(1, 1, "setting name"))
                     .get(0);
             output.output().sentence(ConfigReader.json(entry), entry.key(), entry.value());
             return ExitCode.OK;
@@ -64,8 +64,8 @@ public final class ConfigCommand {
     @Command(
             name = "set",
             description = {
-                "Override settings; brokers apply them at once. Keys that need a restart are refused.",
-                "What can cost records asks on a terminal; elsewhere it needs --yes."
+                "Override settings at run time.", "Brokers apply them immediately. Settings that need a restart are rejected.",
+                "A change that can lose records prompts on a terminal; otherwise it requires --yes."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -90,7 +90,7 @@ public final class ConfigCommand {
     /** Takes overrides away. */
     @Command(
             name = "unset",
-            description = "Take overrides away; the values beneath them hold again.",
+            description = "Remove overrides, restoring the inherited values.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark config unset broker 2 log.retention.bytes",
@@ -99,14 +99,14 @@ public final class ConfigCommand {
     static final class UnsetKeys extends ConfigEdit {
         @Override
         public Integer call() {
-            return edit(new TreeMap<>(), new TreeSet<>(arguments("a key")));
+            return edit(new TreeMap<>(), new TreeSet<>(arguments("setting name")));
         }
     }
 
     /** Lists settings. */
     @Command(
             name = "describe",
-            description = "List settings, where each value comes from, and whether a change needs a restart.",
+            description = {"List settings with their values and sources.", "Also shows whether changing each one needs a restart."},
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark config describe cluster",
@@ -125,8 +125,7 @@ public final class ConfigCommand {
 
         @Option(
                 names = "--pending-restart",
-                description = "list what was edited in the file of the broker, or of each live one, since it started;"
-                        + " default: the settings in force")
+                description = "list changes to the configuration file of the broker (or of every live broker) since it " + "started; default: list the effective settings")
         private boolean pendingRestart;
 
         @Override
@@ -149,7 +148,7 @@ public final class ConfigCommand {
     /** {@code tidemark broker config}. */
     @Command(
             name = "config",
-            description = "List a broker's settings, as config describe broker does.",
+            description = "List a broker's settings (same as config describe broker).",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark broker config 2", "  tidemark broker config 2 -o json"})
     public static final class OfBroker implements Callable<Integer> {
@@ -159,7 +158,7 @@ public final class ConfigCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
-        @Parameters(paramLabel = "ID", description = "id of the broker")
+        @Parameters(paramLabel = "ID", description = "broker id")
         private int brokerId;
 
         @Override

@@ -38,15 +38,15 @@ public final class ConfigConfirmation {
     public void require(
             Confirmation confirmation, Map<String, String> set, Collection<String> unset, Map<String, String> after) {
         String label = (kind + " " + name).strip();
-        String refusal = label + " is not changed";
+        String refusal = label + " was not changed";
         boolean deletes = Stream.concat(set.keySet().stream(), unset.stream()).anyMatch(DELETING.asMatchPredicate());
         String effect = "The overrides of " + label + " will be " + after + "."
-                + (deletes ? " Records that these settings do not keep will be deleted." : "");
+                + (deletes ? " Records outside the new retention or cleanup policy will be deleted." : "");
         if (set.getOrDefault(UNCLEAN_ELECTION, "").trim().equals("true")
                 || (unset.contains(UNCLEAN_ELECTION) && inheritsUncleanElections())) {
             confirmation.require(
                     name.isEmpty() ? label : name,
-                    effect + " A replica that lacks acknowledged records may lead then, and they are gone.",
+                    effect + " An out-of-sync replica may then become leader, losing acknowledged records.",
                     refusal);
         } else if (deletes) {
             confirmation.require(effect, refusal);

@@ -21,8 +21,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "diff",
         description = {
-            "Show the settings in which brokers or topics differ; cluster compares all live brokers.",
-            "Ids, racks, listeners and directories are left out. Exit status 0: none differs; 2: some do."
+            "Compare the settings of brokers or topics.",
+            "With cluster, compares all live brokers. Ids, racks, listeners and directories are " + "ignored. Exit code 2 if any setting differs."
         },
         footerHeading = "%nExamples:%n",
         footer = {

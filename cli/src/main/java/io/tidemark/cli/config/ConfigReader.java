@@ -75,11 +75,11 @@ final class ConfigReader {
             if (!known.contains(key)) {
                 throw new CommandFailure(
                         ExitCode.FAILED,
-                        "no key \"" + key + "\" there"
+                        "unknown setting \"" + key + "\""
                                 + ClosestName.of(key, known)
                                         .map(name -> "; did you mean \"" + name + "\"?")
                                         .orElse(""),
-                        "tidemark config describe lists the keys; those that need a restart belong to a broker");
+                        "tidemark config describe lists the settings; those that need a restart are listed per broker");
             }
         }
         return entries.stream()

@@ -15,13 +15,13 @@ final class ConfigTarget {
         topic
     }
 
-    @Parameters(index = "0", paramLabel = "cluster|broker|topic", description = "whose settings")
+    @Parameters(index = "0", paramLabel = "cluster|broker|topic", description = "scope of the settings")
     private Kind kind = Kind.cluster;
 
     @Parameters(
             index = "1..*",
             paramLabel = "ARG",
-            description = "the broker's id or the topic's name, then as in the examples")
+            description = "broker id or topic name (none for cluster), then any KEY or KEY=VALUE arguments; for diff, the ids or names to compare")
     private List<String> words = new ArrayList<>();
 
     Kind kind() {
@@ -34,7 +34,7 @@ final class ConfigTarget {
             return "";
         }
         if (words.isEmpty() || words.get(0).isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "the " + kind + " is not named");
+            throw new CommandFailure(ExitCode.USAGE, "the " + kind + " must be specified");
         }
         return words.get(0);
     }
@@ -54,7 +54,7 @@ final class ConfigTarget {
 
     static int brokerId(String word) {
         if (!word.matches("\\d{1,10}") || Long.parseLong(word) > Integer.MAX_VALUE) {
-            throw new CommandFailure(ExitCode.USAGE, "expected a broker's id, not \"" + word + "\"");
+            throw new CommandFailure(ExitCode.USAGE, "expected a broker id, not \"" + word + "\"");
         }
         return Integer.parseInt(word);
     }

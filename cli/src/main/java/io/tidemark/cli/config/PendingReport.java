@@ -30,7 +30,7 @@ final class PendingReport {
         if (target.kind() == ConfigTarget.Kind.topic) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--pending-restart is for a broker or the cluster: no setting of a topic needs one");
+                    "--pending-restart applies only to a broker or the cluster: topic settings never need a restart");
         }
         var unused = target.arguments(0, 0, "nothing");
         if (target.kind() == ConfigTarget.Kind.broker) {
@@ -59,7 +59,7 @@ final class PendingReport {
         if (!rows.isEmpty() || output.isForPrograms()) {
             output.list(LISTING, rows);
         } else if (exitCode == ExitCode.OK) {
-            output.remark("no change waits for a restart");
+            output.remark("no changes are pending a restart");
         }
         return exitCode;
     }

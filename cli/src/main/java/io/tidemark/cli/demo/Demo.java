@@ -61,7 +61,7 @@ final class Demo {
         killer.setDaemon(true);
         killer.start();
         int sent = produce(ledger, killed);
-        progress.step(ledger.count() + " of " + sent + " records are acknowledged; consuming");
+        progress.step(ledger.count() + " of " + sent + " records acknowledged; consuming");
         if (ledger.failures() > 0) {
             progress.note(ledger.failures() + " sends failed, the last with: " + ledger.lastFailure());
         }
@@ -175,7 +175,7 @@ final class Demo {
         ByteBuffer value = record.record().value();
         if (value == null || value.remaining() < Integer.BYTES) {
             throw new CommandFailure(
-                    ExitCode.FAILED, "a record came back that was never sent: offset " + record.offset());
+                    ExitCode.FAILED, "consumed a record that was never produced: offset " + record.offset());
         }
         return value.getInt(value.position());
     }

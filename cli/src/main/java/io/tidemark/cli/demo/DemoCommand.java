@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description = {
-            "Show that a leader's death loses nothing.",
-            "Start ZooKeeper and three brokers, produce with acks=all, kill the leader in the middle with SIGKILL,",
-            "consume everything and compare. Exit code 0 only if nothing acknowledged is missing and order held."
+            "Demonstrate leader failover without data loss.",
+            "Starts ZooKeeper and three brokers, produces with acks=all, and kills the leader with " + "SIGKILL halfway through.",
+            "Then consumes the topic. Exit code 0 only if every acknowledged record is present and in order."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -45,10 +45,10 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "where to put the cluster; default: a temporary directory")
+            description = "cluster directory; default: a temporary directory")
     private @Nullable Path directory;
 
-    @Option(names = "--keep", description = "leave the cluster running and its files where they are; default: clean up")
+    @Option(names = "--keep", description = "keep the cluster running and keep its files; default: clean up")
     private boolean keep;
 
     @Mixin
@@ -60,15 +60,15 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (records < 10) {
-            throw new CommandFailure(ExitCode.USAGE, "--records must be at least 10: the leader dies in the middle");
+            throw new CommandFailure(ExitCode.USAGE, "--records must be at least 10");
         }
         Path given = directory;
         Path place = given == null ? Files.createTempDirectory("tidemark-demo-") : given;
         if (given != null && Files.exists(given) && !isEmpty(given)) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
-                    given + " is not empty: the demo needs a directory of its own",
-                    "name another --dir, or none");
+                    given + " is not empty: the demo needs an empty directory",
+                    "choose another --dir, or omit it");
         }
         Ownership ownership = given == null ? Ownership.TEMPORARY : Ownership.GIVEN;
         Output out = output.output();
@@ -100,7 +100,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void cleanUp(LocalCluster cluster, Path place, Ownership ownership, Progress shown) {
         if (keep) {
-            shown.note("the cluster goes on in " + place + "; stop it with: tidemark dev stop --dir " + place);
+            shown.note("the cluster is still running in " + place + "; stop it with: tidemark dev stop --dir " + place);
             return;
         }
         cluster.killAll();
@@ -113,7 +113,7 @@ public final class DemoCommand implements Callable<Integer> {
         out.facts(report.toJson(), report.facts());
         out.remark(
                 report.isGood()
-                        ? "Nothing acknowledged was lost, and order held."
+                        ? "No acknowledged record was lost, and order was preserved."
                         : "FAILED: see lost, duplicated and out of order above.");
     }
 

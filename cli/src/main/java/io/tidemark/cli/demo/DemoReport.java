@@ -47,11 +47,11 @@ record DemoReport(
         return new PropertyTable("demo")
                 .with("sent", Units.count(sent))
                 .with("acknowledged", Units.count(acked))
-                .with("acknowledged at the kill", Units.count(killedAtAcked))
+                .with("acknowledged before the kill", Units.count(killedAtAcked))
                 .with("consumed", Units.count(consumed))
                 .with("lost", Units.count(lost))
                 .with("duplicated", Units.count(duplicated))
                 .with("out of order", Units.count(outOfOrder))
-                .with("longest silence", Units.count(failoverMs) + " ms");
+                .with("longest stall", Units.count(failoverMs) + " ms");
     }
 }

@@ -86,7 +86,7 @@ final class ClusterFile {
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.FAILED,
-                        "there is no broker " + id + "; there are "
+                        "there is no broker " + id + "; the brokers are "
                                 + brokers.stream().map(each -> each.id).toList()));
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 /** {@code tidemark dev}: a local cluster in the background. */
 @Command(
         name = "dev",
-        description = "A local cluster of real processes, in the background.",
+        description = "Run a local development cluster in the background.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark dev start --brokers 3 --dir /tmp/tm",
@@ -54,7 +54,7 @@ public final class DevCommand {
         @Spec(Spec.Target.MIXEE)
         private CommandSpec command = CommandSpec.create();
 
-        @Option(names = "--dir", paramLabel = "DIR", required = true, description = "directory of the cluster")
+        @Option(names = "--dir", paramLabel = "DIR", required = true, description = "cluster directory")
         private Path directory = Path.of(".");
 
         LocalCluster open() {
@@ -93,7 +93,7 @@ public final class DevCommand {
     /** Starts, or starts again what does not run. */
     @Command(
             name = "start",
-            description = "Start a cluster, or what does not run of an existing one.",
+            description = "Start a new cluster, or the stopped processes of an existing one.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark dev start --brokers 3 --dir /tmp/tm",
@@ -113,33 +113,33 @@ public final class DevCommand {
                 names = "--brokers",
                 paramLabel = "N",
                 defaultValue = "3",
-                description = "number of brokers of a new cluster; default ${DEFAULT-VALUE}")
+                description = "number of brokers in a new cluster; default ${DEFAULT-VALUE}")
         private int brokers;
 
         @Option(
                 names = "--config",
                 paramLabel = "KEY=VALUE",
                 description =
-                        "a broker setting of a new cluster, {id} is its id; may be repeated; default: the brokers' own")
+                        "broker setting for a new cluster; {id} is replaced by the broker id; default: none")
         private Map<String, String> config = new LinkedHashMap<>();
 
         @Option(
                 names = "--broker-heap",
                 paramLabel = "SIZE",
                 defaultValue = LocalCluster.DEFAULT_BROKER_HEAP,
-                description = "heap of each broker of a new cluster; default ${DEFAULT-VALUE}")
+                description = "heap size of each broker in a new cluster; default ${DEFAULT-VALUE}")
         private String brokerHeap = "";
 
         @Option(
                 names = "--zookeeper",
                 paramLabel = "HOST:PORT,..",
-                description = "an ensemble that somebody else runs, for a new cluster; default: one of its own")
+                description = "external ZooKeeper ensemble for a new cluster; default: start a local ZooKeeper")
         private String zookeeper = "";
 
         @Override
         public Integer call() {
             if (brokers < 1) {
-                throw new CommandFailure(ExitCode.USAGE, "--brokers is at least 1, not " + brokers);
+                throw new CommandFailure(ExitCode.USAGE, "--brokers must be at least 1, not " + brokers);
             }
             Output out = output.output();
             String line = "waiting for the processes to be ready";
@@ -158,7 +158,7 @@ public final class DevCommand {
     /** Shows what runs. */
     @Command(
             name = "status",
-            description = "Show what runs; exit code 2 if something does not.",
+            description = {"Show the state of each process.", "Exit code 2 if any is not running."},
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark dev status --dir /tmp/tm", "  tidemark dev status --dir /tmp/tm -o json"})
     static final class StatusOf implements Callable<Integer> {
@@ -196,7 +196,7 @@ public final class DevCommand {
         @Mixin
         private DirectoryOption directory = new DirectoryOption();
 
-        @Parameters(paramLabel = "ID|zookeeper", description = "a broker's id, or zookeeper")
+        @Parameters(paramLabel = "ID|zookeeper", description = "broker id, or zookeeper")
         private String name = "";
 
         @Override
@@ -211,7 +211,7 @@ public final class DevCommand {
     /** SIGKILL. */
     @Command(
             name = "kill",
-            description = "End one process with SIGKILL.",
+            description = "Kill one process with SIGKILL.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark dev kill 2 --dir /tmp/tm", "  tidemark dev kill zookeeper --dir /tmp/tm"})
     static final class Kill extends OnOne {
@@ -224,7 +224,7 @@ public final class DevCommand {
     /** SIGSTOP. */
     @Command(
             name = "pause",
-            description = "Freeze one process with SIGSTOP: its connections stay open.",
+            description = "Pause one process with SIGSTOP; its connections stay open.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark dev pause 2 --dir /tmp/tm", "  tidemark dev pause zookeeper --dir /tmp/tm"})
     static final class PauseOne extends OnOne {
@@ -237,7 +237,7 @@ public final class DevCommand {
     /** SIGCONT. */
     @Command(
             name = "resume",
-            description = "Let a frozen process go on.",
+            description = "Resume a paused process.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark dev resume 2 --dir /tmp/tm", "  tidemark dev resume zookeeper --dir /tmp/tm"})
     static final class Resume extends OnOne {
@@ -250,7 +250,7 @@ public final class DevCommand {
     /** Stop and start. */
     @Command(
             name = "restart",
-            description = "Stop one process gracefully if it runs, and start it.",
+            description = "Restart one process gracefully, or start it if it is stopped.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark dev restart 2 --dir /tmp/tm", "  tidemark dev restart zookeeper --dir /tmp/tm"})
     static final class Restart extends OnOne {

@@ -305,8 +305,7 @@ public final class LocalCluster {
         if (name.equals(ZOOKEEPER) && file.foreignZookeeper) {
             throw new CommandFailure(
                     ExitCode.FAILED,
-                    "ZooKeeper at " + file.zookeeper + " is not this cluster's own: it was started with"
-                            + " --zookeeper");
+                    "ZooKeeper at " + file.zookeeper + " is external: the cluster was started with --zookeeper");
         }
         return name.equals(ZOOKEEPER) ? zooKeeper() : broker(number(name));
     }
@@ -332,7 +331,7 @@ public final class LocalCluster {
             return Integer.parseInt(name);
         } catch (NumberFormatException e) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "expected a broker's id or \"" + ZOOKEEPER + "\", not \"" + name + "\"");
+                    ExitCode.USAGE, "expected a broker id or \"" + ZOOKEEPER + "\", not \"" + name + "\"");
         }
     }
 
@@ -349,7 +348,7 @@ public final class LocalCluster {
         boolean done = Pause.until(() -> ready.getAsBoolean() || !alive.getAsBoolean(), START_PATIENCE);
         if (!done || !ready.getAsBoolean()) {
             String what =
-                    done ? " ended while it started" : " was not ready within " + START_PATIENCE.toSeconds() + " s";
+                    done ? " exited during startup" : " was not ready within " + START_PATIENCE.toSeconds() + " s";
             throw new CommandFailure(ExitCode.FAILED, name + what + "; its output is in " + log + lastLine(log));
         }
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark error}: asks nobody. */
 @Command(
         name = "error",
-        description = {"Explain an error code.", "Tells what it means, whether the work was done, and what to do."},
+        description = {"Explain an error code.", "Shows what it means, whether the request took effect, and what to do."},
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark error NOT_ENOUGH_REPLICAS", "  tidemark error"})
 public final class ErrorCommand implements Callable<Integer> {
@@ -27,7 +27,7 @@ public final class ErrorCommand implements Callable<Integer> {
             .text("OUTCOME", entry -> entry.code().outcome().name())
             .text("MEANING", ErrorGuide.Entry::meaning);
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "name of the error; default: all of them")
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "error name; default: list all errors")
     private @Nullable String name;
 
     @Mixin
@@ -57,7 +57,7 @@ public final class ErrorCommand implements Callable<Integer> {
                 .map(closest -> "; did you mean " + closest + "?")
                 .orElse("");
         return new CommandFailure(
-                ExitCode.USAGE, "there is no error " + name + meant, "tidemark error lists all of them");
+                ExitCode.USAGE, "unknown error code " + name + meant, "tidemark error lists all of them");
     }
 
     private static JsonObject json(ErrorGuide.Entry entry) {

@@ -32,9 +32,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "checkpoints",
         description = {
-            "Print the small files of a log directory: the four offset checkpoints, whose directory it is,",
-            "under which registration it was last used, and whether it was cleanly stopped; exit code 2 if one is",
-            "damaged. Nothing is moved or repaired."
+            "Print the checkpoint and metadata files of a log directory.",
+            "Shows the four offset checkpoints, the owning broker, its last broker epoch, and whether " + "it shut down cleanly.",
+            "Changes nothing. Exit code 2 if a file is damaged."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark log checkpoints /var/lib/tidemark", "  tidemark log checkpoints /var/lib/tidemark -o json"
@@ -50,7 +50,7 @@ final class LogCheckpoints implements Callable<Integer> {
 
     private record Row(TopicPartition partition, Map<Kind, Long> offsets) {}
 
-    @Parameters(paramLabel = "LOGDIR", description = "a log directory, one of those that log.dirs names")
+    @Parameters(paramLabel = "LOGDIR", description = "a directory listed in log.dirs")
     private Path directory = Path.of(".");
 
     @Mixin
@@ -65,8 +65,8 @@ final class LogCheckpoints implements Callable<Integer> {
         if (!report.isCleanlyStopped() && files.stream().allMatch(file -> file instanceof StoredValue.Absent<?>)) {
             throw new CommandFailure(
                     ExitCode.FAILED,
-                    "no file of a log directory is in " + directory,
-                    "name a directory that log.dirs names, not one of a partition");
+                    "no checkpoint or metadata files found in " + directory,
+                    "give a directory listed in log.dirs, not a partition directory");
         }
         Output out = output.output();
         List<Row> rows = rows(report);
@@ -98,16 +98,15 @@ final class LogCheckpoints implements Callable<Integer> {
                 .value()
                 .map(meta -> "cluster " + meta.clusterId() + ", broker " + meta.brokerId() + ", directory "
                         + meta.directoryId())
-                .orElse("not known whose directory it is: meta.properties is missing or damaged");
+                .orElse("owner unknown: meta.properties is missing or damaged");
         String stamp = report.brokerEpoch()
                 .value()
                 .map(epoch -> "last registered with broker epoch " + epoch.brokerEpoch() + ", kernel boot "
-                        + epoch.bootId().orElse("not known"))
-                .orElse("last registration not known: broker-epoch is missing (never registered, or the disk failed) or"
-                        + " damaged");
+                        + epoch.bootId().orElse("unknown"))
+                .orElse("last registration unknown: broker-epoch is missing (never registered, or the disk failed) or damaged");
         String stop = report.isCleanlyStopped()
-                ? "cleanly stopped"
-                : "no clean-shutdown marker: a broker runs on it, or was not stopped cleanly";
+                ? "shut down cleanly"
+                : "no clean-shutdown marker: the broker is running or did not shut down cleanly";
         return List.of(owner, stamp, stop, "");
     }
 

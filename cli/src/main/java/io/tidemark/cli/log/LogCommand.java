@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** {@code tidemark log}. */
 @Command(
         name = "log",
-        description = "Look into log files, without a cluster.",
+        description = "Inspect log files offline.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark log dump /var/lib/tidemark/orders-0/00000000000000000000.log",

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "dump",
         description = {
-            "Print the batches of a .log file, or the entries of an .index file; exit code 2 if the file is damaged.",
-            "Two replicas are equal where base, last, epoch and crc of each batch are."
+            "Print the batches of a .log file or the entries of an .index file.",
+            "Two replicas match if base, last, epoch and crc match for every batch. Exit code 2 if the " + "file is damaged."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -35,7 +35,7 @@ final class LogDump implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "a .log or .index file")
     private Path file = Path.of(".");
 
-    @Option(names = "--records", description = "print the records of each batch too; default: batches only")
+    @Option(names = "--records", description = "also print the records in each batch; default: batches only")
     private boolean records;
 
     @Mixin
@@ -54,7 +54,7 @@ final class LogDump implements Callable<Integer> {
         throw new CommandFailure(
                 ExitCode.USAGE,
                 "expected a .log or .index file, not " + file,
-                "they are in the directories that log.dirs names, one directory per partition");
+                "these files are in the partition directories under log.dirs");
     }
 
     private int dumpLog(Output out) throws IOException {

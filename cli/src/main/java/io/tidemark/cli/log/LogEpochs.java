@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "epochs",
         description = {
-            "Print the leader epochs of a partition: where the epoch file says that each starts, and its first batch.",
-            "An epoch without a batch is one whose leader wrote nothing, or whose batches are gone."
+            "Print a partition's leader epochs and their start offsets.",
+            "An epoch has no first batch if its leader wrote nothing or its batches were deleted."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -39,7 +39,7 @@ final class LogEpochs implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "PATH",
-            description = "a partition's directory, its leader-epoch-checkpoint, or a .log file")
+            description = "a partition directory, its leader-epoch-checkpoint, or a .log file")
     private Path path = Path.of(".");
 
     @Mixin
@@ -50,17 +50,17 @@ final class LogEpochs implements Callable<Integer> {
         OfflinePath.require(
                 path,
                 EnumSet.of(OfflineTarget.Kind.PARTITION, OfflineTarget.Kind.EPOCHS, OfflineTarget.Kind.LOG),
-                "a partition's directory, its leader-epoch-checkpoint or a .log file");
+                "a partition directory, its leader-epoch-checkpoint or a .log file");
         boolean isFileWanted = LogFiles.kindOf(path) != OfflineTarget.Kind.LOG;
         EpochReport report = LogFiles.epochs(path);
         Output out = output.output();
         out.list(LISTING, report.rows());
         if (isFileWanted && !report.hasFile()) {
-            out.note("the leader-epoch-checkpoint is missing or damaged: START is not known; a start rebuilds it");
+            out.note("leader-epoch-checkpoint is missing or damaged, so START is unknown; the broker rebuilds it" + " at startup");
             return ExitCode.ANSWER_IS_NO;
         }
         if (!report.hasBatches()) {
-            out.remark("not known: whether the batches agree; name the partition's directory for that");
+            out.remark("not checked: whether the batches match; give the partition directory to check that");
         }
         return ExitCode.OK;
     }

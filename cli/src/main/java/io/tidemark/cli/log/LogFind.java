@@ -33,8 +33,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "find",
         description = {
-            "Find the first record at an offset, at or after a time, or with a key, and where it lies;",
-            "exit code 2 if there is none. Batches are read in order, without an index: a large log takes its time."
+            "Find a record by offset, time or key.",
+            "Prints the first match and its position. Scans without an index, so a large log is slow. " + "Exit code 2 if none matches."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -43,27 +43,26 @@ import picocli.CommandLine.Parameters;
             "  tidemark log find 00000000000000000000.log --key customer-7 -o json"
         })
 final class LogFind implements Callable<Integer> {
-    @Parameters(paramLabel = "PATH", description = "a partition's directory or a .log file")
+    @Parameters(paramLabel = "PATH", description = "a partition directory or a .log file")
     private Path path = Path.of(".");
 
     @Option(
             names = "--offset",
             paramLabel = "N",
-            description = "the record at this offset, or the next; default: not asked for")
+            description = "find the first record at or after this offset; no default")
     private @Nullable Long offset;
 
     @Option(
             names = "--time",
             paramLabel = "TIME",
             description =
-                    "the first record not older than this, ISO-8601 (UTC unless it names a zone) or epoch milliseconds;"
-                            + " default: not asked for")
+                    "find the first record at or after this time, as ISO-8601 (UTC unless a zone is given) or " + "epoch milliseconds; no default")
     private @Nullable String time;
 
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description = "the first record with this key, in UTF-8; default: not asked for")
+            description = "find the first record with this UTF-8 key; no default")
     private @Nullable String key;
 
     @Mixin
@@ -78,7 +77,7 @@ final class LogFind implements Callable<Integer> {
         OfflinePath.require(
                 path,
                 EnumSet.of(OfflineTarget.Kind.LOG, OfflineTarget.Kind.PARTITION),
-                "a partition's directory or a .log file");
+                "a partition directory or a .log file");
         Output out = output.output();
         FindingCollector collector = new FindingCollector();
         Optional<FoundRecord> found = find(sought, collector, out);
@@ -87,12 +86,12 @@ final class LogFind implements Callable<Integer> {
                 .forEach(damage -> out.note(damage.file() + " position " + damage.position() + ": " + damage.what()
                         + "; " + damage.next()));
         if (collector.notKept() > 0) {
-            out.note(collector.notKept() + " more damages are not shown");
+            out.note(collector.notKept() + " more errors are not shown");
         }
         if (found.isEmpty()) {
             JsonObject json = new JsonObject();
             json.addProperty("found", false);
-            out.sentence(json, "", "there is none");
+            out.sentence(json, "", "no matching record");
             return ExitCode.ANSWER_IS_NO;
         }
         FoundRecord where = found.get();
@@ -123,7 +122,7 @@ final class LogFind implements Callable<Integer> {
         if (asked.size() != 1 || (offset != null && offset < 0)) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "one of --offset (not negative), --time and --key is needed",
+                    "give exactly one of --offset (not negative), --time and --key",
                     "tidemark log find --help");
         }
         return asked.get(0);
@@ -135,8 +134,8 @@ final class LogFind implements Callable<Integer> {
         } catch (DateTimeException e) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--time is ISO-8601 or epoch milliseconds, not \"" + text + "\"",
-                    "2026-03-01, 2026-03-01T10:00:00Z and 1772359200000 are times");
+                    "--time must be ISO-8601 or epoch milliseconds, not \"" + text + "\"",
+                    "for example 2026-03-01, 2026-03-01T10:00:00Z or 1772359200000");
         }
     }
 

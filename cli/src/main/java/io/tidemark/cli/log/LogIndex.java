@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "index",
         description = {
             "Print the entries of an .index or .timeindex file.",
-            "Whether they point to the batches that they claim is checked by tidemark log verify."
+            "Use tidemark log verify to check the entries against the batches."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -57,8 +57,8 @@ final class LogIndex implements Callable<Integer> {
         if (OfflineTarget.baseOf(file).isEmpty()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "the entries are relative to the base in the file's name, and " + file + " has none",
-                    "name the copy as the original: 20 digits and the suffix");
+                    "entries are relative to the base offset in the file name, and " + file + " has none",
+                    "keep the original file name: 20 digits and the suffix");
         }
         Output out = output.output();
         if (LogFiles.kindOf(file) == OfflineTarget.Kind.INDEX) {

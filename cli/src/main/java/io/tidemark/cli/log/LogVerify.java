@@ -31,10 +31,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description = {
-            "Check a log directory, a partition's directory, or one file of it; exit code 2 if anything is wrong.",
-            "Checked are frame, CRC, offsets and epochs of each batch, indexes and epoch file against the batches,",
-            "segments against each other, checkpoints against the logs. What the files cannot tell is said too.",
-            "It writes nothing and takes no lock; of a running broker the end of a log may seem unfinished."
+            "Verify a log directory, a partition directory or a single file.",
+            "Checks each batch's framing, CRC, offsets and epochs, the indexes and epoch file against " + "the batches,",
+            "segment continuity, and checkpoints against the logs. Also reports what could not be checked.",
+            "Writes nothing and takes no lock, so the log of a running broker may appear to end in a " + "partial batch. Exit code 2 if a problem is found."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -54,10 +54,10 @@ final class LogVerify implements Callable<Integer> {
 
     private record Numbered(int number, Finding finding) {}
 
-    @Parameters(paramLabel = "PATH", description = "a log directory, a partition's directory, or a file of one")
+    @Parameters(paramLabel = "PATH", description = "a log directory, a partition directory, or a file in one")
     private Path path = Path.of(".");
 
-    @Option(names = "--deep", description = "decode every record too; default: batches with their CRC")
+    @Option(names = "--deep", description = "also decode every record; default: check batches and their CRCs only")
     private boolean deep;
 
     @Mixin
@@ -73,7 +73,7 @@ final class LogVerify implements Callable<Integer> {
         OfflinePath.require(
                 path,
                 EnumSet.complementOf(EnumSet.of(OfflineTarget.Kind.OTHER)),
-                "a log directory, a partition's directory or a file of one");
+                "a log directory, a partition directory or a file in one");
         Output out = output.output();
         LogVerifier verifier =
                 LogFiles.verifier(deep ? LogVerifier.Depth.RECORDS : LogVerifier.Depth.BATCHES, collector);
@@ -116,7 +116,7 @@ final class LogVerify implements Callable<Integer> {
         if (collector.notKept() > 0) {
             out.remark(collector.notKept() + " more findings are not shown");
         }
-        result.unknown().forEach(what -> out.remark("not known: " + what));
+        result.unknown().forEach(what -> out.remark("not checked: " + what));
         out.remark(Units.count(result.files()) + " files, " + Units.count(result.batches()) + " batches"
                 + (deep ? ", " + Units.count(result.records()) + " records" : "") + ", " + Units.bytes(result.bytes())
                 + ": " + (result.findings() == 0 ? "clean" : Units.count(result.findings()) + " findings"));

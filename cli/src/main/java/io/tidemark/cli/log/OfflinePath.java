@@ -24,7 +24,7 @@ final class OfflinePath {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "expected " + expected + ", not " + path,
-                    "log directories are those that log.dirs names; they hold one directory per partition");
+                    "log directories are listed in log.dirs and hold one directory per partition");
         }
     }
 }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark partition}. */
 @Command(
         name = "partition",
-        description = "Find and change single partitions.",
+        description = "Inspect partitions and elect leaders.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark partition list --under-replicated", "  tidemark partition transfer-leader orders/0 2"},
         subcommands = {
@@ -47,10 +47,10 @@ public final class PartitionCommand {
         @Mixin
         private DryRun dryRun = new DryRun();
 
-        @Parameters(index = "0", paramLabel = "TOPIC/PARTITION", description = "which partition")
+        @Parameters(index = "0", paramLabel = "TOPIC/PARTITION", description = "the partition")
         private String partition = "";
 
-        @Parameters(index = "1", paramLabel = "ID", description = "broker that is to lead")
+        @Parameters(index = "1", paramLabel = "ID", description = "id of the new leader")
         private int broker;
 
         @Override

@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         description = {
-            "Show a partition's leader and epochs, and how far each replica is behind.",
-            "Lag is the leader's word; in records it counts offsets, also those that compaction has emptied."
+            "Show a partition's leader, epochs and replica lag.",
+            "Lag is reported by the leader. Record lag counts offsets, including those removed by compaction."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark partition describe orders/0", "  tidemark partition describe orders/0 -o json"})
@@ -72,7 +72,7 @@ final class PartitionDescribe implements Callable<Integer> {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "TOPIC/PARTITION", description = "which partition")
+    @Parameters(paramLabel = "TOPIC/PARTITION", description = "the partition")
     private String name = "";
 
     /**

@@ -33,11 +33,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "elect",
         description = {
-            "Elect leaders. Exit code 2 if that is impossible somewhere.",
-            "preferred: the first replica leads, if it is in sync.",
-            "unclean: where nobody leads, the live replica with the longest log does, and"
-                    + " absent ones are not waited for. Acknowledged records may be lost: type the"
-                    + " topic's name back, or give --confirm-name."
+            "Run a preferred or unclean leader election.", "Exit code 2 if it fails for any partition.",
+            "A preferred election picks the first replica, if it is in sync.",
+            "For an offline partition, an unclean election picks the live replica with the longest log, without " + "waiting for replicas that are down. Acknowledged records may be lost, so type the topic " + "name to confirm, or use --confirm-name."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -60,14 +58,14 @@ final class PartitionElect implements Callable<Integer> {
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
-    @Parameters(index = "0", paramLabel = "preferred|unclean", description = "which election")
+    @Parameters(index = "0", paramLabel = "preferred|unclean", description = "election type")
     private ElectionType type = ElectionType.PREFERRED;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "TOPIC[/PARTITION]",
-            description = "where; a preferred election is everywhere without it")
+            description = "topic or partition; a preferred election defaults to all")
     private String where = "";
 
     @Override
@@ -76,7 +74,7 @@ final class PartitionElect implements Callable<Integer> {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "an unclean election needs a topic or a partition",
-                    "tidemark partition list --offline shows where nobody leads");
+                    "tidemark partition list --offline shows partitions without a leader");
         }
         List<ElectionResult> results = cluster.talk(this::elect);
         Output out = output.output();
@@ -92,7 +90,7 @@ final class PartitionElect implements Callable<Integer> {
         out.remark(
                 having(results, Outcome.NOT_NEEDED).size() + " of " + results.size() + " partitions need no election");
         if (!dryRun.isAsked() && !having(results, Outcome.BEGUN).isEmpty()) {
-            out.note("not every partition has a leader yet; if a broker failed meanwhile, ask again");
+            out.note("some partitions have no leader yet; if a broker has just failed, retry");
             return ExitCode.TIMED_OUT;
         }
         return having(results, Outcome.IMPOSSIBLE).isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
@@ -113,8 +111,8 @@ final class PartitionElect implements Callable<Integer> {
                 offline.get(0).topic(),
                 "Acknowledged records of "
                         + offline.stream().map(PartitionName::of).toList()
-                        + " that only absent brokers have will be gone.",
-                "no leader is elected");
+                        + " that exist only on unavailable brokers will be lost.",
+                "no leader was elected");
         SortedMap<TopicPartition, ElectionResult> results = new TreeMap<>();
         plan.forEach(each -> results.put(each.partition(), each));
         ask(admin, offline, Wire.Effect.APPLIED).forEach(each -> results.put(each.partition(), each));

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "list",
         description = {
-            "List partitions: all, or those in the conditions that are named.",
-            "With several conditions a partition is shown that is in one of them."
+            "List partitions, optionally filtered by state.",
+            "With several filters, partitions that match any of them are shown."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -83,25 +83,25 @@ final class PartitionList implements Callable<Integer> {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    @Option(names = "--topic", paramLabel = "NAME", description = "of this topic alone; default: of all topics")
+    @Option(names = "--topic", paramLabel = "NAME", description = "only this topic; default: all topics")
     private String topic = "";
 
-    @Option(names = "--offline", description = "that nobody leads; default: any")
+    @Option(names = "--offline", description = "partitions without a leader; default: off")
     private boolean offline;
 
-    @Option(names = "--under-min-isr", description = "with too few in sync for acks=all; default: any")
+    @Option(names = "--under-min-isr", description = "partitions with fewer in-sync replicas than min.insync.replicas; default: off")
     private boolean underMinIsr;
 
-    @Option(names = "--at-min-isr", description = "with just enough in sync for acks=all; default: any")
+    @Option(names = "--at-min-isr", description = "partitions with exactly min.insync.replicas in sync; default: off")
     private boolean atMinIsr;
 
-    @Option(names = "--under-replicated", description = "with replicas out of sync; default: any")
+    @Option(names = "--under-replicated", description = "partitions with out-of-sync replicas; default: off")
     private boolean underReplicated;
 
-    @Option(names = "--not-preferred", description = "led by another than the first replica; default: any")
+    @Option(names = "--not-preferred", description = "partitions not led by their preferred replica; default: off")
     private boolean notPreferred;
 
-    @Option(names = "--reassigning", description = "that a reassignment moves now; default: any")
+    @Option(names = "--reassigning", description = "partitions being reassigned; default: off")
     private boolean reassigning;
 
     @Override

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** {@code tidemark perf}. */
 @Command(
         name = "perf",
-        description = "Measure producers and consumers.",
+        description = "Measure producer and consumer performance.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark perf produce load --records 1000000 --record-size 100",

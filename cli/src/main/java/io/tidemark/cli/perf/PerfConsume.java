@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "consume",
         description = {
-            "Measure a consumer that reads a topic from its start: records/s and MB/s.",
-            "Ctrl-C tells what was measured so far."
+            "Measure consumer throughput from the start of a topic.",
+            "Ctrl-C prints the results so far."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -63,13 +63,13 @@ final class PerfConsume implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "N",
             defaultValue = "0",
-            description = "records read first and not measured; default ${DEFAULT-VALUE}")
+            description = "warm-up records, excluded from the results; default ${DEFAULT-VALUE}")
     private long warmUp;
 
     @Override
     public Integer call() {
         if (records < 1 || warmUp < 0) {
-            throw new CommandFailure(ExitCode.USAGE, "--records is at least 1, and --warm-up not negative");
+            throw new CommandFailure(ExitCode.USAGE, "--records must be at least 1, and --warm-up must not be negative");
         }
         Metadata.Topic found = new TopicLookup(cluster, "cannot read topic " + topic).find(topic);
         Output out = output.output();

@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "produce",
         description = {
-            "Measure a producer: records/s, MB/s, latency from due time to acknowledgement.",
-            "Ctrl-C tells what was measured so far."
+            "Measure producer throughput and latency.", "Latency runs from a record's scheduled send time to its acknowledgement.",
+            "Ctrl-C prints the results so far."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -64,20 +64,20 @@ final class PerfProduce implements Callable<Integer> {
             names = "--record-size",
             paramLabel = "BYTES",
             defaultValue = "100",
-            description = "bytes of each value; default ${DEFAULT-VALUE}")
+            description = "value size in bytes; default ${DEFAULT-VALUE}")
     private int recordSize;
 
     @Option(
             names = "--payload-file",
             paramLabel = "FILE",
-            description = "file whose lines are the values, in turn; default: made up, of --record-size bytes")
+            description = "file whose lines are used as values, in rotation; default: generated values of --record-size bytes")
     private @Nullable Path payloadFile;
 
     @Option(
             names = "--throughput",
             paramLabel = "R",
             defaultValue = "0",
-            description = "records per second; default: as fast as can be")
+            description = "target records per second; default: unlimited")
     private double throughput;
 
     @Option(
@@ -91,21 +91,21 @@ final class PerfProduce implements Callable<Integer> {
             names = "--batch-size",
             paramLabel = "BYTES",
             defaultValue = "16384",
-            description = "bytes of a batch; default ${DEFAULT-VALUE}")
+            description = "batch size in bytes; default ${DEFAULT-VALUE}")
     private int batchSize;
 
     @Option(
             names = "--linger",
             paramLabel = "MS",
             defaultValue = "5",
-            description = "milliseconds a batch waits; default ${DEFAULT-VALUE}")
+            description = "time to wait for a batch to fill, in milliseconds; default ${DEFAULT-VALUE}")
     private int lingerMs;
 
     @Option(
             names = "--warm-up",
             paramLabel = "N",
             defaultValue = "0",
-            description = "records sent first and not measured; default ${DEFAULT-VALUE}")
+            description = "warm-up records, excluded from the results; default ${DEFAULT-VALUE}")
     private long warmUp;
 
     private final Clock clock = new SystemClock();
@@ -113,11 +113,11 @@ final class PerfProduce implements Callable<Integer> {
     @Override
     public Integer call() {
         if (records < 1 || batchSize < 1) {
-            throw new CommandFailure(ExitCode.USAGE, "--records and --batch-size are at least 1");
+            throw new CommandFailure(ExitCode.USAGE, "--records and --batch-size must be at least 1");
         }
         if (recordSize < 0 || warmUp < 0 || lingerMs < 0 || throughput < 0) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--record-size, --warm-up, --linger and --throughput are not negative");
+                    ExitCode.USAGE, "--record-size, --warm-up, --linger and --throughput must not be negative");
         }
         ProducerConfig config = config();
         new TopicLookup(cluster, "cannot write to topic " + topic).find(topic);
@@ -158,7 +158,7 @@ final class PerfProduce implements Callable<Integer> {
             case "0" -> Acks.NONE;
             case "1" -> Acks.LEADER;
             case "all" -> Acks.ALL;
-            default -> throw new CommandFailure(ExitCode.USAGE, "--acks is 0, 1 or all, not " + acks);
+            default -> throw new CommandFailure(ExitCode.USAGE, "--acks must be 0, 1 or all, not " + acks);
         };
         ProducerConfig base = ProducerConfig.of(cluster.bootstrap()).withAcks(wanted);
         ProducerConfig.Limits limits = base.limits();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands that change a reassignment while it is active. */
 abstract class AlterCommand extends SessionCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "the reassignment")
+    @Parameters(index = "0", paramLabel = "ID", description = "reassignment id")
     String id = "";
 
     @Mixin
@@ -38,7 +38,7 @@ abstract class AlterCommand extends SessionCommand {
                         json,
                         status.id(),
                         (dryRun.isAsked()
-                                        ? "dry run, nothing is changed; otherwise "
+                                        ? "dry run, nothing was changed; without --dry-run: "
                                         : status.id() + " is " + Output.word(status.state()) + ": ")
                                 + effect);
         return ExitCode.OK;
@@ -46,19 +46,19 @@ abstract class AlterCommand extends SessionCommand {
 
     @Command(
             name = "throttle",
-            description = "Change how fast a reassignment copies.",
+            description = "Change the throttle of a reassignment.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign throttle r-5f3a09c1 100MB", "  tidemark reassign throttle r-5f3a09c1 none"})
     static final class Throttle extends AlterCommand {
         @Parameters(
                 index = "1",
                 paramLabel = "RATE",
-                description = "per broker and second, with a unit (50MB, 400Mbit), or none")
+                description = "rate per broker per second, with a unit (50MB, 400Mbit), or none")
         private String rate = "";
 
         @Option(
                 names = "--force",
-                description = "accept a throttle below 1MB or below the partitions' inflow; default: refuse it")
+                description = "allow a throttle below 1MB or below the partitions' produce rate; default: reject it")
         private boolean force;
 
         @Override
@@ -76,18 +76,18 @@ abstract class AlterCommand extends SessionCommand {
                     session,
                     status,
                     new ReassignmentAction.Throttle(bytesPerSecond),
-                    "the throttle goes from " + PlanFormat.throttle(status.throttleBytesPerSecond()) + " to "
+                    "the throttle changes from " + PlanFormat.throttle(status.throttleBytesPerSecond()) + " to "
                             + PlanFormat.throttle(bytesPerSecond));
         }
     }
 
     @Command(
             name = "pause",
-            description = "Begin no further moves of a reassignment.",
+            description = "Pause a reassignment so that no new moves start.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign pause r-5f3a09c1", "  tidemark reassign pause r-5f3a09c1 --hard"})
     static final class Pause extends AlterCommand {
-        @Option(names = "--hard", description = "also stop the copying; default: moves under way finish")
+        @Option(names = "--hard", description = "also stop copying; default: moves in progress finish")
         private boolean hard;
 
         @Override
@@ -99,13 +99,13 @@ abstract class AlterCommand extends SessionCommand {
                             session,
                             status,
                             new ReassignmentAction.Pause(),
-                            "moves under way finish, and no others begin");
+                            "moves in progress finish, and no new moves start");
         }
     }
 
     @Command(
             name = "resume",
-            description = "Let a paused reassignment go on.",
+            description = "Resume a paused reassignment.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign resume r-5f3a09c1", "  tidemark reassign resume r-5f3a09c1 -o json"})
     static final class Resume extends AlterCommand {
@@ -116,16 +116,16 @@ abstract class AlterCommand extends SessionCommand {
                     session,
                     status,
                     new ReassignmentAction.Resume(),
-                    "its moves go on" + PlanFormat.window(status.window()));
+                    "its moves resume" + PlanFormat.window(status.window()));
         }
     }
 
     @Command(
             name = "cancel",
             description = {
-                "Send unfinished moves back to their origin and delete their partial copies.",
-                "TOPIC/PARTITION in the place of ID cancels that move alone. Finished moves stay: see rollback.",
-                "Asks on a terminal; elsewhere it needs --yes."
+                "Cancel unfinished moves and delete their partial copies.",
+                "Give TOPIC/PARTITION instead of ID to cancel one move. Finished moves are not undone: see rollback.",
+                "Prompts on a terminal; otherwise requires --yes."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign cancel r-5f3a09c1 --wait", "  tidemark reassign cancel orders/3 --yes"})
@@ -156,7 +156,7 @@ abstract class AlterCommand extends SessionCommand {
         private int cancelMove(Session session, TopicPartition partition) {
             if (watch.isWanted()) {
                 throw new CommandFailure(
-                        ExitCode.USAGE, "--wait waits for a whole reassignment, not for one partition");
+                        ExitCode.USAGE, "--wait applies to a whole reassignment, not to one partition");
             }
             ReassignmentStatus status = session.active().stream()
                     .filter(each -> ClusterLayout.unfinished(each)
@@ -169,9 +169,9 @@ abstract class AlterCommand extends SessionCommand {
 
         /** Asks the person, unless this is a dry run; answers the effect. */
         private String confirmed(String partitions) {
-            String effect = partitions + " will go back to the origin, and partial copies are deleted";
+            String effect = partitions + " will revert to the original replicas, and partial copies will be deleted";
             if (!dryRun.isAsked()) {
-                confirmation.require(effect + ".", "nothing is cancelled");
+                confirmation.require(effect + ".", "nothing was cancelled");
             }
             return effect;
         }

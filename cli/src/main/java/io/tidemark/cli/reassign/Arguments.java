@@ -76,7 +76,7 @@ final class Arguments {
                 throw expected(form, word);
             }
             if (pairs.put(key.apply(word.substring(0, equals)), value.apply(word.substring(equals + 1))) != null) {
-                throw new CommandFailure(ExitCode.USAGE, word.substring(0, equals) + " is named twice");
+                throw new CommandFailure(ExitCode.USAGE, word.substring(0, equals) + " is listed twice");
             }
         }
         return pairs;

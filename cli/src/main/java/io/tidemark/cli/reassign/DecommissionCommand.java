@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands below {@code tidemark broker} that empty a broker. A decommission is a drain and a reassignment whose id names the broker; it has no state of its own. */
 public abstract class DecommissionCommand extends SessionCommand {
-    @Parameters(paramLabel = "ID", description = "the broker")
+    @Parameters(paramLabel = "ID", description = "broker id")
     int broker;
 
     final String idPrefix() {
@@ -65,8 +65,8 @@ public abstract class DecommissionCommand extends SessionCommand {
     @Command(
             name = "decommission",
             description = {
-                "Drain a broker and move all its replicas to the others.",
-                "Changes nothing unless every replica has a place. Asks on a terminal; elsewhere it needs --yes."
+                "Drain a broker and move all its replicas to other brokers.",
+                "Changes nothing unless every replica can be placed. Prompts on a terminal; otherwise requires --yes."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -101,7 +101,7 @@ public abstract class DecommissionCommand extends SessionCommand {
                 submission.report(check, layout).print(session.output());
                 throw new CommandFailure(
                         ExitCode.REFUSED,
-                        "nothing is changed: "
+                        "nothing was changed: "
                                 + PlanFormat.count(plan.unsatisfiable().size(), "partition") + " cannot leave broker "
                                 + broker,
                         "add a broker, or see --allow-rf-reduction, --allow-rack-reduction and --disk-limit");
@@ -115,7 +115,7 @@ public abstract class DecommissionCommand extends SessionCommand {
                         .answer("cannot drain broker " + broker, session.admin().drainBroker(broker));
                 session.output()
                         .progress("broker " + broker + " is drained; tidemark broker recommission " + broker
-                                + " takes it back");
+                                + " returns it to service");
             }
             if (plan.moves().isEmpty()) {
                 return reportEmpty(session);
@@ -159,8 +159,8 @@ public abstract class DecommissionCommand extends SessionCommand {
     @Command(
             name = "decommission-status",
             description = {
-                "Show what is left on a broker, and what holds it up.",
-                "Exit status 0: it holds no replicas; 2: it does."
+                "Show the progress of a decommission and what blocks it.",
+                "Exit code 2 if the broker still holds replicas."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark broker decommission-status 2", "  tidemark broker decommission-status 2 -o json"})
@@ -189,7 +189,7 @@ public abstract class DecommissionCommand extends SessionCommand {
             name = "recommission",
             description = {
                 "Cancel a broker's decommission and undrain it.",
-                "Replicas that have left stay away: see reassign plan add-broker."
+                "Replicas that have already moved are not moved back: see reassign plan add-broker."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark broker recommission 2", "  tidemark broker recommission 2 --yes -o json"})
@@ -206,7 +206,7 @@ public abstract class DecommissionCommand extends SessionCommand {
             if (active.isPresent() && !dryRun.isAsked()) {
                 confirmation.require(
                         "Reassignment " + active.get() + " will be cancelled, and its partial copies deleted.",
-                        "nothing is changed");
+                        "nothing was changed");
             }
             active.ifPresent(id -> session.alter(id, new ReassignmentAction.Cancel(), dryRun));
             session.cluster()

@@ -27,16 +27,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "plan",
         description = {
-            "Work out the moves that reach a goal; changes nothing.",
-            "  add-broker ID,..     give these brokers their share",
-            "  decommission ID,..   move everything off these brokers",
-            "  replace OLD=NEW ..   put one broker in the place of another",
-            "  rebalance            even out replicas, bytes and leaders",
-            "  leaders              even out preferred leaders; copies nothing",
-            "  repair-racks         spread each partition over the racks",
+            "Plan the replica moves for a goal, without applying them.",
+            "  add-broker ID,..     move a fair share of replicas to these brokers",
+            "  decommission ID,..   move all replicas off these brokers",
+            "  replace OLD=NEW ..   move one broker's replicas to another",
+            "  rebalance            balance replicas, bytes and leaders",
+            "  leaders              balance preferred leaders; copies no data",
+            "  repair-racks         spread each partition across racks",
             "  set-rf TOPIC=N ..    change replication factors",
-            "  move T/P=ID,.. ..    give partitions exactly these replicas",
-            "Exit status 2: some partitions cannot reach the goal; each is listed."
+            "  move T/P=ID,.. ..    assign exactly these replicas to partitions",
+            "Exit code 2 if some partitions cannot reach the goal; they are listed."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -53,39 +53,38 @@ final class PlanCommand extends SessionCommand {
     @Parameters(
             index = "1..*",
             paramLabel = "ARGUMENT",
-            description = "brokers, topics or partitions, as the goal needs them")
+            description = "brokers, topics or partitions, depending on the goal")
     private List<String> words = new ArrayList<>();
 
     @Option(
             names = "--topics",
             paramLabel = "REGEX",
-            description = "only topics whose whole name matches; default: all")
+            description = "include only topics whose full name matches; default: all")
     private Pattern topics = Pattern.compile(".*");
 
     @Option(
             names = "--exclude",
             paramLabel = "REGEX",
-            description = "no topics whose whole name matches; default: none")
+            description = "exclude topics whose full name matches; default: none")
     private Pattern excluded = Pattern.compile("");
 
     @Option(
             names = "--max-moves",
             paramLabel = "N",
             description =
-                    "move at most so many partitions; default ${DEFAULT-VALUE}, the most that a reassignment takes")
+                    "maximum number of partitions to move; default ${DEFAULT-VALUE}, the limit for one reassignment")
     private int maxMoves = ReassignmentSpec.MAX_MOVES;
 
     @Option(
             names = "--max-bytes",
             paramLabel = "SIZE",
-            description = "copy at most so much, such as 500GB; default: no limit")
+            description = "maximum data to copy, such as 500GB; default: no limit")
     private @Nullable String maxBytes;
 
     @Option(
             names = "--objective",
             paramLabel = "WHAT",
-            description = "count evens out replicas by moving the smallest, bytes also their sizes,"
-                    + " load what producers write to them in 10 s; default bytes")
+            description = "what to balance: count (replica counts, moving the smallest), bytes (also sizes) or load " + "(produce rate, sampled for 10 s); default bytes")
     private Planner.Objective objective = Planner.Objective.BYTES;
 
     @Mixin
@@ -112,7 +111,7 @@ final class PlanCommand extends SessionCommand {
         Predicate<String> selected =
                 topics.asMatchPredicate().and(excluded.asMatchPredicate().negate());
         if (layout.partitions().keySet().stream().map(TopicPartition::topic).noneMatch(selected)) {
-            session.output().note("no topic is selected");
+            session.output().note("no topics match");
         }
         return proposal.offer(
                 rules.plan(layout, selected, wanted).limitedTo(maxMoves, limitBytes), layout, session.output());
@@ -147,7 +146,7 @@ final class PlanCommand extends SessionCommand {
 
     private Function<Planner, Plan> alone(Function<Planner, Plan> wanted) {
         if (!words.isEmpty()) {
-            throw Arguments.expected("nothing after " + goal, words.get(0));
+            throw Arguments.expected("no arguments after " + goal, words.get(0));
         }
         return wanted;
     }

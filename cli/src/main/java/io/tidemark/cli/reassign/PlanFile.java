@@ -103,12 +103,12 @@ final class PlanFile {
             throw new CommandFailure(
                     ExitCode.FAILED,
                     file + " is not a plan: " + e.getMessage(),
-                    "tidemark reassign plan GOAL -f FILE writes one");
+                    "create one with tidemark reassign plan GOAL -f FILE");
         }
         if (!plan.clusterId().equals(layout.clusterId())) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
-                    file + " is for cluster " + plan.clusterId() + ", and this is " + layout.clusterId(),
+                    file + " is for cluster " + plan.clusterId() + ", but this cluster is " + layout.clusterId(),
                     "check --bootstrap or TIDEMARK_BOOTSTRAP");
         }
         return plan;
@@ -119,7 +119,7 @@ final class PlanFile {
         Node root = root(text);
         boolean kafka = root.has("partitions");
         int version = root.field(kafka ? "version" : "formatVersion").integer();
-        require(version == VERSION, "its version is " + version + ", and only " + VERSION + " is known");
+        require(version == VERSION, "its version is " + version + ", and only " + VERSION + " is supported");
         Plan plan = kafka
                 ? new Plan(
                         layout.clusterId(),
@@ -137,7 +137,7 @@ final class PlanFile {
         plan.moves()
                 .forEach(each -> require(
                         seen.add(each.move().partition()),
-                        PartitionName.of(each.move().partition()) + " is in it twice"));
+                        PartitionName.of(each.move().partition()) + " is listed twice"));
         return plan;
     }
 
@@ -185,7 +185,7 @@ final class PlanFile {
 
     private static TopicPartition partition(Node node) {
         return new TopicPartition(
-                node.field("topic").matching(".+", "the name of a topic"),
+                node.field("topic").matching(".+", "a topic name"),
                 node.field("partition").integer());
     }
 
@@ -232,7 +232,7 @@ final class PlanFile {
         }
 
         long number() {
-            return Long.parseLong(matching("\\d{1,18}", "a whole number from 0"));
+            return Long.parseLong(matching("\\d{1,18}", "a non-negative integer"));
         }
 
         int integer() {

@@ -31,15 +31,14 @@ final class PlanOutput {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "where to write the plan, as YAML if it ends in .yaml or .yml and is in our format;"
-                    + " default: only show it")
+            description = "file to write the plan to, as YAML if it ends in .yaml or .yml and the format is tidemark;" + " default: only print the plan")
     private @Nullable Path file;
 
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
             defaultValue = "tidemark",
-            description = "of the file: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
+            description = "plan file format: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
     private Format format = Format.tidemark;
 
     @Spec(Spec.Target.MIXEE)

@@ -70,11 +70,11 @@ final class PlanReport {
                 Stream.concat(plan.unsatisfiable().stream(), check.conflicts().stream())
                         .toList());
         output.remark(cost());
-        remark(output, check.alreadyDone(), "at the target already");
-        remark(output, check.staleEpochs(), "in a newer partition epoch, with the replicas as planned");
-        remark(output, check.conflicts().size(), "in conflict with the cluster as it is now");
+        remark(output, check.alreadyDone(), "already at the target");
+        remark(output, check.staleEpochs(), "have a newer partition epoch but the same replicas as planned");
+        remark(output, check.conflicts().size(), "in conflict with the current cluster state");
         remark(output, plan.unsatisfiable().size(), "cannot reach the goal");
-        remark(output, plan.deferred(), "beyond the limits of moves or bytes: plan again afterwards");
+        remark(output, plan.deferred(), "over the move or byte limit: plan again afterwards");
     }
 
     String cost() {

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             ReassignCommand.History.class
         })
 public final class ReassignCommand {
-    private static final String OPTIONAL_ID = "the reassignment; default: the only active one, else the newest";
+    private static final String OPTIONAL_ID = "reassignment id; default: the only active one, else the newest";
 
     /** A command that holds a plan file against the cluster. */
     abstract static class OnFile extends SessionCommand {
@@ -52,7 +52,7 @@ public final class ReassignCommand {
                 names = {"-f", "--file"},
                 paramLabel = "FILE",
                 required = true,
-                description = "the plan, JSON or YAML, in Tidemark's format or Kafka's")
+                description = "plan file, JSON or YAML, in Tidemark's or Kafka's format")
         private Path file = Path.of("");
 
         @Mixin
@@ -69,7 +69,7 @@ public final class ReassignCommand {
 
     @Command(
             name = "show",
-            description = "Show what a plan does to each broker and rack, and how long it takes.",
+            description = "Show a plan's effect on brokers and racks, and its duration.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark reassign show -f plan.json",
@@ -88,7 +88,7 @@ public final class ReassignCommand {
 
     @Command(
             name = "check",
-            description = {"Say whether a plan still fits the cluster.", "Exit status 0: it does; 2: it has conflicts."
+            description = {"Check whether a plan can still be applied.", "Exit code 2 if it conflicts with the current cluster state."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign check -f plan.json", "  tidemark reassign check -f plan.json -o json"})
@@ -100,7 +100,7 @@ public final class ReassignCommand {
         int run(Session session, PlanCheck check, ClusterLayout layout) {
             new PlanReport(check, layout, throttle.bytesPerSecond()).print(session.output());
             session.output()
-                    .remark(check.conflicts().isEmpty() ? "the plan fits the cluster" : "the plan cannot be applied");
+                    .remark(check.conflicts().isEmpty() ? "the plan can be applied" : "the plan cannot be applied");
             return check.conflicts().isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
         }
     }
@@ -108,8 +108,8 @@ public final class ReassignCommand {
     @Command(
             name = "apply",
             description = {
-                "Start the moves of a plan, all or none.",
-                "Partitions that are at their target are skipped. Asks on a terminal; elsewhere it needs --yes."
+                "Apply a plan, starting all of its moves or none.",
+                "Partitions already at their target are skipped. Prompts on a terminal; otherwise requires --yes."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -140,7 +140,7 @@ public final class ReassignCommand {
 
     @Command(
             name = "list",
-            description = "List the reassignments that have not ended, with their owners.",
+            description = "List active reassignments and their owners.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign list", "  tidemark reassign list -o name"})
     static final class ListActive extends SessionCommand {
@@ -153,7 +153,7 @@ public final class ReassignCommand {
 
     @Command(
             name = "history",
-            description = "List the latest reassignments that have ended, oldest first.",
+            description = "List recently finished reassignments, oldest first.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign history", "  tidemark reassign history -o json"})
     static final class History extends SessionCommand {
@@ -172,8 +172,8 @@ public final class ReassignCommand {
     @Command(
             name = "status",
             description = {
-                "Show each move's step, the bytes left, the rate and the ETA.",
-                "Exit status with --watch 0: completed; 1: cancelled; 3: --timeout ran out."
+                "Show each move's step, remaining bytes, rate and ETA.",
+                "Exit code with --watch: 0 completed, 1 cancelled, 3 timed out."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign status --watch", "  tidemark reassign status r-5f3a09c1 --watch -o jsonl"})
@@ -197,12 +197,12 @@ public final class ReassignCommand {
 
     @Command(
             name = "rollback",
-            description = "Plan the reverse of what a reassignment has moved; changes nothing.",
+            description = "Plan the reverse of a reassignment, without applying it.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign rollback r-5f3a09c1", "  tidemark reassign rollback r-5f3a09c1 -f back.json"
             })
     static final class Rollback extends SessionCommand {
-        @Parameters(paramLabel = "ID", description = "a reassignment that has ended")
+        @Parameters(paramLabel = "ID", description = "id of a finished reassignment")
         private String id = "";
 
         @Mixin
@@ -217,8 +217,8 @@ public final class ReassignCommand {
             if (!status.state().hasEnded()) {
                 throw new CommandFailure(
                         ExitCode.REFUSED,
-                        "reassignment " + id + " has not ended",
-                        "tidemark reassign cancel " + id + " ends it");
+                        "reassignment " + id + " has not finished",
+                        "tidemark reassign cancel " + id + " cancels it");
             }
             ClusterLayout layout = session.layout();
             PlanCheck check = PlanCheck.of(Plan.reverseOf(status, layout.clusterId()), layout, rules.rules());
@@ -232,8 +232,8 @@ public final class ReassignCommand {
     @Command(
             name = "verify",
             description = {
-                "Ask the brokers whether a reassignment has reached its targets.",
-                "Changes nothing. Exit status 0: it has; 2: it still runs; 1: it has not."
+                "Verify that a reassignment has reached its targets.",
+                "Changes nothing. Exit code 0: verified; 1: not verified; 2: still running."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign verify", "  tidemark reassign verify r-5f3a09c1 -o json"})

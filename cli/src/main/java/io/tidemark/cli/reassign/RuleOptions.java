@@ -18,22 +18,22 @@ final class RuleOptions {
             names = "--disk-limit",
             paramLabel = "PERCENT",
             defaultValue = "90",
-            description = "how full a disk that receives copies may get; default ${DEFAULT-VALUE}")
+            description = "maximum disk usage, in percent, of a broker that receives replicas; default ${DEFAULT-VALUE}")
     private int diskLimitPercent;
 
     @Option(
             names = "--allow-rack-reduction",
-            description = "let a partition end in fewer racks than it is in; default: refuse")
+            description = "allow a partition to span fewer racks than it does now; default: refuse")
     private boolean fewerRacks;
 
     @Option(
             names = "--allow-rf-reduction",
-            description = "let a decommission drop replicas if too few brokers remain; default: refuse")
+            description = "allow a decommission to reduce the replication factor if too few brokers remain; default: refuse")
     private boolean fewerReplicas;
 
     PlacementRules rules() {
         if (diskLimitPercent < 1 || diskLimitPercent > 100) {
-            throw Arguments.expected("a --disk-limit from 1 to 100", String.valueOf(diskLimitPercent));
+            throw Arguments.expected("--disk-limit from 1 to 100", String.valueOf(diskLimitPercent));
         }
         Set<PlacementRules.Waiver> waivers = EnumSet.noneOf(PlacementRules.Waiver.class);
         if (fewerRacks) {
@@ -53,7 +53,7 @@ final class RuleOptions {
             throw new CommandFailure(
                     ExitCode.FAILED,
                     "cannot plan: " + e.getMessage(),
-                    "tidemark broker list and tidemark topic list show what there is");
+                    "check the names with tidemark broker list and tidemark topic list");
         }
     }
 }

@@ -73,7 +73,7 @@ record Session(ClusterOptions cluster, Admin admin, Output output) {
         List<ReassignmentStatus> active = active();
         if (active.size() > 1) {
             throw new CommandFailure(
-                    ExitCode.USAGE, active.size() + " reassignments are active: name one", "tidemark reassign list");
+                    ExitCode.USAGE, active.size() + " reassignments are active: specify one", "tidemark reassign list");
         }
         return (active.isEmpty() ? reassignments() : active)
                 .stream()

@@ -87,7 +87,7 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
             return moves;
         }
         if (!progress.isKnown()) {
-            return moves + ", bytes left unknown: a leader does not answer";
+            return moves + ", remaining bytes unknown: a leader is not responding";
         }
         long total = progress.totalBytes();
         return moves

@@ -39,24 +39,24 @@ final class Submission {
             names = "--batch",
             paramLabel = "N",
             defaultValue = "10",
-            description = "partitions that move at once; default ${DEFAULT-VALUE}")
+            description = "maximum concurrent partition moves; default ${DEFAULT-VALUE}")
     private int batchSize;
 
     @Option(
             names = "--moves-per-broker",
             paramLabel = "N",
-            description = "partitions that one broker sends or receives at once; default 0: as many as --batch")
+            description = "maximum concurrent moves to or from one broker; default 0: same as --batch")
     private int movesPerBroker;
 
     @Option(
             names = "--window",
             paramLabel = "FROM-TO",
-            description = "copy only in this part of each day, in UTC, such as 22:00-06:00; default: always")
+            description = "copy only during this daily window, in UTC, such as 22:00-06:00; default: always")
     private String window = "";
 
     @Option(
             names = "--force",
-            description = "accept a throttle below 1MB or below the partitions' inflow; default: refuse it")
+            description = "allow a throttle below 1MB or below the partitions' produce rate; default: reject it")
     private boolean force;
 
     @Mixin
@@ -73,10 +73,10 @@ final class Submission {
      */
     boolean approve(Session session, PlanCheck check, ClusterLayout layout, String effect) {
         if (batchSize < 1) {
-            throw Arguments.expected("a --batch from 1", String.valueOf(batchSize));
+            throw Arguments.expected("--batch of at least 1", String.valueOf(batchSize));
         }
         if (movesPerBroker < 0) {
-            throw Arguments.expected("a --moves-per-broker from 0", String.valueOf(movesPerBroker));
+            throw Arguments.expected("--moves-per-broker of at least 0", String.valueOf(movesPerBroker));
         }
         String when = PlanFormat.window(Arguments.window(window));
         if (dryRun.isAsked() || !session.output().isForPrograms()) {
@@ -87,13 +87,13 @@ final class Submission {
             session.requireEnough(throttle.bytesPerSecond(), moves, batchSize, movesPerBroker);
         }
         if (!dryRun.isAsked()) {
-            confirmation.require(effect + ": " + report(check, layout).cost() + when + ".", "nothing is changed");
+            confirmation.require(effect + ": " + report(check, layout).cost() + when + ".", "nothing was changed");
             return true;
         }
         if (!moves.isEmpty()) {
             session.cluster().answer(WHAT, session.admin().checkReassignment(spec("dry-run", moves)));
         }
-        session.output().progress("dry run: it would be accepted; nothing is changed");
+        session.output().progress("dry run: the plan would be accepted; nothing was changed");
         return false;
     }
 
@@ -139,10 +139,10 @@ final class Submission {
             Plan.Problem first = check.conflicts().get(0);
             throw new CommandFailure(
                     ExitCode.REFUSED,
-                    "nothing is started: the plan has "
+                    "nothing was started: the plan has "
                             + PlanFormat.count(check.conflicts().size(), "conflict") + "; "
                             + PartitionName.of(first.partition()) + ": " + first.reason(),
-                    "remove the cause, or make a new plan");
+                    "resolve the conflicts, or create a new plan");
         }
         return check.remaining().moves().stream().map(Plan.Move::move).toList();
     }

@@ -33,8 +33,7 @@ final class Watch {
 
     @Option(
             names = {"--wait", "--watch"},
-            description = "show progress until the reassignment ends, at most for --timeout if that is given;"
-                    + " default: return at once")
+            description = "show progress until the reassignment finishes, up to --timeout if given; default: return immediately")
     private boolean wanted;
 
     @Option(
@@ -42,7 +41,7 @@ final class Watch {
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "1s",
-            description = "between two readings, at least 1s; default ${DEFAULT-VALUE}")
+            description = "polling interval, at least 1s; default ${DEFAULT-VALUE}")
     private int intervalSeconds;
 
     /** A report and the time at which its sizes were read. */
@@ -84,7 +83,7 @@ final class Watch {
         StatusReport last = follow(session, status);
         last.printSummary(session.output());
         if (!last.status().state().hasEnded()) {
-            throw new CommandFailure(ExitCode.TIMED_OUT, "--timeout ran out; the cluster goes on", attach(status));
+            throw new CommandFailure(ExitCode.TIMED_OUT, "timed out; the reassignment continues", attach(status));
         }
         return last.status().state() == expected ? ExitCode.OK : ExitCode.FAILED;
     }
@@ -101,7 +100,7 @@ final class Watch {
         Map<TopicPartition, ReassignmentStatus.Step> told = new HashMap<>();
         try (Progress progress =
                 progressOption.start(progressOption.mode(output), () -> Objects.requireNonNull(line.get()))) {
-            progress.onInterrupt(() -> output.note("detached; the cluster goes on; re-attach with: " + attach(status)));
+            progress.onInterrupt(() -> output.note("detached; the reassignment continues; re-attach with: " + attach(status)));
             while (!reading.hasEnded() && Session.CLOCK.monotonicNs() - startNs < limitNs) {
                 tellNews(reading.report().progress(), told, progress);
                 output.event(reading.report()::json);
@@ -115,7 +114,7 @@ final class Watch {
                         throw new CommandFailure(
                                 failure.exitCode(), String.valueOf(failure.getMessage()), attach(status));
                     }
-                    progress.note(failure.getMessage() + "; trying again");
+                    progress.note(failure.getMessage() + "; retrying");
                 }
                 line.set(reading.report().line());
             }

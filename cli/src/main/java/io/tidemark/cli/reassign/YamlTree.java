@@ -60,7 +60,7 @@ final class YamlTree {
                             .takeWhile(each -> each != e.getCodePoint())
                             .filter(each -> each == '\n')
                             .count();
-            throw malformed(line, "a character that cannot be printed", e);
+            throw malformed(line, "a non-printable character", e);
         } catch (YamlEngineException e) {
             throw new IllegalArgumentException("malformed YAML: " + e.getMessage(), e);
         }
@@ -84,7 +84,7 @@ final class YamlTree {
         JsonElement value = value(events.next(), 0);
         events.next();
         Event after = events.next();
-        require(after.getEventId() == Event.ID.StreamEnd, after, "a second document begins");
+        require(after.getEventId() == Event.ID.StreamEnd, after, "multiple documents are not supported");
         return value;
     }
 
@@ -96,7 +96,7 @@ final class YamlTree {
             case SequenceStart -> sequence(depth + 1);
             case MappingStart -> mapping(depth + 1);
             // Who reviews a move is to see its brokers, and a few aliases can stand for a huge tree.
-            default -> throw refusal(first, "aliases are not read");
+            default -> throw refusal(first, "aliases are not supported");
         };
         lines.put(value, line(first.getStartMark()));
         return value;
@@ -113,10 +113,10 @@ final class YamlTree {
     private JsonObject mapping(int depth) {
         JsonObject fields = new JsonObject();
         for (Event key = events.next(); key.getEventId() != Event.ID.MappingEnd; key = events.next()) {
-            require(key instanceof ScalarEvent, key, "a key must be a word");
+            require(key instanceof ScalarEvent, key, "a key must be a scalar");
             String name = ((ScalarEvent) key).getValue();
             // One forgotten dash joins two moves, and the first would be lost without a word.
-            require(!fields.has(name), key, "the key " + name + " is there twice");
+            require(!fields.has(name), key, "the key " + name + " is duplicated");
             fields.add(name, value(events.next(), depth));
         }
         return fields;

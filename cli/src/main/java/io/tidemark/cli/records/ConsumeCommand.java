@@ -41,9 +41,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "consume",
         description = {
-            "Read committed records of a topic.",
-            "They come in order per partition. Ctrl-C ends it and says how many there were.",
-            "-o is where to begin; the form of the output is --output."
+            "Consume committed records from a topic.",
+            "Records are in order within each partition. Ctrl-C stops and prints the record count.",
+            "Here -o sets the start offset; use --output for the output format."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -80,18 +80,18 @@ public final class ConsumeCommand implements Callable<Integer> {
             names = {"-n", "--num"},
             paramLabel = "N",
             defaultValue = "0",
-            description = "stop after so many records; default: go on")
+            description = "stop after this many records; default: no limit")
     private long limit;
 
     @Option(
             names = {"-e", "--exit"},
-            description = "stop at the end of the topic as it is now; default: wait for more")
+            description = "stop at the current end of the topic; default: wait for new records")
     private boolean exitAtEnd;
 
     @Option(
             names = {"-p", "--partition"},
             paramLabel = "P",
-            description = "read only this partition; default: all, also those that are added meanwhile")
+            description = "read only this partition; default: all, including partitions added later")
     private @Nullable Integer partition;
 
     @Option(
@@ -106,9 +106,9 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     @Option(
             names = "--output",
-            paramLabel = "FORM",
+            paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table: as --format says; json or jsonl: an object per record; default ${DEFAULT-VALUE}")
+            description = "table (uses --format), or json or jsonl (one object per record); default ${DEFAULT-VALUE}")
     private Choice choice = Choice.table;
 
     private volatile boolean stopping;
@@ -118,7 +118,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         StartOffset start = StartOffset.parse(offset, new SystemClock());
         RecordFormat printer = printer();
         if (limit < 0) {
-            throw new CommandFailure(ExitCode.USAGE, "-n is a number of records, not " + limit);
+            throw new CommandFailure(ExitCode.USAGE, "-n must be a non-negative number of records, not " + limit);
         }
         Metadata.Topic found = findTopic();
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls());
@@ -219,7 +219,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             return new RecordFormat(format);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--format: " + e.getMessage(), "tidemark consume --help lists what is known");
+                    ExitCode.USAGE, "--format: " + e.getMessage(), "tidemark consume --help lists the placeholders");
         }
     }
 }

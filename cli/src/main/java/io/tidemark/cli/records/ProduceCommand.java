@@ -43,9 +43,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "produce",
         description = {
-            "Write each line of a file as a record.",
-            "The bytes between line feeds are its value, whatever they are; without --from-file they come from standard input.",
-            "Exit code 1 if any record was not acknowledged, also after Ctrl-C."
+            "Produce each input line as a record.",
+            "Each line's raw bytes become the record value. Reads standard input unless --from-file is given.",
+            "Exit code 1 if any record was not acknowledged, including after Ctrl-C."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -87,7 +87,7 @@ public final class ProduceCommand implements Callable<Integer> {
     @Option(
             names = {"-p", "--partition"},
             paramLabel = "P",
-            description = "partition to write to; default: by key, or spread")
+            description = "partition to write to; default: chosen by key, or spread across partitions")
     private @Nullable Integer partition;
 
     @Option(
@@ -101,7 +101,7 @@ public final class ProduceCommand implements Callable<Integer> {
             names = "--rate",
             paramLabel = "R",
             defaultValue = "0",
-            description = "records per second at most; default: no limit")
+            description = "maximum records per second; default: no limit")
     private double rate;
 
     private volatile boolean stopping;
@@ -114,7 +114,7 @@ public final class ProduceCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (rate < 0) {
-            throw new CommandFailure(ExitCode.USAGE, "--rate is not negative");
+            throw new CommandFailure(ExitCode.USAGE, "--rate must not be negative");
         }
         ProducerConfig config =
                 ProducerConfig.of(cluster.bootstrap()).withAcks(acks()).withCodec(codec());
@@ -227,7 +227,7 @@ public final class ProduceCommand implements Callable<Integer> {
         try {
             return Files.newInputStream(from);
         } catch (NoSuchFileException e) {
-            throw new CommandFailure(ExitCode.FAILED, "there is no file " + from);
+            throw new CommandFailure(ExitCode.FAILED, "no such file: " + from);
         }
     }
 
@@ -236,7 +236,7 @@ public final class ProduceCommand implements Callable<Integer> {
             case "0", "none" -> Acks.NONE;
             case "1", "leader" -> Acks.LEADER;
             case "all", "-1" -> Acks.ALL;
-            default -> throw new CommandFailure(ExitCode.USAGE, "--acks is 0, 1 or all, not " + acks);
+            default -> throw new CommandFailure(ExitCode.USAGE, "--acks must be 0, 1 or all, not " + acks);
         };
     }
 

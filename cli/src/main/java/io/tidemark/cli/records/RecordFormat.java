@@ -65,7 +65,7 @@ final class RecordFormat {
             case 't' -> '\t';
             case 'r' -> '\r';
             case '\\' -> '\\';
-            default -> throw new IllegalArgumentException("\\" + c + " is not known in a format");
+            default -> throw new IllegalArgumentException("\\" + c + " is not a valid format placeholder");
         };
     }
 
@@ -82,7 +82,7 @@ final class RecordFormat {
                 (record, out) ->
                         text(Instant.ofEpochMilli(record.record().timestampMs()).toString(), out);
             case 'h' -> (record, out) -> headers(record.record().headers(), out);
-            default -> throw new IllegalArgumentException("%" + c + " is not known in a format");
+            default -> throw new IllegalArgumentException("%" + c + " is not a valid format placeholder");
         };
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param offset the offset that is given, else -1
  */
 public record StartOffset(@Nullable LogPosition position, long offset) {
-    static final String USAGE = "start, end, an offset, @TIME (ISO-8601 or epoch milliseconds), or an age as -5m";
+    static final String USAGE = "start, end, an offset, @TIME (ISO-8601 or epoch milliseconds), or an age such as -5m";
 
     private static final Pattern OFFSET = Pattern.compile("\\d{1,19}");
     private static final Pattern AGE = Pattern.compile("@?-(\\d{1,9})(ms|s|m|h|d)");
@@ -88,7 +88,7 @@ public record StartOffset(@Nullable LogPosition position, long offset) {
     private static CommandFailure refused(String text) {
         return new CommandFailure(
                 ExitCode.USAGE,
-                "-o is " + USAGE + ", not \"" + text + "\"",
+                "-o must be " + USAGE + ", not \"" + text + "\"",
                 "tidemark consume TOPIC -o start reads from the beginning");
     }
 }

@@ -22,8 +22,7 @@ public final class ClusterOptions {
             names = {"-b", "--bootstrap"},
             paramLabel = "HOST:PORT,..",
             defaultValue = "${env:TIDEMARK_BOOTSTRAP:-127.0.0.1:9092}",
-            description = "brokers to begin with, host:port separated by commas; default: TIDEMARK_BOOTSTRAP, else"
-                    + " 127.0.0.1:9092")
+            description = "bootstrap brokers, as comma-separated host:port; default: TIDEMARK_BOOTSTRAP, else 127.0.0.1:9092")
     private String bootstrap = "";
 
     @Option(
@@ -31,7 +30,7 @@ public final class ClusterOptions {
             paramLabel = "TIME",
             converter = Seconds.class,
             defaultValue = "15s",
-            description = "how long to wait for an answer, such as 30s, 5m or 2h; default ${DEFAULT-VALUE}")
+            description = "request timeout, such as 30s, 5m or 2h; default ${DEFAULT-VALUE}")
     private int timeoutSeconds;
 
     @Mixin
@@ -51,7 +50,7 @@ public final class ClusterOptions {
                 throw new CommandFailure(
                         ExitCode.USAGE,
                         "--bootstrap (or TIDEMARK_BOOTSTRAP): " + e.getMessage(),
-                        "name brokers as host:port, separated by commas");
+                        "give brokers as comma-separated host:port");
             }
         }
         return endpoints;
@@ -59,7 +58,7 @@ public final class ClusterOptions {
 
     public Duration timeout() {
         if (timeoutSeconds < 1) {
-            throw new CommandFailure(ExitCode.USAGE, "--timeout is at least 1 second, not " + timeoutSeconds);
+            throw new CommandFailure(ExitCode.USAGE, "--timeout must be at least 1 second, not " + timeoutSeconds);
         }
         return Duration.ofSeconds(timeoutSeconds);
     }

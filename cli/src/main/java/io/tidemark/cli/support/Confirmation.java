@@ -20,13 +20,13 @@ public final class Confirmation {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "do not ask; default: ask on a terminal, refuse elsewhere")
+            description = "skip the confirmation prompt; default: prompt on a terminal, otherwise refuse")
     private boolean yes;
 
     @Option(
             names = "--confirm-name",
             paramLabel = "NAME",
-            description = "the answer, where a name is to be typed back; default: ask")
+            description = "the name that the confirmation prompt asks for; default: prompt")
     private @Nullable String confirmedName;
 
     /**
@@ -36,15 +36,15 @@ public final class Confirmation {
      * @param refusal what otherwise is not done
      */
     public void require(String question, String refusal) {
-        if (!yes && !typed(question + " Go on? [y/N] ").matches("(?i)y|yes")) {
-            throw refused(refusal, "answer y when asked, or use --yes in scripts");
+        if (!yes && !typed(question + " Continue? [y/N] ").matches("(?i)y|yes")) {
+            throw refused(refusal, "enter y at the prompt, or use --yes in scripts");
         }
     }
 
     /** Goes on with {@code --yes}, or if {@code name} is typed back; never if {@code --confirm-name} says another. */
     public void require(String name, String question, String refusal) {
         if ((!yes || confirmedName != null) && !isTypedBack(name, question)) {
-            throw refused(refusal, "type " + name + " when asked, or use --yes or --confirm-name in scripts");
+            throw refused(refusal, "type " + name + " at the prompt, or use --yes or --confirm-name in scripts");
         }
     }
 
@@ -52,12 +52,12 @@ public final class Confirmation {
     public void requireName(String name, String question, String refusal) {
         if (!isTypedBack(name, question)) {
             throw refused(
-                    refusal, "type " + name + " when asked, or use --confirm-name in scripts; --yes is not enough");
+                    refusal, "type " + name + " at the prompt, or use --confirm-name in scripts; --yes is not enough");
         }
     }
 
     private boolean isTypedBack(String name, String question) {
-        return name.equals(confirmedName == null ? typed(question + " Type " + name + " to go on: ") : confirmedName);
+        return name.equals(confirmedName == null ? typed(question + " Type " + name + " to continue: ") : confirmedName);
     }
 
     /** Empty if nobody can be asked. */

@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 
 /** {@code --dry-run} of commands that change the cluster. */
 public final class DryRun {
-    @Option(names = "--dry-run", description = "check, say what would be done, and change nothing; default: do it")
+    @Option(names = "--dry-run", description = "validate and show what would change, without changing it; default: off")
     private boolean asked;
 
     /** Whether nothing is to change. */

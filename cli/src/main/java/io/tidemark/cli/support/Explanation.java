@@ -17,8 +17,8 @@ public final class Explanation {
         if (failure.error() == ErrorCode.BROKER_NOT_AVAILABLE) {
             return new CommandFailure(
                     ExitCode.CANNOT_CONNECT,
-                    what + ": no broker answered; tried " + tried + " (" + failure.getMessage() + ")",
-                    "see that the cluster runs, and that --bootstrap or TIDEMARK_BOOTSTRAP names its brokers");
+                    what + ": no broker responded; tried " + tried + " (" + failure.getMessage() + ")",
+                    "check that the cluster is running and that --bootstrap or TIDEMARK_BOOTSTRAP lists its brokers");
         }
         return new CommandFailure(exitCode(failure.error()), what + ": " + failure.getMessage(), next(failure.error()));
     }

@@ -42,10 +42,10 @@ public final class Failures {
 
     private static String words(IOException failure) {
         if (failure instanceof NoSuchFileException missing) {
-            return "there is no file " + missing.getFile();
+            return "no such file: " + missing.getFile();
         }
         if (failure instanceof AccessDeniedException denied) {
-            return "no permission for " + denied.getFile();
+            return "permission denied: " + denied.getFile();
         }
         return String.valueOf(failure.getMessage());
     }

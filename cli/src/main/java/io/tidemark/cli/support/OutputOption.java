@@ -14,11 +14,10 @@ public final class OutputOption {
             paramLabel = "FORMAT",
             defaultValue = "table",
             description =
-                    "table for people; json (one line for all), jsonl (one line each), yaml or name for programs; default"
-                            + " ${DEFAULT-VALUE}")
+                    "table, json (one line), jsonl (one line per item), yaml or name; default ${DEFAULT-VALUE}")
     private Output.Format format = Output.Format.table;
 
-    @Option(names = "--no-headers", description = "tables without their first line; default: with it")
+    @Option(names = "--no-headers", description = "omit table headers; default: off")
     private boolean headless;
 
     /** Where and how the command prints. */

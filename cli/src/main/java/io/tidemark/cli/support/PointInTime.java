@@ -19,7 +19,7 @@ public final class PointInTime {
         try {
             return parse(text);
         } catch (ArithmeticException e) {
-            throw new DateTimeException("too far from 1970: " + text, e);
+            throw new DateTimeException("timestamp out of range: " + text, e);
         }
     }
 

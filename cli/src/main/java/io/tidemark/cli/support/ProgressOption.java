@@ -17,7 +17,7 @@ public final class ProgressOption {
             names = "--progress",
             negatable = true,
             description =
-                    "say on standard error how the work goes, or do not; default: yes for tables, no for programs")
+                    "show or hide progress on standard error; default: shown for table output only")
     private @Nullable Boolean wanted;
 
     /** How much is said beside this output. */

@@ -42,7 +42,7 @@ public final class ReplicaLookup {
             try {
                 held.put(id, answer.join());
             } catch (CompletionException e) {
-                out.note("broker " + id + " does not tell what it holds: "
+                out.note("broker " + id + " did not report its replicas: "
                         + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
         });

@@ -27,10 +27,10 @@ public final class ReportOption {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table for people; json, jsonl (the same) or yaml for programs; default ${DEFAULT-VALUE}")
+            description = "table, json, jsonl (same as json) or yaml; default ${DEFAULT-VALUE}")
     private Choice choice = Choice.table;
 
-    @Option(names = "--no-headers", description = "tables without their first line; default: with it")
+    @Option(names = "--no-headers", description = "omit table headers; default: off")
     private boolean headless;
 
     /** Where and how the command prints. */

@@ -32,8 +32,8 @@ final class TlsMismatch {
                 .findFirst()
                 .map(broker -> new CommandFailure(
                         ExitCode.CANNOT_CONNECT,
-                        what + ": broker " + broker + (usesTls ? " does not speak TLS" : " requires TLS"),
-                        (usesTls ? "leave out" : "give")
+                        what + ": broker " + broker + (usesTls ? " does not use TLS" : " requires TLS"),
+                        (usesTls ? "omit" : "give")
                                 + " --tls-ca and --tls-cert (TIDEMARK_TLS_CA, TIDEMARK_TLS_CERT)"));
     }
 

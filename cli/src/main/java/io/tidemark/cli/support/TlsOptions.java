@@ -18,14 +18,14 @@ public final class TlsOptions {
             names = "--tls-cert",
             paramLabel = "FILE",
             defaultValue = "${env:TIDEMARK_TLS_CERT:-}",
-            description = "your certificate (PEM); default: TIDEMARK_TLS_CERT, else none")
+            description = "client certificate (PEM); default: TIDEMARK_TLS_CERT, else none")
     private String certificate = "";
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
             defaultValue = "${env:TIDEMARK_TLS_KEY:-}",
-            description = "its private key (PEM); default: TIDEMARK_TLS_KEY, else in the file of --tls-cert")
+            description = "client private key (PEM); default: TIDEMARK_TLS_KEY, else read from the --tls-cert file")
     private String key = "";
 
     /** Empty for plaintext. */

@@ -70,7 +70,7 @@ public final class TopicLookup {
                 ExitCode.FAILED,
                 what + ": topic " + topic.name() + " has partitions 0 to "
                         + (topic.partitions().size() - 1) + ", not " + partition,
-                "tidemark topic describe " + topic.name() + " shows them");
+                "tidemark topic describe " + topic.name() + " lists the partitions");
     }
 
     private CommandFailure unknown(String name, Metadata metadata) {
@@ -80,8 +80,8 @@ public final class TopicLookup {
                 .orElse("");
         return new CommandFailure(
                 ExitCode.FAILED,
-                what + ": there is no topic " + name + " (said " + broker(metadata) + ")" + meant,
-                "tidemark topic list shows the " + names.size() + " there are");
+                what + ": there is no topic " + name + " (reported by " + broker(metadata) + ")" + meant,
+                "tidemark topic list shows all topics (" + names.size() + ")");
     }
 
     private static String broker(Metadata metadata) {

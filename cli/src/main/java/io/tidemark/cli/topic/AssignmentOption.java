@@ -13,7 +13,7 @@ final class AssignmentOption {
             names = "--replica-assignment",
             paramLabel = "1:2,2:3,..",
             description =
-                    "brokers of each new partition, its preferred leader first; default: spread over racks and brokers")
+                    "replicas of each new partition, preferred leader first; default: spread across racks and brokers")
     private @Nullable String text;
 
     /** For each partition its brokers; empty without the option. */
@@ -30,9 +30,9 @@ final class AssignmentOption {
         } catch (NumberFormatException e) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--replica-assignment has colons between broker ids and commas between partitions, not \"" + text
+                    "--replica-assignment needs colons between broker ids and commas between partitions, not \"" + text
                             + "\"",
-                    "1:2,2:3 for two partitions of two replicas, for example");
+                    "for example, 1:2,2:3 gives two partitions with two replicas each");
         }
     }
 }

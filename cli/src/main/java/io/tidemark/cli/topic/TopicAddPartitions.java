@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add-partitions",
         description = {
-            "Give a topic more partitions; they cannot be taken away again.",
-            "Records stay where they are; new ones with the same key may go to another partition."
+            "Increase a topic's partition count.",
+            "This cannot be undone. Existing records do not move; new records with the same key may go " + "to a different partition."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -40,14 +40,14 @@ final class TopicAddPartitions implements Callable<Integer> {
     @Mixin
     private AssignmentOption assignment = new AssignmentOption();
 
-    @Parameters(paramLabel = "NAME", description = "name of the topic")
+    @Parameters(paramLabel = "NAME", description = "topic name")
     private String name = "";
 
     @Option(
             names = "--total",
             paramLabel = "P",
             required = true,
-            description = "number of partitions that the topic is to have")
+            description = "new total number of partitions")
     private int total;
 
     private record Row(int partition, List<Integer> replicas) {}

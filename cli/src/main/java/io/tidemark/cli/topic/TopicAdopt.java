@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "adopt",
         description = {
-            "Create a topic that ZooKeeper has lost, or its last partitions, from the replicas on the brokers' disks.",
-            "Its settings were lost too, so nothing of it expires or is compacted unless --config says so."
+            "Recover a topic from the replicas on the brokers' disks.", "Use it when ZooKeeper has lost the topic or its last partitions.",
+            "The topic's settings are not recovered: nothing expires or is compacted unless set with --config."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark topic adopt orders --dry-run", "  tidemark topic adopt orders -c cleanup.policy=compact"})
@@ -42,24 +42,24 @@ public final class TopicAdopt implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Parameters(paramLabel = "NAME", description = "name of the topic")
+    @Parameters(paramLabel = "NAME", description = "topic name")
     private String name = "";
 
     @Option(
             names = "--topic-id",
             paramLabel = "ID",
-            description = "which of several topics of that name; default: the only one")
+            description = "topic id, if several topics had that name; default: the only one")
     private @Nullable String topicId;
 
     @Option(
             names = {"-c", "--config"},
             paramLabel = "KEY=VALUE",
-            description = "a topic setting; may be repeated; default: unlimited retention, else the cluster's settings")
+            description = "topic setting; default: unlimited retention, otherwise the cluster's settings")
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(
             names = "--ignore-down-brokers",
-            description = "go on without the records that only such brokers have; default: refuse")
+            description = "continue without the records held only by brokers that are down; default: refuse")
     private boolean ignoreDownBrokers;
 
     @Option(
@@ -74,7 +74,7 @@ public final class TopicAdopt implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--topic-id has 32 hexadecimal digits, not \"" + text + "\"",
+                    "--topic-id must be 32 hexadecimal digits, not \"" + text + "\"",
                     "tidemark broker strays list");
         }
     }
@@ -103,7 +103,7 @@ public final class TopicAdopt implements Callable<Integer> {
     private List<String> head(AdoptedTopic adopted) {
         String topic = "topic " + name + " (id " + adopted.topicId() + ")";
         if (adopted.partitions().isEmpty()) {
-            return List.of("nothing to adopt: " + topic + " has all partitions of which there are stray replicas");
+            return List.of("nothing to adopt: " + topic + " already includes every partition that has stray replicas");
         }
         String verb = dryRun.isAsked() ? "would adopt " : "adopted ";
         if (adopted.partitions().get(0).partition() > 0) {

@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "alter",
         description = {
-            "Change settings of a topic; brokers apply them at once. Settings that are not named stay.",
-            "What can cost records asks on a terminal; elsewhere it needs --yes."
+            "Change a topic's settings.", "Brokers apply them immediately. Other settings are unchanged.",
+            "A change that can lose records prompts on a terminal; otherwise it requires --yes."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -47,19 +47,19 @@ final class TopicAlter implements Callable<Integer> {
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
-    @Parameters(paramLabel = "NAME", description = "name of the topic")
+    @Parameters(paramLabel = "NAME", description = "topic name")
     private String name = "";
 
     @Option(
             names = {"-c", "--config"},
             paramLabel = "KEY=VALUE",
-            description = "a setting that the topic is to have; may be repeated; default: none")
+            description = "setting to override; default: none")
     private Map<String, String> set = new LinkedHashMap<>();
 
     @Option(
             names = "--unset",
             paramLabel = "KEY",
-            description = "a setting for which the brokers' default is to hold again; may be repeated; default: none")
+            description = "setting to reset to the broker default; default: none")
     private List<String> unset = new ArrayList<>();
 
     @Mixin
@@ -70,8 +70,8 @@ final class TopicAlter implements Callable<Integer> {
         if (set.isEmpty() && unset.isEmpty()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "nothing to change: --config and --unset say what",
-                    "tidemark topic alter orders -c retention.ms=86400000, for example");
+                    "nothing to change: give --config or --unset",
+                    "for example: tidemark topic alter orders -c retention.ms=86400000");
         }
         String what = "cannot change topic " + name;
         SortedMap<String, String> configs = cluster.talk(admin -> alter(admin, what));
@@ -81,7 +81,7 @@ final class TopicAlter implements Callable<Integer> {
         json.addProperty("name", name);
         json.addProperty("changed", !dryRun.isAsked());
         json.add("configs", overrides);
-        String settings = configs.isEmpty() ? "no settings of its own" : configs.toString();
+        String settings = configs.isEmpty() ? "no overrides" : configs.toString();
         output.output()
                 .sentence(json, name, "topic " + name + (dryRun.isAsked() ? " would have " : " has ") + settings);
         return ExitCode.OK;

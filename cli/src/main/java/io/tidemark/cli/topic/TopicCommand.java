@@ -85,7 +85,7 @@ public final class TopicCommand {
     /** Deletes a topic. */
     @Command(
             name = "delete",
-            description = "Delete a topic and its records. Asks on a terminal; elsewhere it needs --yes.",
+            description = {"Delete a topic and its records.", "Prompts on a terminal; otherwise requires --yes."},
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark topic delete orders", "  tidemark topic delete orders --yes"})
     static final class Delete implements Callable<Integer> {
@@ -101,7 +101,7 @@ public final class TopicCommand {
         @Mixin
         private DryRun dryRun = new DryRun();
 
-        @Parameters(paramLabel = "NAME", description = "name of the topic")
+        @Parameters(paramLabel = "NAME", description = "topic name")
         private String name = "";
 
         @Override
@@ -110,7 +110,7 @@ public final class TopicCommand {
             String id = new TopicLookup(cluster, what).find(name).topicId();
             if (!dryRun.isAsked()) {
                 confirmation.require(
-                        name, "All records of " + name + " will be gone.", "topic " + name + " is not deleted");
+                        name, "All records of " + name + " will be deleted.", "topic " + name + " was not deleted");
                 cluster.ask(what, admin -> admin.deleteTopic(name, id));
             }
             JsonObject json = new JsonObject();

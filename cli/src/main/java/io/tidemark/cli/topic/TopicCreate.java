@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Create a topic; returns when it is durable in ZooKeeper and a broker knows a leader for each partition.",
-            "Exit code 3 if it is made but has no leaders yet when the time runs out."
+            "Create a topic.", "Returns when the topic is stored in ZooKeeper and every partition has a leader.",
+            "Exit code 3 if the topic was created but waiting for its leaders timed out."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -56,7 +56,7 @@ final class TopicCreate implements Callable<Integer> {
     @Mixin
     private AssignmentOption assignment = new AssignmentOption();
 
-    @Parameters(paramLabel = "NAME", description = "name of the topic")
+    @Parameters(paramLabel = "NAME", description = "topic name")
     private String name = "";
 
     @Option(
@@ -70,24 +70,24 @@ final class TopicCreate implements Callable<Integer> {
             names = {"-r", "--replication-factor"},
             paramLabel = "R",
             defaultValue = "0",
-            description = "replicas of each partition; default: the cluster's default.replication.factor")
+            description = "replicas per partition; default: the cluster's default.replication.factor")
     private int replicationFactor;
 
     @Option(
             names = {"-c", "--config"},
             paramLabel = "KEY=VALUE",
-            description = "a topic setting; may be repeated; default: the cluster's settings")
+            description = "topic setting; default: the cluster's settings")
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(
             names = "--if-not-exists",
-            description = "succeed if there is a topic of that name, whatever it is like; default: fail")
+            description = "succeed if the topic already exists, even with different settings; default: fail")
     private boolean ifNotExists;
 
     @Override
     public Integer call() {
         if (partitions < 0 || replicationFactor < 0) {
-            throw new CommandFailure(ExitCode.USAGE, "--partitions and --replication-factor are not negative");
+            throw new CommandFailure(ExitCode.USAGE, "--partitions and --replication-factor must not be negative");
         }
         return cluster.talk(this::create);
     }
@@ -106,7 +106,7 @@ final class TopicCreate implements Callable<Integer> {
             String existing = new TopicLookup(cluster, what + ", whose name is still taken")
                     .find(admin, name)
                     .topicId();
-            out.sentence(json(existing, false), name, "topic " + name + " exists already (id " + existing + ")");
+            out.sentence(json(existing, false), name, "topic " + name + " already exists (id " + existing + ")");
             return ExitCode.OK;
         }
         String id = cluster.answer(what, created);
@@ -115,10 +115,10 @@ final class TopicCreate implements Callable<Integer> {
             return ExitCode.OK;
         }
         out.sentence(json(id, true), name, "created topic " + name + " (id " + id + ")");
-        String line = "waiting for a leader of each partition of " + name;
+        String line = "waiting for the partition leaders of " + name;
         try (Progress waiting = progress.start(progress.mode(out), () -> line)) {
             waiting.onInterrupt(
-                    () -> waiting.note("interrupted: topic " + name + " is made; its leaders were not waited for"));
+                    () -> waiting.note("interrupted: topic " + name + " was created, but may not have leaders yet"));
             return awaitLeaders(admin, waiting);
         }
     }
@@ -136,7 +136,7 @@ final class TopicCreate implements Callable<Integer> {
             return ExitCode.OK;
         }
         waiting.note("topic " + name
-                + " is made, but not every partition has a leader yet; see: tidemark topic describe " + name);
+                + " was created, but some partitions have no leader yet; see: tidemark topic describe " + name);
         return ExitCode.TIMED_OUT;
     }
 

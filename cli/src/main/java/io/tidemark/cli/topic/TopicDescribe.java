@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark topic describe}. */
 @Command(
         name = "describe",
-        description = "Show a topic's settings, leaders and in-sync replicas, and which partitions are in trouble.",
+        description = "Show a topic's settings, leaders and in-sync replicas.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark topic describe orders", "  tidemark topic describe orders -o json"})
 public final class TopicDescribe implements Callable<Integer> {
@@ -32,12 +32,12 @@ public final class TopicDescribe implements Callable<Integer> {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "NAME", description = "name of the topic")
+    @Parameters(paramLabel = "NAME", description = "topic name")
     private String name = "";
 
     @Option(
             names = "--health",
-            description = "only the partitions in trouble, and exit code 2 if there is one; default: all")
+            description = "show only unhealthy partitions, with exit code 2 if there are any; default: all")
     private boolean health;
 
     @Override
@@ -64,7 +64,7 @@ public final class TopicDescribe implements Callable<Integer> {
         JsonObject json = json(new Metadata.Topic(name, topic.error(), topic.topicId(), topic.configs(), troubled));
         json.addProperty("healthy", troubled.isEmpty());
         String head = "topic " + name + ": " + troubled.size() + " of "
-                + topic.partitions().size() + " partitions in trouble";
+                + topic.partitions().size() + " partitions unhealthy";
         output.output().tree(json, List.of(head), listing(name), troubled.values());
         return troubled.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
     }

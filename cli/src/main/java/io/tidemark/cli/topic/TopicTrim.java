@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "trim",
         description = {
-            "Delete the records before an offset or a time; returns when every live replica has deleted them.",
-            "Asks on a terminal; elsewhere it needs --yes."
+            "Delete the records before an offset or a time.", "Returns when every live replica has deleted them.",
+            "Prompts on a terminal; otherwise requires --yes."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -55,13 +55,13 @@ final class TopicTrim implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Parameters(paramLabel = "NAME", description = "name of the topic")
+    @Parameters(paramLabel = "NAME", description = "topic name")
     private String name = "";
 
     @Option(
             names = {"-p", "--partition"},
             paramLabel = "P",
-            description = "number of the partition; default: all, unless --to is an offset")
+            description = "partition number, required if --to is an offset; default: all")
     private @Nullable Integer partition;
 
     @Option(
@@ -69,8 +69,7 @@ final class TopicTrim implements Callable<Integer> {
             paramLabel = "OFFSET|TIME",
             required = true,
             description =
-                    "what is kept begins at this offset, or with the first record of this time or later (ISO-8601,"
-                            + " @epoch milliseconds, or an age as -7d); latest keeps nothing that is committed")
+                    "first offset to keep, or the time to keep records from (ISO-8601, @epoch milliseconds, or " + "an age such as -7d); latest deletes all committed records")
     private String to = "";
 
     /** Where a partition starts, or is to. */
@@ -80,10 +79,10 @@ final class TopicTrim implements Callable<Integer> {
     public Integer call() {
         StartOffset place = parse(to);
         if (partition != null && partition < 0) {
-            throw new CommandFailure(ExitCode.USAGE, "--partition is a number from 0, not " + partition);
+            throw new CommandFailure(ExitCode.USAGE, "--partition must not be negative: " + partition);
         }
         if (partition == null && place.position() == null) {
-            throw new CommandFailure(ExitCode.USAGE, "an offset belongs to one partition: name it by --partition");
+            throw new CommandFailure(ExitCode.USAGE, "--partition is required when --to is an offset");
         }
         return cluster.talk(admin -> trim(admin, place));
     }
@@ -106,9 +105,9 @@ final class TopicTrim implements Callable<Integer> {
         if (!dryRun.isAsked()) {
             String question = plan.stream()
                     .map(start -> "Records before " + start.offset() + " of " + PartitionName.of(start.partition())
-                            + " will be gone.")
+                            + " will be deleted.")
                     .collect(Collectors.joining("\n"));
-            confirmation.require(name, question, "records of " + where + " are not deleted");
+            confirmation.require(name, question, "records of " + where + " were not deleted");
         }
         List<Start> done = new ArrayList<>();
         try {
@@ -128,7 +127,7 @@ final class TopicTrim implements Callable<Integer> {
             return cluster.answer(what, admin.deleteRecords(wanted.partition(), wanted.offset(), topic.topicId()));
         }
         if ("compact".equals(topic.configs().get("cleanup.policy"))) {
-            throw new CommandFailure(ExitCode.FAILED, what + ": the topic is only compacted");
+            throw new CommandFailure(ExitCode.FAILED, what + ": the topic's cleanup.policy is compact only");
         }
         long end = cluster.answer(what, admin.listOffset(wanted.partition(), LogPosition.LATEST));
         if (wanted.offset() > end) {
@@ -176,8 +175,8 @@ final class TopicTrim implements Callable<Integer> {
         } catch (CommandFailure e) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--to is an offset from 0, a time or latest, not \"" + text + "\"",
-                    "tidemark topic trim orders --to 2026-03-01T10:00, for example");
+                    "--to must be a non-negative offset, a time or latest, not \"" + text + "\"",
+                    "for example: tidemark topic trim orders --to 2026-03-01T10:00");
         }
     }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark zk}. It needs no broker, and only {@code mark-restored} writes. */
 @Command(
         name = "zk",
-        description = "Read the cluster's nodes in ZooKeeper, or announce a restore.",
+        description = "Read ZooKeeper nodes, or announce a ZooKeeper restore.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark zk tree -z zk1:2181/tidemark", "  tidemark zk get /controller -z zk1:2181/tidemark"},
         subcommands = {ZkCommand.Tree.class, ZkCommand.Get.class, ZkCommand.MarkRestored.class})
@@ -41,13 +41,13 @@ public final class ZkCommand {
                 names = {"-z", "--zookeeper"},
                 required = true,
                 paramLabel = "CONNECT",
-                description = "host:port,host:port/chroot, as the brokers' zookeeper.connect")
+                description = "host:port,host:port/chroot, as in the brokers' zookeeper.connect")
         private String connect = "";
 
         @Option(
                 names = "--digest-file",
                 paramLabel = "FILE",
-                description = "holds user:password, as the brokers' zookeeper.digest.file; default: no authentication")
+                description = "file containing user:password, as in the brokers' zookeeper.digest.file; default: no authentication")
         private @Nullable Path digestFile;
 
         @Mixin
@@ -83,8 +83,8 @@ public final class ZkCommand {
     @Command(
             name = "tree",
             description = {
-                "List a node and all below it; JSON includes their content.",
-                "It is no snapshot: the nodes are read one after the other."
+                "List a node and its descendants.",
+                "JSON output includes their data. Nodes are read one by one, so this is not a consistent snapshot."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -99,7 +99,7 @@ public final class ZkCommand {
                 .number("CHILDREN", ZkEntry::childCount)
                 .text("SESSION", node -> session(node).orElse("-"));
 
-        @Parameters(arity = "0..1", paramLabel = "PATH", description = "below the chroot; default: /")
+        @Parameters(arity = "0..1", paramLabel = "PATH", description = "path relative to the chroot; default: /")
         private String path = "/";
 
         @Mixin
@@ -113,7 +113,7 @@ public final class ZkCommand {
             List<ZkEntry> nodes = ensemble.read(path, MAX_NODES + 1);
             if (nodes.size() > MAX_NODES) {
                 throw new CommandFailure(
-                        ExitCode.FAILED, path + " has more than " + MAX_NODES + " nodes", "name a path below it");
+                        ExitCode.FAILED, path + " has more than " + MAX_NODES + " nodes", "give a more specific path");
             }
             output.output().list(LISTING, nodes);
             return ExitCode.OK;
@@ -122,14 +122,14 @@ public final class ZkCommand {
 
     @Command(
             name = "get",
-            description = "Print the content of a node.",
+            description = "Print the data of a node.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark zk get /controller -z zk1:2181/tidemark",
                 "  tidemark zk get /topics/orders/partitions/0/state -z zk1:2181 -o json"
             })
     static final class Get implements Callable<Integer> {
-        @Parameters(paramLabel = "PATH", description = "below the chroot")
+        @Parameters(paramLabel = "PATH", description = "path relative to the chroot")
         private String path = "/";
 
         @Mixin
@@ -150,7 +150,7 @@ public final class ZkCommand {
             name = "mark-restored",
             description = {
                 "Announce that ZooKeeper was restored from a backup.",
-                "Run it before the brokers start. Every partition loses its leader until all brokers are back; then its longest log is elected. Unfinished reassignments are dropped."
+                "Run this before starting the brokers. Every partition is offline until all brokers are " + "back; then the replica with the longest log is elected. Unfinished reassignments are " + "dropped."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -162,7 +162,7 @@ public final class ZkCommand {
                 names = "--wait-for",
                 split = ",",
                 paramLabel = "ID",
-                description = "brokers that joined after the backup; default: those that the other brokers remember")
+                description = "brokers that joined after the backup; default: those known to the other brokers")
         private List<Integer> waitFor = new ArrayList<>();
 
         @Mixin
@@ -174,7 +174,7 @@ public final class ZkCommand {
         @Override
         public Integer call() throws IOException, InterruptedException {
             if (waitFor.stream().anyMatch(id -> id < 0)) {
-                throw new CommandFailure(ExitCode.USAGE, "--wait-for: a broker id is not negative");
+                throw new CommandFailure(ExitCode.USAGE, "--wait-for: a broker id must not be negative");
             }
             try (ZkInspector connection = ensemble.open()) {
                 RestoreAnnouncement.write(connection, new TreeSet<>(waitFor));
@@ -185,7 +185,7 @@ public final class ZkCommand {
                     .sentence(
                             json,
                             "restored",
-                            "The restore is announced. Partitions get leaders when all brokers have started.");
+                            "Restore announced. Leaders will be elected when all brokers have started.");
             return ExitCode.OK;
         }
     }

@@ -27,7 +27,7 @@ final class HealthReportTest {
         Metadata.Broker one = new Metadata.Broker(1, new Endpoint("b1", 9092), null, "");
         Metadata.Broker two = new Metadata.Broker(2, new Endpoint("b2", 9092), null, "");
         members.put(1, new Member(one, new Statement.Said(Metadata.NONE), 2, 7));
-        members.put(2, new Member(two, new Statement.Silent("no answer within 3000 ms"), -1, -1));
+        members.put(2, new Member(two, new Statement.Silent("no response within 3000 ms"), -1, -1));
         Output output = new Output(format, Output.Headers.SHOWN, new PrintWriter(out), new PrintWriter(out));
         new HealthReport(new ClusterHealth(members, problems)).print(output);
         return out.toString();
@@ -56,9 +56,9 @@ final class HealthReportTest {
         // then
         assertThat(printed)
                 .isEqualTo("not healthy: 1 problem\n"
-                        + "BROKER  ADDRESS  CONTROLLER          ANSWER\n"
+                        + "BROKER  ADDRESS  CONTROLLER          RESPONSE\n"
                         + "     1  b1:9092  broker 2 (epoch 7)  ok\n"
-                        + "     2  b2:9092  -                   no answer within 3000 ms\n"
+                        + "     2  b2:9092  -                   no response within 3000 ms\n"
                         + "offline: a/0 has no leader\n");
     }
 

@@ -40,7 +40,7 @@ final class PendingReportTest {
         assertThat(out.toString()).isEmpty();
 
         assertThat(print(Output.Format.table, 3)).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("no change waits for a restart");
+        assertThat(out.toString()).contains("no changes are pending a restart");
     }
 
     // Fails if: programs get the dash of the table for an absent value

@@ -188,7 +188,7 @@ final class OfflineCommandsTest {
     @Test
     void shouldAnswerNoWhenNothingFits() {
         assertThat(run("find", partition, "--key", "nobody")).isEqualTo(2);
-        assertThat(out).hasToString("there is none\n");
+        assertThat(out).hasToString("no matching record\n");
     }
 
     @Test
@@ -266,7 +266,7 @@ final class OfflineCommandsTest {
 
         // then
         assertThat(code).isEqualTo(1);
-        assertThat(err.toString()).contains("there is no file");
+        assertThat(err.toString()).contains("no such file");
     }
 
     // Fails if: LogDump leaves out the records, or needs the files beside the one that it is given.

@@ -70,13 +70,13 @@ final class PlanFileTest {
             '' | .formatVersion is missing
             {"version":1, | malformed JSON at line 1 column 14
             {"formatVersion":2} | its version is 2
-            {"formatVersion":1,"clusterId":"d","moves":[],"unsatisfiable":[],"deferred":0} | is for cluster d, and this is c
+            {"formatVersion":1,"clusterId":"d","moves":[],"unsatisfiable":[],"deferred":0} | is for cluster d, but this cluster is c
             {"version":1,"partitions":{}} | .partitions must be a list
             {"version":1,"partitions":[null]} | .partitions[0].topic is missing
-            {"version":1,"partitions":[{T0:[1,2.5]}]} | .partitions[0].replicas[1] must be a whole number
+            {"version":1,"partitions":[{T0:[1,2.5]}]} | .partitions[0].replicas[1] must be a non-negative integer
             {"version":1,"partitions":[{T0:[4294967297]}]} | .partitions[0].replicas[0] is too large
             {"version":1,"partitions":[{T0:[1],"log_dirs":["/d"]}]} | log_dirs must all be "any"
-            {"version":1,"partitions":[{T0:[1]},{T0:[2]}]} | t/0 is in it twice
+            {"version":1,"partitions":[{T0:[1]},{T0:[2]}]} | t/0 is listed twice
             """)
     void shouldSayWhatIsWrongAndWhere(String text, String message) {
         assertThatThrownBy(() -> read(text.replace("T0", "\"topic\":\"t\",\"partition\":0,\"replicas\"")))
@@ -127,13 +127,13 @@ final class PlanFileTest {
     @CsvSource(delimiter = '|', textBlock = """
             partitions: [/ | malformed YAML at line 3
             partitions: a: b | malformed YAML at line 2: mapping values are not allowed
-            partitions:/- BELL | malformed YAML at line 3: a character that cannot be printed
-            partitions:/- topic: t/  partition: x | .partitions[0].partition must be a whole number from 0 (line 4)
+            partitions:/- BELL | malformed YAML at line 3: a non-printable character
+            partitions:/- topic: t/  partition: x | .partitions[0].partition must be a non-negative integer (line 4)
             partitions:/- topic: t/  partition: 0 | .partitions[0].replicas is missing (line 3)
-            partitions:/- topic: t/  topic: u | the key topic is there twice (line 4)
-            a: &a []/partitions: *a | aliases are not read (line 3)
-            [a]: b | a key must be a word (line 2)
-            partitions: []/---/partitions: [] | a second document begins (line 3)
+            partitions:/- topic: t/  topic: u | the key topic is duplicated (line 4)
+            a: &a []/partitions: *a | aliases are not supported (line 3)
+            [a]: b | a key must be a scalar (line 2)
+            partitions: []/---/partitions: [] | multiple documents are not supported (line 3)
             partitions: !!java.io.File x | .partitions must be a list (line 2)
             """)
     void shouldSayInWhichLineYamlIsWrong(String lines, String message) {

@@ -77,7 +77,7 @@ final class RemoteCommandsTest {
         assertThat(ask("topic", "describe", "ordres")).isEqualTo(1);
         assertThat(err.toString())
                 .containsPattern(
-                        "there is no topic ordres \\(said broker 1 at 127\\.0\\.0\\.1:\\d+\\); did you mean orders\\?")
+                        "there is no topic ordres \\(reported by broker 1 at 127\\.0\\.0\\.1:\\d+\\); did you mean orders\\?")
                 .contains("next: tidemark topic list");
         assertThat(out).hasToString("");
     }
@@ -98,7 +98,7 @@ final class RemoteCommandsTest {
     void shouldRefuseToDeleteRecordsUnconfirmed() throws IOException {
         assertThat(ask("topic", "trim", "orders", "-p", "0", "--to", "5")).isEqualTo(4);
         assertThat(err.toString())
-                .contains("records of orders/0 are not deleted")
+                .contains("records of orders/0 were not deleted")
                 .contains("--yes");
     }
 
