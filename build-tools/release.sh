@@ -61,6 +61,6 @@ offer_release() {
   for provide in provide_release provide_buf; do
     "$provide" && continue
     [ -z "${CI:-}" ] || exit 69
-    say "some of the comparisons with the release are skipped"
+    say "skipping some compatibility checks against the release"
   done
 }

@@ -48,7 +48,7 @@ require_tools() {
 
 install_tools() {
   export DEBIAN_FRONTEND=noninteractive
-  say "found no JDK $required_java or no Maven: asking apt-get for its package lists"
+  say "no JDK $required_java or Maven found: running apt-get update"
   logged apt.log apt-get update -q
   local packages=()
   if ! find_jdk; then
@@ -62,7 +62,7 @@ install_tools() {
   # Java trusts the system's certificates through this package.
   packages+=(ca-certificates-java)
   command -v mvn >/dev/null || packages+=(maven)
-  say "installing ${packages[*]} (some 300 MB on a bare system)"
+  say "installing ${packages[*]} (about 300 MB on a bare system)"
   logged apt.log apt-get install -yq --no-install-recommends "${packages[@]}"
 }
 
@@ -78,7 +78,7 @@ offer_python_packages() {
   elif [ "$(id -u)" != 0 ]; then
     say "$skipped; to run it: sudo apt-get update && sudo apt-get install ${packages[*]}"
   else
-    say "installing ${packages[*]} for the test of the Python example (some 20 MB)"
+    say "installing ${packages[*]} for the Python example's test (about 20 MB)"
     if ! (install_python_packages "${packages[@]}") || ! bash "$python_example/make_stubs.sh" --check; then
       say "$skipped: its packages could not be installed"
     fi
@@ -120,7 +120,7 @@ is_current() {
 lock_builds() {
   exec 9<"$root/pom.xml"
   if ! flock -n 9; then
-    say "waiting for another build in this directory to end"
+    say "waiting for another build in this directory to finish"
     flock 9
   fi
 }
@@ -195,9 +195,9 @@ require_system_tests() {
 
 # Lets the command line start in half the time; it works without.
 archive_classes() {
-  say "  preparing the command line for a quick start"
+  say "  creating the class-data archive for the command line"
   find_jdk || true
-  bash "$(distribution)/libexec/archive-classes.sh" 9<&- || say "  that failed; it starts more slowly"
+  bash "$(distribution)/libexec/archive-classes.sh" 9<&- || say "  could not create it; the command line will start more slowly"
 }
 
 # Maven and what it starts do not inherit the lock, lest a process that outlives the build keep it.
@@ -207,5 +207,5 @@ quick_build() {
 }
 
 announce_downloads() {
-  [ -d "${HOME:-}/.m2/repository" ] || say "the first build downloads its libraries, which takes some minutes"
+  [ -d "${HOME:-}/.m2/repository" ] || say "the first build downloads dependencies, which takes a few minutes"
 }

@@ -2,7 +2,7 @@
 - name: Check the argument
   hosts: brokers
   tasks:
-    - name: Require a broker of the inventory
+    - name: Require a broker from the inventory
       ansible.builtin.assert:
         that: broker | default('') in groups.brokers
         fail_msg: name a host of the group "brokers" with -e broker=HOST
@@ -27,7 +27,7 @@
       ansible.builtin.command: "{{ tidemark_admin }} reassign apply -f /run/tidemark-plan.json --throttle {{ tidemark_throttle }} --yes --wait"
       changed_when: true
 
-    - name: Watch the cluster
+    - name: Check cluster health
       ansible.builtin.import_role: {name: tidemark, tasks_from: healthy}
 
 - name: Monitor the broker
@@ -35,5 +35,5 @@
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Name the targets
+    - name: Update the Prometheus targets
       ansible.builtin.import_role: {name: monitoring, tasks_from: targets}

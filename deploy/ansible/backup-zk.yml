@@ -5,12 +5,12 @@
   become: true
   roles: [common]
   tasks:
-    - name: Make the archive
+    - name: Create the archive
       ansible.builtin.systemd:
         name: zookeeper-backup.service
         state: started
 
-    - name: Create the directory of backups
+    - name: Create the backup directory
       ansible.builtin.file:
         path: "{{ tidemark_backup_dir }}"
         state: directory

@@ -9,7 +9,7 @@
     - name: Renew
       ansible.builtin.import_role: {name: tidemark, tasks_from: certificates}
 
-    - name: Wait until both listeners show the new certificate
+    - name: Wait until both listeners serve the new certificate
       ansible.builtin.shell:
         executable: /bin/bash
         chdir: /etc/tidemark/tls
@@ -27,10 +27,10 @@
       changed_when: false
       when: tidemark_tls | bool
 
-    - name: Watch the cluster
+    - name: Check cluster health
       ansible.builtin.import_role: {name: tidemark, tasks_from: healthy}
 
-- name: Order the members of ZooKeeper
+- name: Determine the ZooKeeper restart order
   hosts: zookeeper
   become: true
   any_errors_fatal: true

@@ -1,5 +1,5 @@
 # Applies the inventory's settings, one host at a time. Restarts only what runs with older files than its host has.
-- name: Order the members of ZooKeeper
+- name: Determine the ZooKeeper restart order
   hosts: zookeeper
   become: true
   any_errors_fatal: true
@@ -18,7 +18,7 @@
     - name: Restart
       ansible.builtin.import_role: {name: zookeeper, tasks_from: restart}
 
-- name: Order the brokers
+- name: Determine the broker restart order
   hosts: brokers
   become: true
   any_errors_fatal: true

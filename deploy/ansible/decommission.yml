@@ -2,13 +2,13 @@
 - name: Check the argument
   hosts: brokers
   tasks:
-    - name: Require a broker of the inventory
+    - name: Require a broker from the inventory
       ansible.builtin.assert:
         that: broker | default('') in groups.brokers
         fail_msg: name a host of the group "brokers" with -e broker=HOST
         quiet: true
 
-- name: Retire the broker, from one that stays
+- name: Decommission the broker, running commands on another one
   hosts: "{{ (groups.brokers | default([]) | reject('==', broker | default('')) | list)[:1] }}"
   serial: 1
   become: true
@@ -29,7 +29,7 @@
       delegate_to: "{{ broker }}"
       ignore_unreachable: true
 
-    - name: Retire the id
+    - name: Remove the broker id
       ansible.builtin.command: "{{ tidemark_admin }} broker remove {{ retired_id }} --yes"
       register: removed
       until: removed.rc == 0
@@ -45,7 +45,7 @@
       delegate_to: "{{ broker }}"
       ignore_unreachable: true
 
-    - name: Watch the cluster
+    - name: Check cluster health
       ansible.builtin.import_role: {name: tidemark, tasks_from: healthy}
 
 - name: Stop monitoring the broker
@@ -53,7 +53,7 @@
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Name the targets
+    - name: Update the Prometheus targets
       ansible.builtin.import_role: {name: monitoring, tasks_from: targets}
       vars:
         retired: "{{ broker }}"

@@ -1,10 +1,10 @@
 # From bare Debian hosts to a healthy cluster. It restarts no broker and no member of ZooKeeper, so hosts are set up side by side.
-- name: Install the program
+- name: Install Tidemark
   hosts: zookeeper:brokers
   become: true
   any_errors_fatal: true
   tasks:
-    - name: Provide the secrets
+    - name: Install the secrets
       ansible.builtin.import_role: {name: common, tasks_from: secrets}
 
     - name: Install

@@ -1,5 +1,5 @@
 # Restarts every broker, one at a time.
-- name: Order the brokers
+- name: Determine the broker restart order
   hosts: brokers
   become: true
   any_errors_fatal: true

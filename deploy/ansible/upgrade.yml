@@ -7,12 +7,12 @@
     - name: Copy
       ansible.builtin.import_role: {name: common, tasks_from: stage}
 
-    - name: Have the version check the broker's settings
+    - name: Validate the broker's settings with the new version
       ansible.builtin.command: "{{ tidemark_release }}/bin/tidemark-server --check-config --config /etc/tidemark/server.properties"
       changed_when: false
       when: "'brokers' in group_names"
 
-- name: Order the brokers
+- name: Determine the broker restart order
   hosts: brokers
   become: true
   any_errors_fatal: true
@@ -31,7 +31,7 @@
     - name: Restart
       ansible.builtin.import_role: {name: tidemark, tasks_from: restart}
 
-- name: Order the members of ZooKeeper
+- name: Determine the ZooKeeper restart order
   hosts: zookeeper
   become: true
   any_errors_fatal: true

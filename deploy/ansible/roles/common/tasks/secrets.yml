@@ -12,7 +12,7 @@
     fail_msg: "{{ tidemark_secrets_dir }} does not hold this cluster's secrets: restore it, or set tidemark_secrets_dir"
     quiet: true
 
-- name: Create the authorities and the password for ZooKeeper
+- name: Create the certificate authorities and the ZooKeeper password
   ansible.builtin.shell:
     cmd: |
       set -e

@@ -3,7 +3,7 @@
     path: "{{ tidemark_release }}"
   register: release
 
-- name: Put the version beside the others
+- name: Stage the version alongside the installed ones
   when: not release.stat.exists
   block:
     - name: Upload the tarball

@@ -1,6 +1,6 @@
 # Reads from the host, not from what this run has changed, so that a playbook that was interrupted can be run again.
 # systemd makes /run/UNIT at each start.
-- name: Ask how the service stands
+- name: Get the service state
   ansible.builtin.shell: |
     if [ "$(systemctl is-active {{ unit }})" != active ]; then echo down
     elif [ -e /var/lib/{{ unit }}-restart-unfinished ]; then echo unfinished

@@ -13,11 +13,11 @@
   loop: [alerts.yml, prometheus.yml]
   notify: Restart Prometheus
 
-- name: Create the directory of targets
+- name: Create the targets directory
   ansible.builtin.file:
     path: /etc/prometheus/targets
     state: directory
     mode: "0755"
 
-- name: Name the targets
+- name: Update the Prometheus targets
   ansible.builtin.import_tasks: targets.yml

@@ -1,4 +1,4 @@
-- name: Tell Prometheus the hosts
+- name: Write the Prometheus target files
   ansible.builtin.template:
     src: targets.j2
     dest: /etc/prometheus/targets/{{ item.job }}.yml

@@ -1,4 +1,4 @@
-- name: Wait until the cluster can spare the broker
+- name: Wait until the broker can be stopped safely
   ansible.builtin.command: "{{ tidemark_admin }} broker can-stop {{ tidemark_broker_id }}"
   register: can_stop
   until: can_stop.rc == 0

@@ -1,4 +1,4 @@
-- name: Provide the broker's and the administrator's certificate
+- name: Install the broker and administrator certificates
   ansible.builtin.include_role:
     name: common
     tasks_from: certificate

@@ -7,7 +7,7 @@
     mode: "0750"
   loop: "{{ tidemark_log_dirs }}"
 
-- name: Write the broker's files
+- name: Write the broker configuration
   ansible.builtin.template:
     src: "{{ item.path | basename }}.j2"
     dest: "{{ item.path }}"

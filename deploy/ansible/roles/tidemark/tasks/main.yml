@@ -1,4 +1,4 @@
-- name: Provide the certificates
+- name: Install the certificates
   ansible.builtin.import_tasks: certificates.yml
 
 - name: Install the password for ZooKeeper
@@ -9,7 +9,7 @@
     mode: "0640"
   diff: false
 
-- name: Create the directory for changes to the unit
+- name: Create the systemd drop-in directory
   ansible.builtin.file:
     path: /etc/systemd/system/tidemark.service.d
     state: directory

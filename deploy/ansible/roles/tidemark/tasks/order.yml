@@ -1,8 +1,8 @@
-- name: Survey the broker
+- name: Get the broker state
   ansible.builtin.import_tasks: survey.yml
 
 # Plays begin with a broker that is down or in the middle of a restart: no other can stop before it is back.
-- name: Give the broker its turn
+- name: Assign the broker to a restart group
   ansible.builtin.group_by:
     key: brokers_{{ standing.stdout }}
   changed_when: false

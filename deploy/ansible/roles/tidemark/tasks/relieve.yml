@@ -1,4 +1,4 @@
-- name: Ask the controller
+- name: Query the controller
   ansible.builtin.import_tasks: can-stop.yml
 
 # A broker below its floor stays in sync, but would refuse the writes of all that it is given to lead.
@@ -15,7 +15,7 @@
   changed_when: false
   check_mode: false
 
-- name: Move the broker's work to the others
+- name: Move leadership off the broker
   vars:
     entry: "{{ listed.stdout | from_json | selectattr('id', '==', tidemark_broker_id | int) | first | default({}) }}"
   when: entry.id is defined
@@ -28,11 +28,11 @@
       when: not entry.drained
       changed_when: true
 
-    - name: Have another broker become the controller
+    - name: Fail over the controller
       ansible.builtin.command: "{{ tidemark_admin }} cluster controller resign --timeout {{ tidemark_gate_timeout }}"
       when: entry.controller and groups.brokers | length > 1
       changed_when: true
 
 # Time has passed; and of two runs that began at once, each now sees the other's drain.
-- name: Ask the controller again
+- name: Query the controller again
   ansible.builtin.import_tasks: can-stop.yml

@@ -1,7 +1,7 @@
-- name: Survey the broker
+- name: Get the broker state
   ansible.builtin.import_tasks: survey.yml
 
-- name: Restart a broker that is due
+- name: Restart the broker if needed
   when: standing.stdout != 'current' or restart_all | default(false)
   block:
     - name: Take the broker out of service
@@ -23,5 +23,5 @@
         cmd: "{{ tidemark_admin }} broker undrain {{ tidemark_broker_id }} && rm /var/lib/tidemark-restart-unfinished"
         removes: /var/lib/tidemark-restart-unfinished
 
-    - name: Watch the cluster before the next turn
+    - name: Check cluster health before the next broker
       ansible.builtin.import_tasks: healthy.yml

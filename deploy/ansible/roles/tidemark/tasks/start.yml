@@ -1,4 +1,4 @@
-- name: Start the broker, or say why it does not start
+- name: Start the broker, showing its logs on failure
   block:
     - name: Bring the broker up
       ansible.builtin.systemd:

@@ -1,4 +1,4 @@
-- name: Survey the broker
+- name: Get the broker state
   ansible.builtin.import_role:
     name: common
     tasks_from: survey

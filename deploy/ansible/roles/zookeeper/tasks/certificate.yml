@@ -1,5 +1,5 @@
 # Members trust each other, and brokers, by an authority of their own: under the cluster's, any application would get in.
-- name: Provide the member's certificates
+- name: Install the member's certificates
   ansible.builtin.include_role:
     name: common
     tasks_from: certificate

@@ -1,4 +1,4 @@
-- name: Write the member's files
+- name: Write the member's configuration
   ansible.builtin.template:
     src: "{{ item | basename }}.j2"
     dest: "{{ item }}"

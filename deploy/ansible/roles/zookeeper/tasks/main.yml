@@ -1,7 +1,7 @@
 - name: Check the members
   ansible.builtin.import_tasks: membership.yml
 
-- name: Provide the certificate
+- name: Install the certificate
   ansible.builtin.import_tasks: certificate.yml
 
 - name: Configure the member

@@ -1,4 +1,4 @@
-- name: Survey the member
+- name: Get the member's state
   ansible.builtin.import_role:
     name: common
     tasks_from: survey
@@ -9,7 +9,7 @@
 - name: Restart a member that is not up to date
   when: standing.stdout != 'current'
   block:
-    - name: Wait until all other members serve
+    - name: Wait until all other members are serving
       ansible.builtin.command: "{{ zookeeper_mode_command }}"
       delegate_to: "{{ item }}"
       loop: "{{ groups.zookeeper | difference([inventory_hostname]) }}"

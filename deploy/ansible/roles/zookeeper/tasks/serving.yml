@@ -1,4 +1,4 @@
-- name: Wait until the member serves
+- name: Wait until the member is serving
   ansible.builtin.command: "{{ zookeeper_mode_command }}"
   register: serving
   until: serving.rc == 0

@@ -68,7 +68,7 @@ $2" -CA "$dir/ca.crt" -CAkey "$dir/ca.key"
 # server KIND ID HOST...
 server() {
   local name=$1-$2 names='' host
-  [[ $2 =~ ^(0|[1-9][0-9]{0,9})$ ]] || fail 64 "an id is a number, not \"$2\""
+  [[ $2 =~ ^(0|[1-9][0-9]{0,9})$ ]] || fail 64 "the id must be a number, not \"$2\""
   for host in "${@:3}"; do
     if [[ $host =~ ^([0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)$ ]]; then
       names+=,IP:$host
@@ -86,7 +86,7 @@ subjectAltName=${names#,}"
 
 client() {
   [[ $1 =~ ^[A-Za-z0-9][A-Za-z0-9_.@-]{0,63}$ ]] || fail 64 "a name has 1 to 64 letters, digits or _.@-, unlike \"$1\""
-  [[ ! $1 =~ ^(broker|zookeeper)-[0-9]+$ ]] || fail 64 "\"$1\" is the name of a server"
+  [[ ! $1 =~ ^(broker|zookeeper)-[0-9]+$ ]] || fail 64 "\"$1\" is reserved for a server certificate"
   issue "$1" extendedKeyUsage=clientAuth
 }
 

@@ -49,7 +49,7 @@ copy_version() {
   if [ ! -e "$prefix/$version" ]; then
     change "copy $version to $prefix" copy_whole
   elif ! diff -rq "${leftovers[@]}" "$home" "$prefix/$version" >&2; then
-    fail 4 "$prefix/$version holds another build of this version, which may be running: give this one a version of its own"
+    fail 4 "$prefix/$version holds a different build of this version, which may be running: give this build a new version"
   fi
 }
 

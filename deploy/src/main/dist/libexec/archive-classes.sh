@@ -29,7 +29,7 @@ make_archive() (
   launch_cli_main io.tidemark.cli.Tidemark -Xshare:dump "-XX:SharedClassListFile=$classes" "-XX:SharedArchiveFile=$fresh" --
 )
 
-# A JVM trusts the archive's contents, and a short one would end it: so it is read in full once, and forced to the disk.
+# A JVM trusts the archive's contents, and a short one would end it: so it is read in full once, and fsynced.
 check_archive() (
   launch_cli_main io.tidemark.cli.Tidemark "-XX:SharedArchiveFile=$fresh" -Xshare:on -XX:+VerifySharedSpaces -- --version
 )
@@ -37,7 +37,7 @@ check_archive() (
 if ! { list_classes && make_archive && check_archive && sync "$fresh"; } </dev/null >/dev/null 2>&1; then
   # Not tried again for these jars and this Java.
   : >"$place/$name.failed"
-  echo "${0##*/}: $java made no class-data archive; the command line works without" >&2
+  echo "${0##*/}: $java could not create a class-data archive; the command line works without it" >&2
   exit 1
 fi
 mv -f "$fresh" "$place/$name"

@@ -8,7 +8,7 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "Broker {{ $labels.instance }} does not answer Prometheus."
+          summary: "Prometheus cannot scrape broker {{ $labels.instance }}."
           runbook_url: docs/runbooks.md#tidemarkbrokerdown
 
       - alert: TidemarkBrokerMissing
@@ -24,7 +24,7 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "A broker is registered but cannot serve."
+          summary: "A broker is registered but not ready."
           runbook_url: docs/runbooks.md#tidemarkbrokerunresponsive
 
       - alert: TidemarkControllerCount
@@ -48,14 +48,14 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} partitions led by {{ $labels.instance }} refuse acks=all."
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} are under min ISR and reject acks=all writes."
           runbook_url: docs/runbooks.md#tidemarkunderminisr
 
       - alert: TidemarkUncleanElection
         expr: increase(tidemark_controller_notices_total{kind=~"UNCLEAN_ELECTION|RECOVERY_ELECTION"}[15m]) > 0
         labels: {severity: page}
         annotations:
-          summary: "A replica leads that may lack acknowledged records ({{ $labels.kind }})."
+          summary: "An elected leader may be missing acknowledged records ({{ $labels.kind }})."
           runbook_url: docs/runbooks.md#tidemarkuncleanelection
 
   - name: tidemark-replication
@@ -73,7 +73,7 @@ groups:
         for: 30m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} partitions led by {{ $labels.instance }} have lacked replicas for half an hour."
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} have been under-replicated for 30 minutes."
           runbook_url: docs/runbooks.md#tidemarkunderreplicatedlong
 
       - alert: TidemarkAtMinIsr
@@ -101,7 +101,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A follower on {{ $labels.instance }} does not catch up."
+          summary: "A follower on {{ $labels.instance }} is not catching up."
           runbook_url: docs/runbooks.md#tidemarkfollowerlagging
 
       - alert: TidemarkFetchFailing
@@ -125,7 +125,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} moves cannot go on."
+          summary: "{{ $value }} partition moves are blocked."
           runbook_url: docs/runbooks.md#tidemarkreassignmentblocked
 
   - name: tidemark-storage
@@ -160,7 +160,7 @@ groups:
         expr: tidemark_log_dir_state{state!="OK"} == 1
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.dir }} on {{ $labels.instance }} is {{ $labels.state }} on space and refuses produces."
+          summary: "{{ $labels.dir }} on {{ $labels.instance }} is {{ $labels.state }} on space and rejects produce requests."
           runbook_url: docs/runbooks.md#tidemarkdisklow
 
       - alert: TidemarkCorruptData
@@ -178,7 +178,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Forcing a segment on {{ $labels.instance }} takes more than 2 s at p99."
+          summary: "Segment fsync on {{ $labels.instance }} takes more than 2 s at p99."
           runbook_url: docs/runbooks.md#tidemarkslowflush
 
       - alert: TidemarkCleanerFailing
@@ -186,7 +186,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Compaction fails on {{ $labels.instance }}."
+          summary: "Compaction is failing on {{ $labels.instance }}."
           runbook_url: docs/runbooks.md#tidemarkcleanerfailing
 
   - name: tidemark-resources
@@ -196,7 +196,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Produces on {{ $labels.instance }} take more than 500 ms at p99."
+          summary: "Produce requests on {{ $labels.instance }} take more than 500 ms at p99."
           runbook_url: docs/runbooks.md#tidemarkslowproduce
 
       - alert: TidemarkThreadsBusy
@@ -214,7 +214,7 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "Events or elections of the controller wait for seconds on {{ $labels.instance }}."
+          summary: "Controller events or elections on {{ $labels.instance }} are delayed by seconds."
           runbook_url: docs/runbooks.md#tidemarkslowcontroller
 
       - alert: TidemarkFileDescriptors
@@ -254,7 +254,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of {{ $labels.instance }} is more than 2 s off that of Prometheus."
+          summary: "The clock of {{ $labels.instance }} differs from that of Prometheus by more than 2 s."
           runbook_url: docs/runbooks.md#tidemarkclockoffset
 
       - alert: TidemarkMixedVersions
@@ -295,7 +295,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Requests of {{ $labels.instance }} to ZooKeeper take more than 50 ms."
+          summary: "ZooKeeper requests from {{ $labels.instance }} take more than 50 ms."
           runbook_url: docs/runbooks.md#tidemarkzookeeperlatency
 
       - alert: ZooKeeperDown
@@ -313,7 +313,7 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "No majority of ZooKeeper serves."
+          summary: "ZooKeeper has no quorum."
           runbook_url: docs/runbooks.md#zookeeperquorumlost
 
       - alert: ZooKeeperSlow
