@@ -1,5 +1,7 @@
 package io.tidemark.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -9,6 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** The operator's tool: a client, and a reader of files and nodes that it never writes. */
 final class ArchitectureTest extends ArchitectureContract {
+    private static final DescribedPredicate<JavaClass> STUB_BROKER = named("StubBroker");
+
     @Override
     protected String[] visiblePackages() {
         return new String[] {
@@ -22,7 +26,7 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Override
     protected DescribedPredicate<JavaClass> mappers() {
-        return nobody();
+        return STUB_BROKER;
     }
 
     @Test
@@ -34,8 +38,8 @@ final class ArchitectureTest extends ArchitectureContract {
     void shouldSpeakThroughTheClient() {
         checkAbsent(
                 "the command line has no logic that the client's Admin lacks",
-                "io.grpc..",
                 "org.apache.zookeeper..",
                 "org.apache.curator..");
+        check(noClasses().that(not(STUB_BROKER)).should().dependOnClassesThat().resideInAPackage("io.grpc.."));
     }
 }
