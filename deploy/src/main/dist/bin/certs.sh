@@ -30,7 +30,7 @@ ssl() {
 sign() {
   local name=$1 days=$2 extensions=$3
   shift 3
-  [[ $days =~ ^[0-9]{1,5}$ ]] || fail 64 "DAYS and CA_DAYS are numbers, not \"$days\""
+  [[ $days =~ ^[0-9]{1,5}$ ]] || fail 64 "DAYS and CA_DAYS must be numbers, not \"$days\""
   # Beside the result, so that a rename replaces it: a broker never reads half a file.
   mkdir -m 700 "$work"
   trap 'rm -rf "$work"' EXIT
@@ -43,7 +43,7 @@ sign() {
 
 authority() {
   [ ! -e "$dir/ca.crt" ] || return 0
-  [ ! -e "$dir/ca.key" ] || fail 1 "$dir has a ca.key without its ca.crt: restore the one or remove the other"
+  [ ! -e "$dir/ca.key" ] || fail 1 "$dir has a ca.key without its ca.crt: restore ca.crt or remove ca.key"
   mkdir -p "$dir"
   sign "Tidemark CA $(openssl rand -hex 4)" "${CA_DAYS:-3650}" "basicConstraints=critical,CA:TRUE,pathlen:0
 keyUsage=critical,keyCertSign" -signkey "$work/key"
@@ -55,7 +55,7 @@ keyUsage=critical,keyCertSign" -signkey "$work/key"
 
 # issue NAME EXTENSIONS
 issue() {
-  [ -r "$dir/ca.key" ] || fail 1 "cannot read $dir/ca.key; \"certs.sh ca $dir\" makes a CA"
+  [ -r "$dir/ca.key" ] || fail 1 "cannot read $dir/ca.key; \"certs.sh ca $dir\" creates a CA"
   sign "$1" "${DAYS:-365}" "basicConstraints=critical,CA:FALSE
 keyUsage=critical,digitalSignature
 authorityKeyIdentifier=keyid
@@ -85,7 +85,7 @@ subjectAltName=${names#,}"
 }
 
 client() {
-  [[ $1 =~ ^[A-Za-z0-9][A-Za-z0-9_.@-]{0,63}$ ]] || fail 64 "a name has 1 to 64 letters, digits or _.@-, unlike \"$1\""
+  [[ $1 =~ ^[A-Za-z0-9][A-Za-z0-9_.@-]{0,63}$ ]] || fail 64 "a name must be 1 to 64 letters, digits or _.@-, not \"$1\""
   [[ ! $1 =~ ^(broker|zookeeper)-[0-9]+$ ]] || fail 64 "\"$1\" is reserved for a server certificate"
   issue "$1" extendedKeyUsage=clientAuth
 }

@@ -109,7 +109,7 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-[ -e "$home/lib/tidemark-server-$version.jar" ] || fail 64 "$home is no unpacked distribution"
+[ -e "$home/lib/tidemark-server-$version.jar" ] || fail 64 "$home is not an unpacked distribution"
 [ -n "$dry_run" ] || [ "$(id -u)" = 0 ] || fail 77 "needs root; --dry-run does not"
 [ -n "$dry_run" ] || command -v systemd-sysusers >/dev/null || fail 69 "needs systemd"
 for unit in /{etc,lib}/systemd/system/{tidemark,zookeeper}.service /etc/init.d/zookeeper; do

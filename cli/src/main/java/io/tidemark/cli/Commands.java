@@ -53,10 +53,7 @@ final class Commands {
             new Entry("broker", "Show, drain, restart and remove brokers.", () -> BrokerCommand.class),
             new Entry("cluster", "Show cluster health.", () -> ClusterCommand.class),
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
-            new Entry(
-                    "config",
-                    "Show and change cluster, broker and topic settings.",
-                    () -> ConfigCommand.class),
+            new Entry("config", "Show and change cluster, broker and topic settings.", () -> ConfigCommand.class),
             new Entry("acl", "Manage and test access control lists (ACLs).", () -> AclCommand.class),
             new Entry("produce", "Produce each input line as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Consume committed records from a topic.", () -> ConsumeCommand.class),

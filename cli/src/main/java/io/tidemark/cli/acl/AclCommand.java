@@ -50,7 +50,10 @@ public final class AclCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
-        @Option(names = "--principal", paramLabel = "NAME", description = "only ACLs that apply to this principal; default: all")
+        @Option(
+                names = "--principal",
+                paramLabel = "NAME",
+                description = "only ACLs that apply to this principal; default: all")
         private @Nullable String principal;
 
         @Override
@@ -118,7 +121,10 @@ public final class AclCommand {
 
     @Command(
             name = "delete",
-            description = {"Delete ACLs.", "The options must match those used to create them. Exit code 2 if none matches."},
+            description = {
+                "Delete ACLs.",
+                "The options must match those used to create them. Exit code 2 if none matches."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark acl delete --principal app --operation write --topic 'eu.*'",
@@ -135,9 +141,10 @@ public final class AclCommand {
         public Integer call() {
             List<Acl> acls = edit.acls();
             if (!edit.dryRun.isAsked()) {
-                confirmation.require("This deletes " + acls + ", which also affects connected clients.", "no ACL was deleted");
+                confirmation.require(
+                        "This deletes " + acls + ", which also affects connected clients.", "no ACL was deleted");
             }
-            return edit.apply(new AclChange(List.of(), acls), "deleted") ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+            return edit.apply(new AclChange(List.of(), acls), "deleted") ? ExitCode.OK : ExitCode.CHECK_FAILED;
         }
     }
 
@@ -178,7 +185,7 @@ public final class AclCommand {
                             json,
                             objection.isEmpty() ? "allowed" : "denied",
                             objection.map(why -> "denied: " + why).orElse("allowed"));
-            return objection.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+            return objection.isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
         }
     }
 

@@ -52,7 +52,7 @@ public final class BrokerCanStop implements Callable<Integer> {
         } else {
             output.output().tree(json, List.of("not safe to stop"), LISTING, obstacles);
         }
-        return obstacles.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+        return obstacles.isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
     private static JsonObject json(StopObstacle obstacle) {

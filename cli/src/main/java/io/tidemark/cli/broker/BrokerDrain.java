@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Move leadership off a broker and place no new replicas on it.",
-            "The drain lasts until undrain, even across restarts. The broker keeps its replicas, and " + "leads a partition only if no other replica can."
+            "The drain lasts until undrain, even across restarts. The broker keeps its replicas, and "
+                    + "leads a partition only if no other replica can."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker drain 2 --dry-run", "  tidemark broker drain 2 --wait --timeout 120"})

@@ -111,7 +111,8 @@ final class BrokerStraysCommand {
     @Command(
             name = "remove",
             description = {
-                "Delete a broker's stray replicas of one topic.", "Assigned replicas are never deleted.",
+                "Delete a broker's stray replicas of one topic.",
+                "Assigned replicas are never deleted.",
                 "Prompts on a terminal; otherwise requires --yes."
             },
             footerHeading = "%nExamples:%n",

@@ -31,7 +31,8 @@ import picocli.CommandLine.Option;
         name = "rolling-restart",
         description = {
             "Restart all brokers, one at a time, without downtime.",
-            "Each broker is drained and restarted with the --exec command, and must be back in sync " + "before the next. Prompts on a terminal; otherwise requires --yes."
+            "Each broker is drained and restarted with the --exec command, and must be back in sync "
+                    + "before the next. Prompts on a terminal; otherwise requires --yes."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -70,8 +71,8 @@ public final class RollingRestartCommand implements Callable<Integer> {
             names = "--checks",
             paramLabel = "N",
             defaultValue = "3",
-            description =
-                    "consecutive health checks to pass before undraining a broker, and again before the next " + "broker; default ${DEFAULT-VALUE}")
+            description = "consecutive health checks to pass before undraining a broker, and again before the next "
+                    + "broker; default ${DEFAULT-VALUE}")
     private int checks;
 
     @Option(
@@ -93,7 +94,8 @@ public final class RollingRestartCommand implements Callable<Integer> {
     @Option(
             names = "--journal",
             paramLabel = "FILE",
-            description = "file that records progress for --skip-done; default: ~/.local/state/tidemark/restart-CLUSTER")
+            description =
+                    "file that records progress for --skip-done; default: ~/.local/state/tidemark/restart-CLUSTER")
     private @Nullable Path journalFile;
 
     @Override
@@ -128,7 +130,8 @@ public final class RollingRestartCommand implements Callable<Integer> {
     private void checkUsage() {
         if (checks < 1 || stepSeconds < 1 || intervalSeconds < 0) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--checks and --step-timeout must be at least 1, and --interval must not be negative");
+                    ExitCode.USAGE,
+                    "--checks and --step-timeout must be at least 1, and --interval must not be negative");
         }
         if (!template.contains("{id}") && !template.contains("{host}")) {
             throw new CommandFailure(

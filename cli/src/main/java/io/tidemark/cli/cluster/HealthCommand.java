@@ -90,7 +90,7 @@ public final class HealthCommand implements Callable<Integer> {
         if (health.isHealthy()) {
             return ExitCode.OK;
         }
-        return wait ? ExitCode.TIMED_OUT : ExitCode.ANSWER_IS_NO;
+        return wait ? ExitCode.TIMED_OUT : ExitCode.CHECK_FAILED;
     }
 
     private ClusterHealth print(Admin admin, ClusterHealth health) {
@@ -143,7 +143,8 @@ public final class HealthCommand implements Callable<Integer> {
             if (inARow >= checks || !hasTime) {
                 return inARow >= checks ? health : unfinished(health, inARow);
             }
-            output.output().progress(health.isHealthy() ? "healthy, check " + inARow + " of " + checks : summary(health));
+            output.output()
+                    .progress(health.isHealthy() ? "healthy, check " + inARow + " of " + checks : summary(health));
             Pause.rest(interval);
         }
     }

@@ -35,8 +35,8 @@ final class HealthReport {
         health.members().values().stream()
                 .map(Member::broker)
                 .filter(Metadata.Broker::drained)
-                .forEach(broker ->
-                        output.remark("drained: broker " + broker.id() + " leads a partition only if no other replica can"));
+                .forEach(broker -> output.remark(
+                        "drained: broker " + broker.id() + " leads a partition only if no other replica can"));
         List<Problem> problems = health.problems();
         problems.stream()
                 .limit(SHOWN_PROBLEMS)

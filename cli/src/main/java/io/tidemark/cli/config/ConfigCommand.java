@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
         name = "config",
         description = {
             "Show and change cluster, broker and topic settings.",
-            "Precedence, highest first: topic override, broker override, cluster override, the broker's" + " configuration file."
+            "Precedence, highest first: topic override, broker override, cluster override, the broker's"
+                    + " configuration file."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark config describe broker 2", "  tidemark config set cluster min.insync.replicas=2"},
@@ -64,7 +65,8 @@ public final class ConfigCommand {
     @Command(
             name = "set",
             description = {
-                "Override settings at run time.", "Brokers apply them immediately. Settings that need a restart are rejected.",
+                "Override settings at run time.",
+                "Brokers apply them immediately. Settings that need a restart are rejected.",
                 "A change that can lose records prompts on a terminal; otherwise it requires --yes."
             },
             footerHeading = "%nExamples:%n",
@@ -106,7 +108,10 @@ public final class ConfigCommand {
     /** Lists settings. */
     @Command(
             name = "describe",
-            description = {"List settings with their values and sources.", "Also shows whether changing each one needs a restart."},
+            description = {
+                "List settings with their values and sources.",
+                "Also shows whether changing each one needs a restart."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark config describe cluster",
@@ -125,7 +130,8 @@ public final class ConfigCommand {
 
         @Option(
                 names = "--pending-restart",
-                description = "list changes to the configuration file of the broker (or of every live broker) since it " + "started; default: list the effective settings")
+                description = "list changes to the configuration file of the broker (or of every live broker) since it "
+                        + "started; default: list the effective settings")
         private boolean pendingRestart;
 
         @Override

@@ -22,7 +22,8 @@ import picocli.CommandLine.Mixin;
         name = "diff",
         description = {
             "Compare the settings of brokers or topics.",
-            "With cluster, compares all live brokers. Ids, racks, listeners and directories are " + "ignored. Exit code 2 if any setting differs."
+            "With cluster, compares all live brokers. Ids, racks, listeners and directories are "
+                    + "ignored. Exit code 2 if any setting differs."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -56,7 +57,7 @@ final class ConfigDiff implements Callable<Integer> {
                 listing = listing.text(name, row -> row.values().getOrDefault(name, "-"));
             }
             output.output().list(listing, rows);
-            return rows.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+            return rows.isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
         });
     }
 

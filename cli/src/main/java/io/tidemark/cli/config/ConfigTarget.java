@@ -21,7 +21,8 @@ final class ConfigTarget {
     @Parameters(
             index = "1..*",
             paramLabel = "ARG",
-            description = "broker id or topic name (none for cluster), then any KEY or KEY=VALUE arguments; for diff, the ids or names to compare")
+            description =
+                    "broker id or topic name (none for cluster), then any KEY or KEY=VALUE arguments; for diff, the ids or names to compare")
     private List<String> words = new ArrayList<>();
 
     Kind kind() {

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
         name = "demo",
         description = {
             "Demonstrate leader failover without data loss.",
-            "Starts ZooKeeper and three brokers, produces with acks=all, and kills the leader with " + "SIGKILL halfway through.",
+            "Starts ZooKeeper and three brokers, produces with acks=all, and kills the leader with "
+                    + "SIGKILL halfway through.",
             "Then consumes the topic. Exit code 0 only if every acknowledged record is present and in order."
         },
         footerHeading = "%nExamples:%n",
@@ -42,10 +43,7 @@ public final class DemoCommand implements Callable<Integer> {
             description = "records to produce; default ${DEFAULT-VALUE}")
     private int records;
 
-    @Option(
-            names = "--dir",
-            paramLabel = "DIR",
-            description = "cluster directory; default: a temporary directory")
+    @Option(names = "--dir", paramLabel = "DIR", description = "cluster directory; default: a temporary directory")
     private @Nullable Path directory;
 
     @Option(names = "--keep", description = "keep the cluster running and keep its files; default: clean up")

@@ -77,7 +77,7 @@ public final class DevCommand {
         return all.stream()
                         .allMatch(status -> status.alive() && status.readiness().equals("ready"))
                 ? ExitCode.OK
-                : ExitCode.ANSWER_IS_NO;
+                : ExitCode.CHECK_FAILED;
     }
 
     private static JsonObject json(LocalCluster.Status status) {
@@ -119,8 +119,7 @@ public final class DevCommand {
         @Option(
                 names = "--config",
                 paramLabel = "KEY=VALUE",
-                description =
-                        "broker setting for a new cluster; {id} is replaced by the broker id; default: none")
+                description = "broker setting for a new cluster; {id} is replaced by the broker id; default: none")
         private Map<String, String> config = new LinkedHashMap<>();
 
         @Option(

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark error}: asks nobody. */
 @Command(
         name = "error",
-        description = {"Explain an error code.", "Shows what it means, whether the request took effect, and what to do."},
+        description = {"Explain an error code.", "Shows what it means, whether the request took effect, and what to do."
+        },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark error NOT_ENOUGH_REPLICAS", "  tidemark error"})
 public final class ErrorCommand implements Callable<Integer> {

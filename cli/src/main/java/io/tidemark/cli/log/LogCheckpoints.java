@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
         name = "checkpoints",
         description = {
             "Print the checkpoint and metadata files of a log directory.",
-            "Shows the four offset checkpoints, the owning broker, its last broker epoch, and whether " + "it shut down cleanly.",
+            "Shows the four offset checkpoints, the owning broker, its last broker epoch, and whether "
+                    + "it shut down cleanly.",
             "Changes nothing. Exit code 2 if a file is damaged."
         },
         footerHeading = "%nExamples:%n",
@@ -78,7 +79,7 @@ final class LogCheckpoints implements Callable<Integer> {
                 damaged = true;
             }
         }
-        return damaged ? ExitCode.ANSWER_IS_NO : ExitCode.OK;
+        return damaged ? ExitCode.CHECK_FAILED : ExitCode.OK;
     }
 
     private static List<Row> rows(LogDirectoryReport report) {
@@ -103,7 +104,8 @@ final class LogCheckpoints implements Callable<Integer> {
                 .value()
                 .map(epoch -> "last registered with broker epoch " + epoch.brokerEpoch() + ", kernel boot "
                         + epoch.bootId().orElse("unknown"))
-                .orElse("last registration unknown: broker-epoch is missing (never registered, or the disk failed) or damaged");
+                .orElse(
+                        "last registration unknown: broker-epoch is missing (never registered, or the disk failed) or damaged");
         String stop = report.isCleanlyStopped()
                 ? "shut down cleanly"
                 : "no clean-shutdown marker: the broker is running or did not shut down cleanly";

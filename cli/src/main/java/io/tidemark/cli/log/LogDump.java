@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
         name = "dump",
         description = {
             "Print the batches of a .log file or the entries of an .index file.",
-            "Two replicas match if base, last, epoch and crc match for every batch. Exit code 2 if the " + "file is damaged."
+            "Two replicas match if base, last, epoch and crc match for every batch. Exit code 2 if the "
+                    + "file is damaged."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -76,7 +77,7 @@ final class LogDump implements Callable<Integer> {
             fault.ifPresent(what -> out.note(file + ": " + what));
             damaged |= fault.isPresent();
         }
-        return damaged ? ExitCode.ANSWER_IS_NO : ExitCode.OK;
+        return damaged ? ExitCode.CHECK_FAILED : ExitCode.OK;
     }
 
     private int dumpIndex(Output out) throws IOException {

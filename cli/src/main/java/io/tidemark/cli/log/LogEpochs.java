@@ -37,9 +37,7 @@ final class LogEpochs implements Callable<Integer> {
             .amount("START", row -> text(row.startOffset()))
             .amount("FIRST BATCH", row -> text(row.firstBatchOffset()));
 
-    @Parameters(
-            paramLabel = "PATH",
-            description = "a partition directory, its leader-epoch-checkpoint, or a .log file")
+    @Parameters(paramLabel = "PATH", description = "a partition directory, its leader-epoch-checkpoint, or a .log file")
     private Path path = Path.of(".");
 
     @Mixin
@@ -56,8 +54,9 @@ final class LogEpochs implements Callable<Integer> {
         Output out = output.output();
         out.list(LISTING, report.rows());
         if (isFileWanted && !report.hasFile()) {
-            out.note("leader-epoch-checkpoint is missing or damaged, so START is unknown; the broker rebuilds it" + " at startup");
-            return ExitCode.ANSWER_IS_NO;
+            out.note("leader-epoch-checkpoint is missing or damaged, so START is unknown; the broker rebuilds it"
+                    + " at startup");
+            return ExitCode.CHECK_FAILED;
         }
         if (!report.hasBatches()) {
             out.remark("not checked: whether the batches match; give the partition directory to check that");

@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
         name = "find",
         description = {
             "Find a record by offset, time or key.",
-            "Prints the first match and its position. Scans without an index, so a large log is slow. " + "Exit code 2 if none matches."
+            "Prints the first match and its position. Scans without an index, so a large log is slow. "
+                    + "Exit code 2 if none matches."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -55,14 +56,11 @@ final class LogFind implements Callable<Integer> {
     @Option(
             names = "--time",
             paramLabel = "TIME",
-            description =
-                    "find the first record at or after this time, as ISO-8601 (UTC unless a zone is given) or " + "epoch milliseconds; no default")
+            description = "find the first record at or after this time, as ISO-8601 (UTC unless a zone is given) or "
+                    + "epoch milliseconds; no default")
     private @Nullable String time;
 
-    @Option(
-            names = "--key",
-            paramLabel = "KEY",
-            description = "find the first record with this UTF-8 key; no default")
+    @Option(names = "--key", paramLabel = "KEY", description = "find the first record with this UTF-8 key; no default")
     private @Nullable String key;
 
     @Mixin
@@ -92,7 +90,7 @@ final class LogFind implements Callable<Integer> {
             JsonObject json = new JsonObject();
             json.addProperty("found", false);
             out.sentence(json, "", "no matching record");
-            return ExitCode.ANSWER_IS_NO;
+            return ExitCode.CHECK_FAILED;
         }
         FoundRecord where = found.get();
         out.sentence(json(where), where.file().toString(), sentence(where));

@@ -32,9 +32,11 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description = {
             "Verify a log directory, a partition directory or a single file.",
-            "Checks each batch's framing, CRC, offsets and epochs, the indexes and epoch file against " + "the batches,",
+            "Checks each batch's framing, CRC, offsets and epochs, the indexes and epoch file against "
+                    + "the batches,",
             "segment continuity, and checkpoints against the logs. Also reports what could not be checked.",
-            "Writes nothing and takes no lock, so the log of a running broker may appear to end in a " + "partial batch. Exit code 2 if a problem is found."
+            "Writes nothing and takes no lock, so the log of a running broker may appear to end in a "
+                    + "partial batch. Exit code 2 if a problem is found."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -81,7 +83,7 @@ final class LogVerify implements Callable<Integer> {
         List<Numbered> shown = numbered();
         out.tree(json(result), List.of(), LISTING, shown);
         remark(result, shown, out);
-        return result.findings() == 0 ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+        return result.findings() == 0 ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
     private Verification verify(LogVerifier verifier, Output out) throws IOException {

@@ -33,9 +33,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "elect",
         description = {
-            "Run a preferred or unclean leader election.", "Exit code 2 if it fails for any partition.",
+            "Run a preferred or unclean leader election.",
+            "Exit code 2 if it fails for any partition.",
             "A preferred election picks the first replica, if it is in sync.",
-            "For an offline partition, an unclean election picks the live replica with the longest log, without " + "waiting for replicas that are down. Acknowledged records may be lost, so type the topic " + "name to confirm, or use --confirm-name."
+            "For an offline partition, an unclean election picks the live replica with the longest log, without "
+                    + "waiting for replicas that are down. Acknowledged records may be lost, so type the topic "
+                    + "name to confirm, or use --confirm-name."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -93,7 +96,7 @@ final class PartitionElect implements Callable<Integer> {
             out.note("some partitions have no leader yet; if a broker has just failed, retry");
             return ExitCode.TIMED_OUT;
         }
-        return having(results, Outcome.IMPOSSIBLE).isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+        return having(results, Outcome.IMPOSSIBLE).isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
     private List<ElectionResult> elect(Admin admin) {

@@ -89,7 +89,9 @@ final class PartitionList implements Callable<Integer> {
     @Option(names = "--offline", description = "partitions without a leader; default: off")
     private boolean offline;
 
-    @Option(names = "--under-min-isr", description = "partitions with fewer in-sync replicas than min.insync.replicas; default: off")
+    @Option(
+            names = "--under-min-isr",
+            description = "partitions with fewer in-sync replicas than min.insync.replicas; default: off")
     private boolean underMinIsr;
 
     @Option(names = "--at-min-isr", description = "partitions with exactly min.insync.replicas in sync; default: off")

@@ -30,10 +30,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark perf consume}. */
 @Command(
         name = "consume",
-        description = {
-            "Measure consumer throughput from the start of a topic.",
-            "Ctrl-C prints the results so far."
-        },
+        description = {"Measure consumer throughput from the start of a topic.", "Ctrl-C prints the results so far."},
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark perf consume load --records 1000000",
@@ -69,7 +66,8 @@ final class PerfConsume implements Callable<Integer> {
     @Override
     public Integer call() {
         if (records < 1 || warmUp < 0) {
-            throw new CommandFailure(ExitCode.USAGE, "--records must be at least 1, and --warm-up must not be negative");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--records must be at least 1, and --warm-up must not be negative");
         }
         Metadata.Topic found = new TopicLookup(cluster, "cannot read topic " + topic).find(topic);
         Output out = output.output();

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "produce",
         description = {
-            "Measure producer throughput and latency.", "Latency runs from a record's scheduled send time to its acknowledgement.",
+            "Measure producer throughput and latency.",
+            "Latency runs from a record's scheduled send time to its acknowledgement.",
             "Ctrl-C prints the results so far."
         },
         footerHeading = "%nExamples:%n",
@@ -70,7 +71,8 @@ final class PerfProduce implements Callable<Integer> {
     @Option(
             names = "--payload-file",
             paramLabel = "FILE",
-            description = "file whose lines are used as values, in rotation; default: generated values of --record-size bytes")
+            description =
+                    "file whose lines are used as values, in rotation; default: generated values of --record-size bytes")
     private @Nullable Path payloadFile;
 
     @Option(

@@ -180,7 +180,7 @@ public abstract class DecommissionCommand extends SessionCommand {
                             String.valueOf(broker),
                             standing(replicas)
                                     + (replicas > 0 && report.isEmpty() ? ", and no decommission is running" : ""));
-            return replicas == 0 ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+            return replicas == 0 ? ExitCode.OK : ExitCode.CHECK_FAILED;
         }
     }
 

@@ -84,7 +84,8 @@ final class PlanCommand extends SessionCommand {
     @Option(
             names = "--objective",
             paramLabel = "WHAT",
-            description = "what to balance: count (replica counts, moving the smallest), bytes (also sizes) or load " + "(produce rate, sampled for 10 s); default bytes")
+            description = "what to balance: count (replica counts, moving the smallest), bytes (also sizes) or load "
+                    + "(produce rate, sampled for 10 s); default bytes")
     private Planner.Objective objective = Planner.Objective.BYTES;
 
     @Mixin

@@ -31,7 +31,8 @@ final class PlanOutput {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "file to write the plan to, as YAML if it ends in .yaml or .yml and the format is tidemark;" + " default: only print the plan")
+            description = "file to write the plan to, as YAML if it ends in .yaml or .yml and the format is tidemark;"
+                    + " default: only print the plan")
     private @Nullable Path file;
 
     @Option(
@@ -62,7 +63,7 @@ final class PlanOutput {
             output.progress("nothing has moved yet; "
                     + (file == null ? "-f FILE saves the plan" : "next: tidemark reassign apply -f " + file));
         }
-        return plan.unsatisfiable().isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+        return plan.unsatisfiable().isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
     private JsonObject stamped(Plan plan) {

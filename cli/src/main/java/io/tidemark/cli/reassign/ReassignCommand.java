@@ -88,7 +88,9 @@ public final class ReassignCommand {
 
     @Command(
             name = "check",
-            description = {"Check whether a plan can still be applied.", "Exit code 2 if it conflicts with the current cluster state."
+            description = {
+                "Check whether a plan can still be applied.",
+                "Exit code 2 if it conflicts with the current cluster state."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark reassign check -f plan.json", "  tidemark reassign check -f plan.json -o json"})
@@ -101,7 +103,7 @@ public final class ReassignCommand {
             new PlanReport(check, layout, throttle.bytesPerSecond()).print(session.output());
             session.output()
                     .remark(check.conflicts().isEmpty() ? "the plan can be applied" : "the plan cannot be applied");
-            return check.conflicts().isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+            return check.conflicts().isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
         }
     }
 
@@ -268,7 +270,7 @@ public final class ReassignCommand {
                                             ? ": targets reached and in sync, preferred leaders, no throttle, no old copies"
                                             : ": not verified"));
             if (!status.state().hasEnded()) {
-                return ExitCode.ANSWER_IS_NO;
+                return ExitCode.CHECK_FAILED;
             }
             return verified ? ExitCode.OK : ExitCode.FAILED;
         }

@@ -18,7 +18,8 @@ final class RuleOptions {
             names = "--disk-limit",
             paramLabel = "PERCENT",
             defaultValue = "90",
-            description = "maximum disk usage, in percent, of a broker that receives replicas; default ${DEFAULT-VALUE}")
+            description =
+                    "maximum disk usage, in percent, of a broker that receives replicas; default ${DEFAULT-VALUE}")
     private int diskLimitPercent;
 
     @Option(
@@ -28,7 +29,8 @@ final class RuleOptions {
 
     @Option(
             names = "--allow-rf-reduction",
-            description = "allow a decommission to reduce the replication factor if too few brokers remain; default: refuse")
+            description =
+                    "allow a decommission to reduce the replication factor if too few brokers remain; default: refuse")
     private boolean fewerReplicas;
 
     PlacementRules rules() {

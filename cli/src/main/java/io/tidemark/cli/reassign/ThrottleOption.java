@@ -8,7 +8,8 @@ final class ThrottleOption {
             names = "--throttle",
             paramLabel = "RATE",
             defaultValue = "50MB",
-            description = "per-broker limit on replica copy traffic per second, in each direction, with a unit (50MB," + " 400Mbit), or none; default ${DEFAULT-VALUE}")
+            description = "per-broker limit on replica copy traffic per second, in each direction, with a unit (50MB,"
+                    + " 400Mbit), or none; default ${DEFAULT-VALUE}")
     private String rate = "";
 
     long bytesPerSecond() {

@@ -33,7 +33,8 @@ final class Watch {
 
     @Option(
             names = {"--wait", "--watch"},
-            description = "show progress until the reassignment finishes, up to --timeout if given; default: return immediately")
+            description =
+                    "show progress until the reassignment finishes, up to --timeout if given; default: return immediately")
     private boolean wanted;
 
     @Option(
@@ -100,7 +101,8 @@ final class Watch {
         Map<TopicPartition, ReassignmentStatus.Step> told = new HashMap<>();
         try (Progress progress =
                 progressOption.start(progressOption.mode(output), () -> Objects.requireNonNull(line.get()))) {
-            progress.onInterrupt(() -> output.note("detached; the reassignment continues; re-attach with: " + attach(status)));
+            progress.onInterrupt(
+                    () -> output.note("detached; the reassignment continues; re-attach with: " + attach(status)));
             while (!reading.hasEnded() && Session.CLOCK.monotonicNs() - startNs < limitNs) {
                 tellNews(reading.report().progress(), told, progress);
                 output.event(reading.report()::json);

@@ -22,7 +22,8 @@ public final class ClusterOptions {
             names = {"-b", "--bootstrap"},
             paramLabel = "HOST:PORT,..",
             defaultValue = "${env:TIDEMARK_BOOTSTRAP:-127.0.0.1:9092}",
-            description = "bootstrap brokers, as comma-separated host:port; default: TIDEMARK_BOOTSTRAP, else 127.0.0.1:9092")
+            description =
+                    "bootstrap brokers, as comma-separated host:port; default: TIDEMARK_BOOTSTRAP, else 127.0.0.1:9092")
     private String bootstrap = "";
 
     @Option(

@@ -57,7 +57,8 @@ public final class Confirmation {
     }
 
     private boolean isTypedBack(String name, String question) {
-        return name.equals(confirmedName == null ? typed(question + " Type " + name + " to continue: ") : confirmedName);
+        return name.equals(
+                confirmedName == null ? typed(question + " Type " + name + " to continue: ") : confirmedName);
     }
 
     /** Empty if nobody can be asked. */

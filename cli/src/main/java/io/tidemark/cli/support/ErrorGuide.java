@@ -75,12 +75,15 @@ public final class ErrorGuide {
             entry(ErrorCode.INVALID_REQUIRED_ACKS, "acks must be 0, 1 or all", "Use --acks 0, 1 or all."),
             entry(
                     ErrorCode.INVALID_RECORD,
-                    "the batch header does not match its records, or the batch exceeds the record count or " + "decompressed size limit",
+                    "the batch header does not match its records, or the batch exceeds the record count or "
+                            + "decompressed size limit",
                     "If the message names a limit, send smaller batches; otherwise check for a faulty client."),
             entry(
                     ErrorCode.INVALID_TIMESTAMP,
-                    "a record timestamp is outside the range that message.timestamp.before.max.ms and " + "message.timestamp.after.max.ms allow",
-                    "Synchronize the client and broker clocks, raise the setting, or set " + "message.timestamp.type=LogAppendTime on the topic."),
+                    "a record timestamp is outside the range that message.timestamp.before.max.ms and "
+                            + "message.timestamp.after.max.ms allow",
+                    "Synchronize the client and broker clocks, raise the setting, or set "
+                            + "message.timestamp.type=LogAppendTime on the topic."),
             entry(
                     ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
                     "the sequence number is out of order: an earlier batch from this producer is missing",
@@ -112,7 +115,8 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.INCONSISTENT_TOPIC_ID,
                     "the topic was deleted and re-created with the same name",
-                    "Clients refresh their metadata automatically; offsets from the old topic do not apply to " + "the new one."),
+                    "Clients refresh their metadata automatically; offsets from the old topic do not apply to "
+                            + "the new one."),
             entry(
                     ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
                     "the fetch session no longer exists",
@@ -151,8 +155,11 @@ public final class ErrorGuide {
                     "Correct the key or value named in the message."),
             entry(
                     ErrorCode.POLICY_VIOLATION,
-                    "the request violates a policy: it exceeds a cluster or broker limit, adopts an incomplete " + "topic, trims a compact-only topic, drains a broker that is not live, or removes one that " + "is running or holds replicas",
-                    "Follow the message. To trim, set cleanup.policy=compact,delete or write tombstones; for a " + "broker, see tidemark broker describe."),
+                    "the request violates a policy: it exceeds a cluster or broker limit, adopts an incomplete "
+                            + "topic, trims a compact-only topic, drains a broker that is not live, or removes one that "
+                            + "is running or holds replicas",
+                    "Follow the message. To trim, set cleanup.policy=compact,delete or write tombstones; for a "
+                            + "broker, see tidemark broker describe."),
             entry(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
                     "a replica list is empty, repeats a broker, or includes a broker that cannot accept a replica",

@@ -2,16 +2,16 @@ package io.tidemark.cli.support;
 
 /** Exit codes are a contract: scripts rely on them. */
 public final class ExitCode {
-    /** Done, or the answer is yes. */
+    /** Success, or the check passed. */
     public static final int OK = 0;
 
     /** Failed. */
     public static final int FAILED = 1;
 
-    /** Asked fine, and the answer is no: unhealthy, still running, differs. */
-    public static final int ANSWER_IS_NO = 2;
+    /** The check failed: unhealthy, still running, differs. */
+    public static final int CHECK_FAILED = 2;
 
-    /** The time ran out; the work goes on. */
+    /** Timed out; the operation may still complete. */
     public static final int TIMED_OUT = 3;
 
     /** Refused by a safety check, or not confirmed. */

@@ -13,8 +13,7 @@ public final class OutputOption {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description =
-                    "table, json (one line), jsonl (one line per item), yaml or name; default ${DEFAULT-VALUE}")
+            description = "table, json (one line), jsonl (one line per item), yaml or name; default ${DEFAULT-VALUE}")
     private Output.Format format = Output.Format.table;
 
     @Option(names = "--no-headers", description = "omit table headers; default: off")

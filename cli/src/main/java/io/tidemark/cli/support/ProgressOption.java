@@ -16,8 +16,7 @@ public final class ProgressOption {
     @Option(
             names = "--progress",
             negatable = true,
-            description =
-                    "show or hide progress on standard error; default: shown for table output only")
+            description = "show or hide progress on standard error; default: shown for table output only")
     private @Nullable Boolean wanted;
 
     /** How much is said beside this output. */

@@ -33,8 +33,7 @@ final class TlsMismatch {
                 .map(broker -> new CommandFailure(
                         ExitCode.CANNOT_CONNECT,
                         what + ": broker " + broker + (usesTls ? " does not use TLS" : " requires TLS"),
-                        (usesTls ? "omit" : "give")
-                                + " --tls-ca and --tls-cert (TIDEMARK_TLS_CA, TIDEMARK_TLS_CERT)"));
+                        (usesTls ? "omit" : "give") + " --tls-ca and --tls-cert (TIDEMARK_TLS_CA, TIDEMARK_TLS_CERT)"));
     }
 
     /** Its first byte, or -1. */

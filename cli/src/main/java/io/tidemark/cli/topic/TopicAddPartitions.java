@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
         name = "add-partitions",
         description = {
             "Increase a topic's partition count.",
-            "This cannot be undone. Existing records do not move; new records with the same key may go " + "to a different partition."
+            "This cannot be undone. Existing records do not move; new records with the same key may go "
+                    + "to a different partition."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -43,11 +44,7 @@ final class TopicAddPartitions implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "topic name")
     private String name = "";
 
-    @Option(
-            names = "--total",
-            paramLabel = "P",
-            required = true,
-            description = "new total number of partitions")
+    @Option(names = "--total", paramLabel = "P", required = true, description = "new total number of partitions")
     private int total;
 
     private record Row(int partition, List<Integer> replicas) {}

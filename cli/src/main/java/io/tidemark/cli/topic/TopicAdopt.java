@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "adopt",
         description = {
-            "Recover a topic from the replicas on the brokers' disks.", "Use it when ZooKeeper has lost the topic or its last partitions.",
+            "Recover a topic from the replicas on the brokers' disks.",
+            "Use it when ZooKeeper has lost the topic or its last partitions.",
             "The topic's settings are not recovered: nothing expires or is compacted unless set with --config."
         },
         footerHeading = "%nExamples:%n",

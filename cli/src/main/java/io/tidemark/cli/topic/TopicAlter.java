@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "alter",
         description = {
-            "Change a topic's settings.", "Brokers apply them immediately. Other settings are unchanged.",
+            "Change a topic's settings.",
+            "Brokers apply them immediately. Other settings are unchanged.",
             "A change that can lose records prompts on a terminal; otherwise it requires --yes."
         },
         footerHeading = "%nExamples:%n",

@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Create a topic.", "Returns when the topic is stored in ZooKeeper and every partition has a leader.",
+            "Create a topic.",
+            "Returns when the topic is stored in ZooKeeper and every partition has a leader.",
             "Exit code 3 if the topic was created but waiting for its leaders timed out."
         },
         footerHeading = "%nExamples:%n",

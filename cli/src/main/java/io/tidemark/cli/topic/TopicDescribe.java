@@ -66,7 +66,7 @@ public final class TopicDescribe implements Callable<Integer> {
         String head = "topic " + name + ": " + troubled.size() + " of "
                 + topic.partitions().size() + " partitions unhealthy";
         output.output().tree(json, List.of(head), listing(name), troubled.values());
-        return troubled.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+        return troubled.isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
     static Listing<Metadata.Partition> listing(String topic) {

@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "trim",
         description = {
-            "Delete the records before an offset or a time.", "Returns when every live replica has deleted them.",
+            "Delete the records before an offset or a time.",
+            "Returns when every live replica has deleted them.",
             "Prompts on a terminal; otherwise requires --yes."
         },
         footerHeading = "%nExamples:%n",
@@ -68,8 +69,8 @@ final class TopicTrim implements Callable<Integer> {
             names = "--to",
             paramLabel = "OFFSET|TIME",
             required = true,
-            description =
-                    "first offset to keep, or the time to keep records from (ISO-8601, @epoch milliseconds, or " + "an age such as -7d); latest deletes all committed records")
+            description = "first offset to keep, or the time to keep records from (ISO-8601, @epoch milliseconds, or "
+                    + "an age such as -7d); latest deletes all committed records")
     private String to = "";
 
     /** Where a partition starts, or is to. */

@@ -47,7 +47,8 @@ public final class ZkCommand {
         @Option(
                 names = "--digest-file",
                 paramLabel = "FILE",
-                description = "file containing user:password, as in the brokers' zookeeper.digest.file; default: no authentication")
+                description =
+                        "file containing user:password, as in the brokers' zookeeper.digest.file; default: no authentication")
         private @Nullable Path digestFile;
 
         @Mixin
@@ -150,7 +151,9 @@ public final class ZkCommand {
             name = "mark-restored",
             description = {
                 "Announce that ZooKeeper was restored from a backup.",
-                "Run this before starting the brokers. Every partition is offline until all brokers are " + "back; then the replica with the longest log is elected. Unfinished reassignments are " + "dropped."
+                "Run this before starting the brokers. Every partition is offline until all brokers are "
+                        + "back; then the replica with the longest log is elected. Unfinished reassignments are "
+                        + "dropped."
             },
             footerHeading = "%nExamples:%n",
             footer = {
