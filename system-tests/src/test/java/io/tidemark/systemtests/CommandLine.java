@@ -14,7 +14,7 @@ import java.util.List;
 
 /** The installed {@code tidemark} command, as a person would call it. */
 final class CommandLine {
-    private static final int ANSWER_IS_NO = 2;
+    private static final int CHECK_FAILED = 2;
 
     private final Path command;
     private final Path scratch;
@@ -48,7 +48,7 @@ final class CommandLine {
 
     /** Runs a command that may answer no; answers what it printed. */
     String print(String... arguments) {
-        return run(List.of(0, ANSWER_IS_NO), arguments);
+        return run(List.of(0, CHECK_FAILED), arguments);
     }
 
     private String run(List<Integer> expected, String... arguments) {

@@ -174,8 +174,8 @@ final class ReassignmentIT {
         JsonObject status = json(ExitCode.OK, "reassign status " + id);
         assertThat(status.get("throttleBytesPerSecond").getAsLong()).isEqualTo(10_000);
         assertThat(status.get("state").getAsString()).isIn("running", "blocked");
-        run(ExitCode.ANSWER_IS_NO, "reassign verify " + id);
-        run(ExitCode.ANSWER_IS_NO, "reassign check --disk-limit 100 -f " + plan);
+        run(ExitCode.CHECK_FAILED, "reassign verify " + id);
+        run(ExitCode.CHECK_FAILED, "reassign check --disk-limit 100 -f " + plan);
         return controller;
     }
 
@@ -211,7 +211,7 @@ final class ReassignmentIT {
         applyAndVerify();
         requireReplicasInBothRacks(2);
         assertThat(apply(ExitCode.OK, "--yes")).contains("no moves");
-        assertThat(json(ExitCode.ANSWER_IS_NO, "broker decommission-status 4")
+        assertThat(json(ExitCode.CHECK_FAILED, "broker decommission-status 4")
                         .get("replicasLeft")
                         .getAsInt())
                 .isEqualTo(2);
@@ -248,7 +248,7 @@ final class ReassignmentIT {
     }
 
     private void changeReplicationFactor() {
-        run(ExitCode.ANSWER_IS_NO, "reassign plan set-rf orders=5");
+        run(ExitCode.CHECK_FAILED, "reassign plan set-rf orders=5");
         run(ExitCode.OK, "reassign plan set-rf orders=3 --disk-limit 100 -f " + plan);
         String id = applyAndVerify();
         requireReplicasInBothRacks(3);

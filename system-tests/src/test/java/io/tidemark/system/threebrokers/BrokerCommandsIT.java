@@ -59,11 +59,11 @@ final class BrokerCommandsIT {
 
     @Test
     void shouldKeepADrainUnderAnotherController() {
-        assertThat(expect(0, "broker drain 2 --dry-run")).contains("would be drained; it leads 1");
+        assertThat(expect(0, "broker drain 2 --dry-run")).contains("would be drained; it currently leads 1");
         expect(0, "broker can-stop 1");
         assertThat(expect(2, "broker can-stop 1 2")).contains("t/0 would have 1 in sync");
 
-        assertThat(expect(0, "broker drain 2 --wait")).contains("is drained; it leads 0");
+        assertThat(expect(0, "broker drain 2 --wait")).contains("is drained; it currently leads 0");
         String controller = expect(0, "cluster controller show -o name");
         assertThat(expect(0, "cluster controller resign -o name")).isNotEqualTo(controller);
 
@@ -71,7 +71,7 @@ final class BrokerCommandsIT {
         assertThat(expect(2, "broker can-stop 1")).contains("broker 2 is drained");
         eventually("broker list", "drained");
         eventually("cluster health", "drained: broker 2");
-        assertThat(expect(0, "broker undrain 2")).contains("it leads 1");
+        assertThat(expect(0, "broker undrain 2")).contains("it currently leads 1");
     }
 
     @Test

@@ -91,7 +91,7 @@ final class ConfirmationIT extends CommandsIT {
                     for (String typed : List.of("n\n", "\n")) {
                         Result declined = run(row.command(), "012", typed);
                         assertThat(declined.code()).as("%s", declined).isEqualTo(4);
-                        assertThat(declined.err()).containsIgnoringCase("go on");
+                        assertThat(declined.err()).containsIgnoringCase("continue");
                     }
                     ok(row.command() + " --dry-run");
 

@@ -36,7 +36,7 @@ final class OperatorCommandsIT extends CommandsIT {
     @ParameterizedTest
     @CsvSource({
         "topic create kept -r 1, 1, TOPIC_ALREADY_EXISTS",
-        "topic create kept --if-not-exists, 0, exists already",
+        "topic create kept --if-not-exists, 0, already exists",
         "topic create other --replica-assignment 1:3 --if-not-exists, 1, INVALID_REPLICA_ASSIGNMENT",
         "topic add-partitions kept --total 0, 1, none can be taken away",
         "topic add-partitions other --total 2, 1, no topic other",

@@ -75,7 +75,7 @@ final class StrayCommandsIT extends CommandsIT {
         assertContinuesAt("lost", 0, 5);
         assertThat(run("broker strays remove 2 --yes --topic-id " + ids.get("lost"))
                         .err())
-                .contains("none that match");
+                .contains("no stray replicas match");
     }
 
     @Test
