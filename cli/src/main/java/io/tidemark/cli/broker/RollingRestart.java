@@ -1,10 +1,10 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
 import io.tidemark.cli.broker.RestartJournal.Mark;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
 import io.tidemark.model.BrokerAction;
@@ -94,11 +94,11 @@ final class RollingRestart {
         if (!process.waitFor(pace.limit().toSeconds(), TimeUnit.SECONDS)) {
             throw new CommandFailure(
                     ExitCode.TIMED_OUT,
-                    "the command is still running after " + pace.limit().toSeconds() + " s, as process "
+                    "the restart command is still running after " + pace.limit().toSeconds() + " s, as process "
                             + process.pid());
         }
         if (process.exitValue() != 0) {
-            throw new CommandFailure(ExitCode.FAILED, "the command ended with status " + process.exitValue());
+            throw new CommandFailure(ExitCode.FAILED, "the restart command exited with status " + process.exitValue());
         }
     }
 
@@ -115,7 +115,7 @@ final class RollingRestart {
             }
             return inARow.incrementAndGet() >= pace.checks()
                     ? Optional.empty()
-                    : Optional.of(inARow + " of " + pace.checks() + " checks were good");
+                    : Optional.of(inARow + " of " + pace.checks() + " checks passed");
         });
     }
 

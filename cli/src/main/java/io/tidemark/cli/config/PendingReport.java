@@ -1,11 +1,11 @@
 package io.tidemark.cli.config;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
 import io.tidemark.model.PendingSetting;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ final class PendingReport {
         if (target.kind() == ConfigTarget.Kind.topic) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--pending-restart is for a broker or the cluster: no setting of a topic needs one");
+                    "--pending-restart applies only to a broker or the cluster: topic settings never need a restart");
         }
         var unused = target.arguments(0, 0, "nothing");
         if (target.kind() == ConfigTarget.Kind.broker) {
@@ -59,7 +59,7 @@ final class PendingReport {
         if (!rows.isEmpty() || output.isForPrograms()) {
             output.list(LISTING, rows);
         } else if (exitCode == ExitCode.OK) {
-            output.remark("no change waits for a restart");
+            output.remark("no changes are pending a restart");
         }
         return exitCode;
     }

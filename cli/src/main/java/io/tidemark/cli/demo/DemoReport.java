@@ -1,8 +1,8 @@
 package io.tidemark.cli.demo;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.Facts;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.PropertyTable;
+import io.tidemark.cli.support.Units;
 
 /**
  * What a demonstration found.
@@ -43,15 +43,15 @@ record DemoReport(
         return json;
     }
 
-    Facts facts() {
-        return new Facts("demo")
+    PropertyTable facts() {
+        return new PropertyTable("demo")
                 .with("sent", Units.count(sent))
                 .with("acknowledged", Units.count(acked))
-                .with("acknowledged at the kill", Units.count(killedAtAcked))
+                .with("acknowledged before the kill", Units.count(killedAtAcked))
                 .with("consumed", Units.count(consumed))
                 .with("lost", Units.count(lost))
                 .with("duplicated", Units.count(duplicated))
                 .with("out of order", Units.count(outOfOrder))
-                .with("longest silence", Units.count(failoverMs) + " ms");
+                .with("longest stall", Units.count(failoverMs) + " ms");
     }
 }

@@ -3,8 +3,8 @@ package io.tidemark.cli.dev;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ final class ClusterFile {
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.FAILED,
-                        "there is no broker " + id + "; there are "
+                        "there is no broker " + id + "; the brokers are "
                                 + brokers.stream().map(each -> each.id).toList()));
     }
 }

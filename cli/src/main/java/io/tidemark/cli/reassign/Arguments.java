@@ -1,7 +1,7 @@
 package io.tidemark.cli.reassign;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.model.DailyWindow;
 import io.tidemark.model.ReassignmentSpec;
 import java.util.Arrays;
@@ -76,7 +76,7 @@ final class Arguments {
                 throw expected(form, word);
             }
             if (pairs.put(key.apply(word.substring(0, equals)), value.apply(word.substring(equals + 1))) != null) {
-                throw new CommandFailure(ExitCode.USAGE, word.substring(0, equals) + " is named twice");
+                throw new CommandFailure(ExitCode.USAGE, word.substring(0, equals) + " is listed twice");
             }
         }
         return pairs;
