@@ -16,6 +16,7 @@
     <module>cli</module>
     <module>deploy</module>
     <module>system-tests</module>
+    <module>kafka-tests</module>
     <module>benchmarks</module>
   </modules>
   <properties>

@@ -1,0 +1,57 @@
+# shellcheck shell=bash
+# Sourced after build-tools/release.sh: provides the Kafka clients that kafka-tests runs, and the Kafka broker that it compares with.
+
+: "${root:?}" "${cache:?}"
+readonly kafka_versions=(3.9.1 4.4.0) kafkajs_version=2.2.4
+readonly kafka_packages=(kcat python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-xxhash python3-zstandard)
+
+# Exports TIDEMARK_KAFKA_CLIENTS: a directory with the jars of each kafka-VERSION, and kafkajs-VERSION.
+# Outside continuous integration, tests whose client is missing are skipped and counted so.
+offer_kafka_clients() {
+  local version complete=true
+  export TIDEMARK_KAFKA_CLIENTS=$cache
+  for version in "${kafka_versions[@]}"; do
+    cached "kafka-$version" download_kafka "$version" || complete=false
+  done
+  install_kafka_packages || complete=false
+  cached "kafkajs-$kafkajs_version" download_kafkajs || complete=false
+  "$complete" && return 0
+  [ -z "${CI:-}" ] || exit 69
+  say "some tests with Kafka's clients are skipped"
+}
+
+# cached NAME COMMAND...: unless the cache has the directory NAME, fills it with COMMAND, whose last argument is a work directory.
+cached() {
+  local target=$cache/$1 log=$1.log work
+  shift
+  [ ! -d "$target" ] || return 0
+  say "downloading ${target##*/}, once (log: target/$log)"
+  mkdir -p "$cache" && work=$(mktemp -d "$target.XXXXXX") || return
+  # Another clone may finish the same download meanwhile.
+  (logged "$log" "$@" "$work") && mv -T "$work" "$target" 2>/dev/null
+  rm -rf "$work"
+  [ -d "$target" ]
+}
+
+download_kafka() {
+  mvn -B -ntp -f "$root/build-tools/kafka/pom.xml" dependency:copy-dependencies "-Dkafka.version=$1" "-DoutputDirectory=$2" 9<&-
+}
+
+download_kafkajs() {
+  npm install --prefix "$1" --no-save --ignore-scripts --no-audit --no-fund "kafkajs@$kafkajs_version"
+}
+
+install_kafka_packages() {
+  local package missing=()
+  for package in "${kafka_packages[@]}"; do
+    [ "$(dpkg-query -Wf '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
+  done
+  command -v npm >/dev/null || missing+=(npm)
+  [ "${#missing[@]}" != 0 ] || return 0
+  if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
+    say "the tests with Kafka's clients need packages of Debian: sudo apt-get update && sudo apt-get install ${missing[*]}"
+    return 1
+  fi
+  say "installing ${missing[*]}"
+  (install_python_packages "${missing[@]}")
+}

@@ -1,0 +1,56 @@
+package io.tidemark.kafkatests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Where {@code build-tools/kafka-clients.sh} puts the clients. A missing one skips a test, or fails it in CI. */
+public final class Clients {
+    public static final String OLDEST = "3.9.1";
+    public static final String NEWEST = "4.4.0";
+
+    private Clients() {}
+
+    /** The directory with the jars of that version's clients, tools and broker. */
+    public static Path jars(String version) {
+        return provided("kafka-" + version);
+    }
+
+    /** The command that runs a main class of that version of Kafka. */
+    public static List<String> kafka(String version, String mainClass, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx384m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                jars(version) + "/*",
+                mainClass));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /** The directory of the module kafkajs. */
+    public static Path kafkajs() {
+        return provided("kafkajs-2.2.4").resolve("node_modules/kafkajs");
+    }
+
+    /** Skips the test unless {@code present}; in CI, fails it. */
+    public static void require(boolean present, String client) {
+        String message = client + " is missing; ./test installs it";
+        if (System.getenv("CI") != null) {
+            assertThat(present).as(message).isTrue();
+        }
+        assumeTrue(present, "skipped: " + message);
+    }
+
+    private static Path provided(String name) {
+        String cache = System.getenv("TIDEMARK_KAFKA_CLIENTS");
+        require(cache != null && Files.isDirectory(Path.of(cache, name)), name);
+        return Path.of(cache, name);
+    }
+}
