@@ -27,7 +27,7 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Override
     protected DescribedPredicate<JavaClass> mappers() {
-        return resideInAnyPackage("io.tidemark.server.api..", "io.tidemark.server.grpc..", "io.tidemark.server.peer..");
+        return resideInAnyPackage("io.tidemark.server.api..", "io.tidemark.server.grpc..", "io.tidemark.server.peer..", "io.tidemark.server.kafka..");
     }
 
     @Test
