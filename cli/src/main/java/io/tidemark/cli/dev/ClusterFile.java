@@ -25,6 +25,9 @@ final class ClusterFile {
     /** Client addresses of all brokers, separated by commas. */
     String bootstrap = "";
 
+    /** The same for Kafka's clients; empty if the brokers have no Kafka listener. */
+    String kafkaBootstrap = "";
+
     /** ZooKeeper's address; of an ensemble that somebody else runs, the addresses as brokers take them. */
     String zookeeper = "";
 
@@ -45,6 +48,7 @@ final class ClusterFile {
         String address = "";
         String peerAddress = "";
         String httpAddress = "";
+        String kafkaAddress = "";
         String logDir = "";
     }
 

@@ -72,8 +72,10 @@ public final class DevCommand {
         all.forEach(status -> processes.add(json(status)));
         JsonObject root = new JsonObject();
         root.addProperty("bootstrap", cluster.bootstrap());
+        String kafka = cluster.kafkaBootstrap();
+        root.addProperty("kafkaBootstrap", kafka);
         root.add("processes", processes);
-        output.tree(root, List.of(), LISTING, all);
+        output.tree(root, kafka.isEmpty() ? List.of() : List.of("Kafka bootstrap servers: " + kafka), LISTING, all);
         return all.stream()
                         .allMatch(status -> status.alive() && status.readiness().equals("ready"))
                 ? ExitCode.OK

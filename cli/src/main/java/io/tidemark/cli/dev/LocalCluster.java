@@ -95,6 +95,11 @@ public final class LocalCluster {
                 file.zookeeper = plan.zookeeper();
                 file.foreignZookeeper = true;
             }
+            if (plan.config().containsKey("kafka.listeners")) {
+                // The user's own setting wins, and may turn the listener off.
+                file.kafkaBootstrap = "";
+                file.brokers.forEach(broker -> broker.kafkaAddress = "");
+            }
             for (BrokerEntry broker : file.brokers) {
                 writeConfig(absolute, file, broker, new TreeMap<>(plan.config()));
             }
@@ -106,7 +111,7 @@ public final class LocalCluster {
     }
 
     private static ClusterFile layOut(Path directory, int brokers) throws IOException {
-        List<Integer> ports = FreePorts.of(new SystemRandomness()).find(1 + 3 * brokers);
+        List<Integer> ports = FreePorts.of(new SystemRandomness()).find(1 + 4 * brokers);
         ClusterFile file = new ClusterFile();
         file.zookeeper = LOOPBACK + ":" + ports.get(0);
         List<String> addresses = new ArrayList<>();
@@ -116,12 +121,14 @@ public final class LocalCluster {
             broker.address = LOOPBACK + ":" + ports.get(1 + 3 * i);
             broker.peerAddress = LOOPBACK + ":" + ports.get(2 + 3 * i);
             broker.httpAddress = LOOPBACK + ":" + ports.get(3 + 3 * i);
+            broker.kafkaAddress = LOOPBACK + ":" + ports.get(1 + 3 * brokers + i);
             broker.logDir =
                     brokerDirectory(directory, broker.id).resolve("data").toString();
             file.brokers.add(broker);
             addresses.add(broker.address);
         }
         file.bootstrap = String.join(",", addresses);
+        file.kafkaBootstrap = String.join(",", file.brokers.stream().map(broker -> broker.kafkaAddress).toList());
         return file;
     }
 
@@ -137,6 +144,7 @@ public final class LocalCluster {
         settings.put("listeners", "client://" + broker.address);
         settings.put("peer.listeners", "peer://" + broker.peerAddress);
         settings.put("http.listeners", "http://" + broker.httpAddress);
+        settings.put("kafka.listeners", "kafka://" + broker.kafkaAddress);
         overrides.forEach((key, value) -> settings.put(key, value.replace("{id}", Integer.toString(broker.id))));
         Path brokerDirectory = brokerDirectory(directory, broker.id);
         Files.createDirectories(brokerDirectory);
@@ -147,6 +155,11 @@ public final class LocalCluster {
 
     public String bootstrap() {
         return file.bootstrap;
+    }
+
+    /** The addresses for Kafka's clients; empty if this class did not configure a Kafka listener. */
+    public String kafkaBootstrap() {
+        return file.kafkaBootstrap;
     }
 
     public List<Endpoint> bootstrapEndpoints() {
