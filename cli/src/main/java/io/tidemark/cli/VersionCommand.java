@@ -1,6 +1,8 @@
 package io.tidemark.cli;
 
 import com.google.gson.JsonObject;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.ReportOption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -8,7 +10,7 @@ import picocli.CommandLine.Mixin;
 /** {@code tidemark version}. */
 @Command(
         name = "version",
-        description = "Print the version of this command line.",
+        description = "Print the version.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark version", "  tidemark version -o json"})
 final class VersionCommand implements Callable<Integer> {

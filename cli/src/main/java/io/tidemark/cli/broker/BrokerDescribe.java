@@ -1,9 +1,9 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Facts;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.PropertyTable;
 import io.tidemark.model.BrokerStatus;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark broker describe}. */
 @Command(
         name = "describe",
-        description = "Show a broker as the controller knows it, live or not.",
+        description = "Show the controller's view of a broker, live or not.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker describe 2", "  tidemark broker describe 2 -o json"})
 public final class BrokerDescribe implements Callable<Integer> {
@@ -23,13 +23,13 @@ public final class BrokerDescribe implements Callable<Integer> {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "ID", description = "id of the broker")
+    @Parameters(paramLabel = "ID", description = "broker id")
     private int brokerId;
 
     @Override
     public Integer call() {
         BrokerStatus broker = BrokerSession.talk(cluster, output, session -> session.broker(brokerId));
-        Facts facts = new Facts(Integer.toString(brokerId))
+        PropertyTable facts = new PropertyTable(Integer.toString(brokerId))
                 .with("id", brokerId)
                 .with("state", BrokerReport.state(broker))
                 .with("address", broker.client().toString())
@@ -38,7 +38,7 @@ public final class BrokerDescribe implements Callable<Integer> {
                 .with("replicas", broker.replicas())
                 .with("out of sync", broker.outOfSync())
                 .with("leads", broker.leaders())
-                .with("nobody can take over", broker.pinned().isEmpty() ? "-" : BrokerReport.pinned(broker));
+                .with("no alternative leader", broker.pinned().isEmpty() ? "-" : BrokerReport.pinned(broker));
         output.output().facts(BrokerReport.json(broker), facts);
         return ExitCode.OK;
     }

@@ -1,12 +1,13 @@
 package io.tidemark.cli.errors;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Facts;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ErrorGuide;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.PropertyTable;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,7 +17,8 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark error}: asks nobody. */
 @Command(
         name = "error",
-        description = {"Explain an error code.", "Tells what it means, whether the work was done, and what to do."},
+        description = {"Explain an error code.", "Shows what it means, whether the request took effect, and what to do."
+        },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark error NOT_ENOUGH_REPLICAS", "  tidemark error"})
 public final class ErrorCommand implements Callable<Integer> {
@@ -26,7 +28,7 @@ public final class ErrorCommand implements Callable<Integer> {
             .text("OUTCOME", entry -> entry.code().outcome().name())
             .text("MEANING", ErrorGuide.Entry::meaning);
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "name of the error; default: all of them")
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "error name; default: list all errors")
     private @Nullable String name;
 
     @Mixin
@@ -43,7 +45,7 @@ public final class ErrorCommand implements Callable<Integer> {
         ErrorGuide.Entry entry = ErrorGuide.named(wanted).orElseThrow(() -> unknown(wanted));
         out.facts(
                 json(entry),
-                new Facts(entry.code().name())
+                new PropertyTable(entry.code().name())
                         .with("error", entry.code().name())
                         .with("meaning", entry.meaning())
                         .with("outcome", entry.outcome())
@@ -56,7 +58,7 @@ public final class ErrorCommand implements Callable<Integer> {
                 .map(closest -> "; did you mean " + closest + "?")
                 .orElse("");
         return new CommandFailure(
-                ExitCode.USAGE, "there is no error " + name + meant, "tidemark error lists all of them");
+                ExitCode.USAGE, "unknown error code " + name + meant, "tidemark error lists all of them");
     }
 
     private static JsonObject json(ErrorGuide.Entry entry) {
