@@ -418,7 +418,7 @@ final class BrokerAssembly implements RegistrationListener, ControllerLoop.Liste
 
     private BrokerRegistration self() {
         Listeners listening = opened(doors);
-        return new BrokerRegistration(
+        BrokerRegistration self = new BrokerRegistration(
                 config.brokerId(),
                 -1,
                 processNonce,
@@ -429,6 +429,7 @@ final class BrokerAssembly implements RegistrationListener, ControllerLoop.Liste
                 opened(storage).directoryIds(),
                 opened(storage).continuedEpoch(),
                 new BrokerCapacity(opened(storage).maxReplicas(), false));
+        return listening.kafkaAddress().map(self::withKafka).orElse(self);
     }
 
     BrokerReadiness standing() {
