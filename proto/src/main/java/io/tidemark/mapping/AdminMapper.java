@@ -5,10 +5,15 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionTarget;
+import io.tidemark.model.TopicConfigOptions;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.wire.v1.AlterTopicRequest;
+import io.tidemark.wire.v1.MovePartitionsRequest;
 import io.tidemark.wire.v1.ReplicaList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** What all admin calls have in common; every response has the fields {@code error} and {@code error_message}. */
 public final class AdminMapper {
@@ -77,5 +82,21 @@ public final class AdminMapper {
 
     private static FieldDescriptor field(Message response, String name) {
         return response.getDescriptorForType().findFieldByName(name);
+    }
+
+    /** The fields of the request that only ReconfigureTopic accepts. */
+    public static TopicConfigOptions options(AlterTopicRequest request) {
+        return new TopicConfigOptions(
+                request.getReplaceAll(),
+                request.getIgnoreAbsent(),
+                new TreeMap<>(request.getAppendMap()),
+                new TreeMap<>(request.getSubtractMap()));
+    }
+
+    /** Throws {@link IllegalArgumentException} if a target names no partition. */
+    public static List<PartitionTarget> targets(MovePartitionsRequest request) {
+        return request.getTargetsList().stream()
+                .map(target -> new PartitionTarget(fromWire(target.getPartition()), target.getReplicasList()))
+                .toList();
     }
 }

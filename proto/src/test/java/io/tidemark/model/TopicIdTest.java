@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.tidemark.runtime.Randomness;
+import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,5 +61,32 @@ final class TopicIdTest {
         };
         // then
         assertThat(TopicId.random(sevenThenMinusTwo)).isEqualTo(new TopicId(7, -2));
+    }
+
+    @Test
+    void shouldNotDrawAnIdThatKafkaReservesOrPrintsWithALeadingDash() {
+        for (long bits : new long[] {0, 62L << 58, (63L << 58) - 1}) {
+            TopicId id = TopicId.random(new Randomness() {
+                @Override
+                public int nextInt(int boundExclusive) {
+                    throw new AssertionError("an id needs 128 bits");
+                }
+
+                @Override
+                public long nextLong() {
+                    return bits;
+                }
+            });
+            byte[] high = ByteBuffer.allocate(Long.BYTES).putLong(id.high()).array();
+            assertThat(id.high()).isNotZero();
+            assertThat(Base64.getUrlEncoder().encodeToString(high)).doesNotStartWith("-");
+        }
+    }
+
+    @Test
+    void shouldConvertToAndFromAUuid() {
+        UUID uuid = UUID.fromString("00000000-0000-0007-ffff-fffffffffffe");
+        assertThat(TopicId.of(uuid)).isEqualTo(new TopicId(7, -2));
+        assertThat(new TopicId(7, -2).toUuid()).isEqualTo(uuid);
     }
 }

@@ -43,7 +43,13 @@ public enum CleanupPolicy {
                 return policy;
             }
         }
-        throw new IllegalArgumentException("expected delete, compact or compact,delete");
+        String hint = text.isEmpty() ? "; to keep all records, use delete with a retention of -1" : "";
+        throw new IllegalArgumentException("expected delete, compact or compact,delete" + hint);
+    }
+
+    /** As a setting spells it. */
+    public String text() {
+        return words().stream().sorted().collect(Collectors.joining(","));
     }
 
     private Set<String> words() {

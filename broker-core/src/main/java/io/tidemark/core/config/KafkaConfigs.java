@@ -62,6 +62,10 @@ public final class KafkaConfigs {
         if (type(key) == Type.BOOLEAN) {
             return text.toLowerCase(Locale.ROOT);
         }
+        if (key.endsWith(".replication.throttled.replicas")) {
+            // These may be long, and JSON would store each surrounding control character as six.
+            return text.trim();
+        }
         Range range = RANGES.get(key);
         if (range == null || !INTEGER.matcher(text.trim()).matches()) {
             return text;

@@ -2,6 +2,7 @@ package io.tidemark.coordination.cluster;
 
 import io.tidemark.coordination.cluster.ClusterEvent.AdoptionRequested;
 import io.tidemark.coordination.cluster.ClusterEvent.Effect;
+import io.tidemark.core.config.KafkaConfigs;
 import io.tidemark.core.config.KeepEverything;
 import io.tidemark.model.AdoptedTopic;
 import io.tidemark.model.BrokerStrays;
@@ -66,7 +67,7 @@ final class Adoption {
             return;
         }
         SortedMap<String, String> configs = KeepEverything.overrides();
-        configs.putAll(wanted.configs());
+        configs.putAll(KafkaConfigs.nearest(wanted.configs()));
         Topic topic = withId(draft, found.firstKey())
                 .orElse(new Topic(wanted.name(), found.firstKey(), 0, 0, configs, new TreeMap<>()));
         draft.reply(request.token(), adopt(draft, request, topic, Objects.requireNonNull(found.get(topic.id()))));

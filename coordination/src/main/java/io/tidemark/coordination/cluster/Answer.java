@@ -11,6 +11,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -96,6 +97,13 @@ public sealed interface Answer {
 
     /** The wanted broker leads, since this leader epoch. */
     record LeaderTransferred(int leaderEpoch) implements Answer {}
+
+    /** @param refusals one for each target, in the request's order; empty where the target was accepted */
+    record MoveResults(List<Optional<Refused>> refusals) implements Answer {
+        public MoveResults {
+            refusals = List.copyOf(refusals);
+        }
+    }
 
     /** @param statuses the oldest first */
     record Reassignments(List<ReassignmentStatus> statuses) implements Answer {

@@ -124,6 +124,7 @@ final class BrokerMaintenance {
         if (answer instanceof Answer.BrokerConfigs accepted && request.effect() == ClusterEvent.Effect.APPLIED) {
             BrokerPolicy next = draft.policy().withConfigs(request.change().brokerId(), accepted.configs());
             if (!next.equals(draft.policy())) {
+                MoveRequests.followThrottle(draft, next);
                 draft.putPolicy(next);
                 rules.applyMinIsr(draft);
                 settle(draft);

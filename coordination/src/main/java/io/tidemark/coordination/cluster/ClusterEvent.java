@@ -6,9 +6,11 @@ import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ElectionType;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.PartitionTarget;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicAdoption;
+import io.tidemark.model.TopicConfigOptions;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
@@ -231,12 +233,23 @@ public sealed interface ClusterEvent {
      * @param unset overrides to take away
      */
     record TopicConfigsRequested(
-            long token, String topic, SortedMap<String, String> set, SortedSet<String> unset, Effect effect)
+            long token,
+            String topic,
+            SortedMap<String, String> set,
+            SortedSet<String> unset,
+            Effect effect,
+            TopicConfigOptions options)
             implements Request {
 
         public TopicConfigsRequested {
             set = Collections.unmodifiableSortedMap(new TreeMap<>(set));
             unset = Collections.unmodifiableSortedSet(new TreeSet<>(unset));
+        }
+
+        /** Only sets and unsets. */
+        public TopicConfigsRequested(
+                long token, String topic, SortedMap<String, String> set, SortedSet<String> unset, Effect effect) {
+            this(token, topic, set, unset, effect, TopicConfigOptions.NONE);
         }
 
         /** Sets overrides and takes none away. */
@@ -269,6 +282,19 @@ public sealed interface ClusterEvent {
      * @param nowMs wall time, milliseconds since the epoch
      */
     record ReassignmentRequested(long token, ReassignmentSpec spec, long nowMs, Effect effect) implements Request {}
+
+    /**
+     * Starts, redirects or cancels the move of each partition on its own. Answered by {@link Answer.MoveResults}.
+     *
+     * @param random names the reassignment, if one is started
+     * @param nowMs wall time, milliseconds since the epoch
+     */
+    record MovesRequested(long token, String owner, List<PartitionTarget> targets, long random, long nowMs)
+            implements Request {
+        public MovesRequested {
+            targets = List.copyOf(targets);
+        }
+    }
 
     /** An operator steers a reassignment. Answered by {@link Answer.Reassignments} with this one. */
     record ReassignmentAltered(long token, String id, ReassignmentAction action, Effect effect) implements Request {}

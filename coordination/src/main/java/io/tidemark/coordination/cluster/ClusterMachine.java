@@ -140,6 +140,8 @@ public final class ClusterMachine {
             ReassignmentRequests.onAltered(draft, altered);
         } else if (request instanceof ClusterEvent.ReassignmentsAsked asked) {
             ReassignmentRequests.onAsked(draft, asked);
+        } else if (request instanceof ClusterEvent.MovesRequested moves) {
+            MoveRequests.onRequested(draft, moves);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.cluster;
 
+import io.tidemark.core.config.CleanupPolicy;
 import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.SafetyRules;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param topicDefaults for what a request or topic leaves open
  * @param rules that are kept: all of them in a broker
  * @param chrootBytes what the chroot adds to each path in a request to ZooKeeper
+ * @param cleanupPolicy the default in this broker's file, from which appending to a topic's policy starts
  */
 public record ClusterSettings(
         Duration sessionTimeout,
@@ -20,7 +22,19 @@ public record ClusterSettings(
         int maxPartitionsPerTopic,
         TopicDefaults topicDefaults,
         SafetyRules rules,
-        int chrootBytes) {
+        int chrootBytes,
+        CleanupPolicy cleanupPolicy) {
+    /** With the default cleanup policy. */
+    public ClusterSettings(
+            Duration sessionTimeout,
+            Duration recoveryRetry,
+            int maxPartitionsPerTopic,
+            TopicDefaults topicDefaults,
+            SafetyRules rules,
+            int chrootBytes) {
+        this(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, chrootBytes, CleanupPolicy.DELETE);
+    }
+
     /** Without a chroot. */
     public ClusterSettings(
             Duration sessionTimeout,
@@ -40,11 +54,16 @@ public record ClusterSettings(
     /** The same under other rules. */
     public ClusterSettings withRules(SafetyRules kept) {
         return new ClusterSettings(
-                sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, kept, chrootBytes);
+                sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, kept, chrootBytes, cleanupPolicy);
     }
 
     /** The same below a chroot of so many bytes. */
     public ClusterSettings withChrootBytes(int bytes) {
-        return new ClusterSettings(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, bytes);
+        return new ClusterSettings(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, bytes, cleanupPolicy);
+    }
+
+    /** The same with another default cleanup policy. */
+    public ClusterSettings withCleanupPolicy(CleanupPolicy policy) {
+        return new ClusterSettings(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, chrootBytes, policy);
     }
 }

@@ -105,7 +105,7 @@ final class ReassignmentAdmission {
         return Optional.empty();
     }
 
-    private static Optional<Answer.Refused> badTarget(BrokerView view, PartitionMove move) {
+    static Optional<Answer.Refused> badTarget(BrokerView view, PartitionMove move) {
         if (move.to().isEmpty() || new TreeSet<>(move.to()).size() < move.to().size()) {
             return refused(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,

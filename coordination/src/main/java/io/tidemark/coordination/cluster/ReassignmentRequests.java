@@ -129,7 +129,15 @@ final class ReassignmentRequests {
     }
 
     private static void adopt(ClusterDraft draft, long token, Reassignment next, Effect effect) {
-        if (effect == Effect.APPLIED && !next.equals(draft.reassignments.now().get(next.id()))) {
+        if (effect == Effect.APPLIED) {
+            store(draft, next);
+        }
+        reply(draft, token, List.of(next));
+    }
+
+    /** Writes and logs the reassignment, unless it is unchanged. */
+    static void store(ClusterDraft draft, Reassignment next) {
+        if (!next.equals(draft.reassignments.now().get(next.id()))) {
             draft.putReassignment(next);
             draft.notice(
                     Notice.Kind.REASSIGNMENT_ORDERED,
@@ -137,7 +145,6 @@ final class ReassignmentRequests {
                             + next.openMoves().size() + ", throttle "
                             + next.spec().throttleBytesPerSecond() + " B/s");
         }
-        reply(draft, token, List.of(next));
     }
 
     private static void reply(ClusterDraft draft, long token, Collection<Reassignment> reassignments) {

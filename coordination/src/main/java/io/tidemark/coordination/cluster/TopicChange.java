@@ -4,7 +4,7 @@ import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicCreationRequested;
 import io.tidemark.core.config.BatchSizeLimit;
-import io.tidemark.core.config.StoredSettings;
+import io.tidemark.core.config.KafkaConfigs;
 import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -172,20 +171,12 @@ final class TopicChange {
             draft.refuse(request.token(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no topic " + request.topic());
             return;
         }
-        SortedMap<String, String> configs = new TreeMap<>(topic.configs());
-        configs.keySet().removeAll(request.unset());
-        configs.putAll(request.set());
-        // What a newer version has stored stays as it is, and does not stand in the way of other changes.
-        SortedMap<String, String> checked = new TreeMap<>(configs);
-        checked.entrySet().removeIf(each -> !StoredSettings.isTopicSetting(each.getKey(), each.getValue()));
-        checked.putAll(request.set());
-        Optional<String> refusal = absent(topic, request.unset())
-                .or(() -> TopicRules.refusal(checked))
-                .or(() -> BatchSizeLimit.refusal(request.set()));
-        if (refusal.isPresent()) {
-            draft.refuse(request.token(), ErrorCode.INVALID_CONFIG, refusal.get());
+        Answer answer = TopicOverrides.after(topic, request, draft.policy(), settings.cleanupPolicy());
+        if (!(answer instanceof Answer.TopicConfigs accepted)) {
+            draft.reply(request.token(), answer);
             return;
         }
+        SortedMap<String, String> configs = accepted.configs();
         long growth = ClusterUsage.overrideBytes(configs) - ClusterUsage.overrideBytes(topic.configs());
         Optional<Answer.Refused> excess = new CapacityCheck(draft).of(ClusterLimit.TOPIC_OVERRIDE_BYTES, growth);
         if (excess.isPresent()) {
@@ -199,15 +190,7 @@ final class TopicChange {
                 settlement.settle(draft, new TreeSet<>());
             }
         }
-        draft.reply(request.token(), new Answer.TopicConfigs(configs));
-    }
-
-    private static Optional<String> absent(Topic topic, SortedSet<String> unset) {
-        return unset.stream()
-                .filter(key -> !topic.configs().containsKey(key))
-                .findFirst()
-                .map(key -> "topic " + topic.name() + " has no " + TopicRules.brief(key) + " of its own, but "
-                        + topic.configs().keySet());
+        draft.reply(request.token(), answer);
     }
 
     private TopicSpec withDefaults(ClusterDraft draft, TopicSpec spec) {
@@ -221,7 +204,7 @@ final class TopicChange {
                 spec.name(),
                 spec.partitions() == 0 ? partitions : spec.partitions(),
                 spec.replicationFactor() == 0 ? factor : spec.replicationFactor(),
-                spec.configs(),
+                KafkaConfigs.nearest(spec.configs()),
                 given);
     }
 

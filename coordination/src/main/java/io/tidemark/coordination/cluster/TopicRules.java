@@ -2,6 +2,7 @@ package io.tidemark.coordination.cluster;
 
 import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.core.config.TopicConfig;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -14,6 +15,9 @@ final class TopicRules {
     /** Of a key or a value: they stand in a node of ZooKeeper, beside others, which has less than 1 MiB. */
     private static final int LONGEST_TEXT = 255;
 
+    /** Kafka's tools list each moving replica of a topic. Two such lists fit beside the largest topic in one ZooKeeper request. */
+    private static final int LONGEST_REPLICA_LIST = 60_000;
+
     private final ClusterSettings settings;
 
     TopicRules(ClusterSettings settings) {
@@ -22,8 +26,12 @@ final class TopicRules {
 
     /** What is wrong with the overrides (unknown keys, illegal values, texts without end), or nothing. */
     static Optional<String> refusal(SortedMap<String, String> configs) {
-        if (configs.entrySet().stream().anyMatch(entry -> isTooLong(entry.getKey()) || isTooLong(entry.getValue()))) {
-            return Optional.of("a setting's key or value has more than " + LONGEST_TEXT + " characters");
+        for (Map.Entry<String, String> entry : configs.entrySet()) {
+            boolean listsReplicas = entry.getKey().endsWith(".replication.throttled.replicas") && !isTooLong(entry.getKey());
+            int longest = listsReplicas ? LONGEST_REPLICA_LIST : LONGEST_TEXT;
+            if (isTooLong(entry.getKey()) || entry.getValue().length() > longest) {
+                return Optional.of("a setting's key or value has more than " + longest + " characters");
+            }
         }
         return TopicConfig.parse(configs) instanceof ConfigOutcome.Invalid<TopicConfig> invalid
                 ? Optional.of(invalid.message())
