@@ -58,7 +58,7 @@ public final class AdminMapper {
     /** The partition that a message names. */
     public static TopicPartition fromWire(io.tidemark.wire.v1.TopicPartition wire) {
         if (wire.getTopic().isEmpty() || wire.getPartition() < 0) {
-            throw new IllegalArgumentException("a topic's name and a partition from 0 are needed");
+            throw new IllegalArgumentException("a topic name and a non-negative partition number are required");
         }
         return new TopicPartition(wire.getTopic(), wire.getPartition());
     }

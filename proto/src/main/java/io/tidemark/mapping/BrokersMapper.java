@@ -41,7 +41,7 @@ public final class BrokersMapper {
         if (!request.hasBrokerId()
                 || action == AlterBrokerRequest.Action.ACTION_UNSPECIFIED
                 || action == AlterBrokerRequest.Action.UNRECOGNIZED) {
-            throw new IllegalArgumentException("a broker's id and a known action are needed");
+            throw new IllegalArgumentException("a broker id and a known action are required");
         }
         return AdminMapper.constant(BrokerAction.class, action);
     }
@@ -105,7 +105,7 @@ public final class BrokersMapper {
     /** The change of a request. */
     public static ConfigChange change(AlterBrokerConfigsRequest request) {
         if (request.getBrokerId() < 0) {
-            throw new IllegalArgumentException("a broker's id is not negative");
+            throw new IllegalArgumentException("a broker id must not be negative");
         }
         return new ConfigChange(
                 request.hasBrokerId() ? request.getBrokerId() : BrokerPolicy.CLUSTER,
@@ -148,7 +148,7 @@ public final class BrokersMapper {
     /** What waits for a restart. An older broker overlooks the question, which must not pass for "nothing". */
     public static List<PendingSetting> pending(DescribeConfigsResponse response) {
         if (!response.hasPendingRestart()) {
-            throw new IllegalArgumentException("it is too old to compare its file");
+            throw new IllegalArgumentException("its version cannot report pending changes of its configuration file");
         }
         return response.getPendingRestart().getChangesList().stream()
                 .map(wire -> new PendingSetting(

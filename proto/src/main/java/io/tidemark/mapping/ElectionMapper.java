@@ -41,7 +41,7 @@ public final class ElectionMapper {
         return switch (wire.getType()) {
             case TYPE_PREFERRED -> ElectionType.PREFERRED;
             case TYPE_UNCLEAN -> ElectionType.UNCLEAN;
-            default -> throw new IllegalArgumentException("the type of an election is preferred or unclean");
+            default -> throw new IllegalArgumentException("the election type must be preferred or unclean");
         };
     }
 

@@ -92,7 +92,7 @@ public final class ReassignmentMapper {
             case CANCEL -> new ReassignmentAction.Cancel();
             case THROTTLE_BYTES_PER_SECOND -> new ReassignmentAction.Throttle(wire.getThrottleBytesPerSecond());
             case CANCEL_MOVE -> new ReassignmentAction.CancelMove(AdminMapper.fromWire(wire.getCancelMove()));
-            case ACTION_NOT_SET -> throw new IllegalArgumentException("an action is needed");
+            case ACTION_NOT_SET -> throw new IllegalArgumentException("an action is required");
         };
     }
 

@@ -26,7 +26,8 @@ public record DailyWindow(LocalTime from, LocalTime to) {
         }
         Matcher times = FORM.matcher(text);
         if (!times.matches() || times.group(1).equals(times.group(2))) {
-            throw new IllegalArgumentException("a window is two different times of day in UTC, such as 22:00-06:00");
+            throw new IllegalArgumentException(
+                    "a window must be two different times of day in UTC, such as 22:00-06:00");
         }
         return new DailyWindow(LocalTime.parse(times.group(1)), LocalTime.parse(times.group(2)));
     }

@@ -1,7 +1,7 @@
 package io.tidemark.model;
 
 /**
- * An entry of an in-sync or eligible set: a broker in one incarnation (I11).
+ * An ISR member, or a member of the eligible set: a broker in one incarnation (I11).
  *
  * <p>The entry is <em>valid</em> while the broker's recorded incarnation equals {@code incarnation}, otherwise
  * <em>void</em>: it then cannot be elected, but stays on record.

@@ -3,7 +3,7 @@ package io.tidemark.model;
 import java.util.List;
 
 /**
- * What reassignments are doing to one partition. It is part of the partition's state, so it changes in the same write as the
+ * The reassignment state of one partition: its adding and removing replicas. It is part of the partition's state, so it changes in the same write as the
  * replicas, and a throttle cannot outlive its move.
  *
  * @param adding replicas that are not of the origin; they stand last in the list of replicas

@@ -111,12 +111,12 @@ public enum SafetyRule {
      * With {@code log.flush.mode=sync} a replica counts with its forced end. Without it records are acknowledged that a
      * power loss takes from every copy.
      */
-    SYNC_COUNTS_FORCED("I12", "unforced end counted in sync mode"),
+    SYNC_COUNTS_FORCED("I12", "unflushed end counted in sync mode"),
     /**
      * The cleaner stays below the high watermark. Without it a record that was committed is thrown away for a later one of
      * its key that is never committed, and is cut.
      */
-    CLEAN_BELOW_HW("S69", "cleaning above the high watermark"),
+    CLEAN_BELOW_HW("I25", "cleaning above the high watermark"),
     /**
      * A follower that the leader does not share an epoch with walks back by epochs until both agree. Without it it cuts to
      * its own high watermark, which lags behind what was committed.
@@ -155,7 +155,7 @@ public enum SafetyRule {
      * A restore of ZooKeeper is detected, epochs and producer ids rise above what it has forgotten, and the longest logs are elected.
      * Without it stale in-sync sets elect, leader epochs are used twice, and new records are dropped as another producer's retries.
      */
-    RESTORE_IS_NOTICED("I23", "restored ZooKeeper taken at its word"),
+    RESTORE_IS_NOTICED("I23", "restore of ZooKeeper not detected"),
     /**
      * A leader that is registered but cannot serve is replaced. Without it nothing is lost, but its partitions take no write for as
      * long as its process lives.
@@ -179,7 +179,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I24), or a line of the log's own. */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I25). */
     public String rule() {
         return rule;
     }

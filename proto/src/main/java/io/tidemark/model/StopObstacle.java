@@ -1,7 +1,7 @@
 package io.tidemark.model;
 
 /**
- * A reason not to stop a broker now.
+ * A failed shutdown safety check: a reason not to stop a broker now.
  *
  * @param subject the partition as {@code topic/number}, or the other broker's id
  * @param text for a person

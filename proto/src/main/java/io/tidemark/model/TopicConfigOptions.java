@@ -13,9 +13,13 @@ import java.util.TreeMap;
  * @param subtract by list-valued key: comma-separated items to remove from the effective value
  */
 public record TopicConfigOptions(
-        boolean replaceAll, boolean ignoreAbsent, SortedMap<String, String> append, SortedMap<String, String> subtract) {
+        boolean replaceAll,
+        boolean ignoreAbsent,
+        SortedMap<String, String> append,
+        SortedMap<String, String> subtract) {
     /** Only sets and unsets. */
-    public static final TopicConfigOptions NONE = new TopicConfigOptions(false, false, new TreeMap<>(), new TreeMap<>());
+    public static final TopicConfigOptions NONE =
+            new TopicConfigOptions(false, false, new TreeMap<>(), new TreeMap<>());
 
     public TopicConfigOptions {
         append = Collections.unmodifiableSortedMap(new TreeMap<>(append));

@@ -26,10 +26,11 @@ public record CompactionConfig(
     /** Refuses what is no ratio and no time. */
     public CompactionConfig {
         if (!(minDirtyRatio >= 0 && minDirtyRatio <= 1)) {
-            throw new IllegalArgumentException("the dirty ratio is from 0 to 1: " + minDirtyRatio);
+            throw new IllegalArgumentException("the dirty ratio must be from 0 to 1: " + minDirtyRatio);
         }
         if (minLag.isNegative() || maxLag.compareTo(minLag) < 0 || deleteRetention.isNegative()) {
-            throw new IllegalArgumentException("compaction lags are not negative, the largest not below the least");
+            throw new IllegalArgumentException(
+                    "compaction lags must not be negative, and the maximum must not be below the minimum");
         }
     }
 

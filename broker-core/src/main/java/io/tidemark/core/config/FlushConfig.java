@@ -20,7 +20,7 @@ public record FlushConfig(FlushMode mode, long messages, Optional<Duration> inte
         if (messages <= 0
                 || interval.map(time -> time.isNegative() || time.isZero()).orElse(false)) {
             throw new IllegalArgumentException(
-                    "flush.messages and flush.ms are positive: " + messages + ", " + interval);
+                    "flush.messages and flush.ms must be positive: " + messages + ", " + interval);
         }
     }
 

@@ -31,7 +31,8 @@ public record LogConfig(
     /** Refuses a time that is none. */
     public LogConfig {
         if (producerIdExpiration.isNegative()) {
-            throw new IllegalArgumentException("the expiration of producers is not negative: " + producerIdExpiration);
+            throw new IllegalArgumentException(
+                    "the producer id expiration must not be negative: " + producerIdExpiration);
         }
     }
 

@@ -30,7 +30,7 @@ public record MessageConfig(
     public MessageConfig {
         if (maxBytes <= 0 || timestampAfterMax.isNegative() || timestampBeforeMax.isNegative()) {
             throw new IllegalArgumentException(
-                    "the largest batch is positive, the limit of timestamps not negative: " + maxBytes);
+                    "the maximum batch size must be positive, and timestamp limits must not be negative: " + maxBytes);
         }
     }
 

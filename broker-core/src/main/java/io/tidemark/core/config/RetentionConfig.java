@@ -23,8 +23,9 @@ public record RetentionConfig(long maxAgeMs, long maxBytes, Duration deleteDelay
     /** Refuses limits that are none. */
     public RetentionConfig {
         if (maxAgeMs < UNLIMITED || maxBytes < UNLIMITED || deleteDelay.isNegative()) {
-            throw new IllegalArgumentException("retention is -1 or a limit, the delete delay not negative: " + maxAgeMs
-                    + ", " + maxBytes + ", " + deleteDelay);
+            throw new IllegalArgumentException(
+                    "retention must be at least -1, and the delete delay must not be negative: " + maxAgeMs + ", "
+                            + maxBytes + ", " + deleteDelay);
         }
     }
 

@@ -22,11 +22,11 @@ public record SegmentConfig(int bytes, Duration age, Duration jitter, int indexI
     /** Refuses what makes no log. */
     public SegmentConfig {
         if (bytes <= 0 || indexMaxBytes < INDEX_ENTRY_BYTES || indexIntervalBytes < 0) {
-            throw new IllegalArgumentException("a segment and its index have room, index entries a distance: " + bytes
+            throw new IllegalArgumentException("segment size, index size or index interval is too small: " + bytes
                     + ", " + indexMaxBytes + ", " + indexIntervalBytes);
         }
         if (age.isZero() || age.isNegative() || jitter.isNegative()) {
-            throw new IllegalArgumentException("the age of a segment is positive, its jitter not negative");
+            throw new IllegalArgumentException("the segment age must be positive, and its jitter must not be negative");
         }
         indexMaxBytes -= indexMaxBytes % INDEX_ENTRY_BYTES;
     }

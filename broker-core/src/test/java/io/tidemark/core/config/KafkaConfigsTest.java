@@ -77,8 +77,10 @@ class KafkaConfigsTest {
         SortedMap<String, String> stored = KafkaConfigs.nearest(column(RELEASED + ADDED, 2));
 
         assertThat(TopicConfig.parse(stored)).isInstanceOf(ConfigOutcome.Valid.class);
-        assertThat(StoredSettings.original(stored).keySet()).isEqualTo(column(RELEASED, 2).keySet());
-        assertThat(describe(stored)).allSatisfy(entry -> assertThat(entry.value()).isEqualTo(stored.get(entry.key())));
+        assertThat(StoredSettings.original(stored).keySet())
+                .isEqualTo(column(RELEASED, 2).keySet());
+        assertThat(describe(stored))
+                .allSatisfy(entry -> assertThat(entry.value()).isEqualTo(stored.get(entry.key())));
     }
 
     @Test
@@ -129,9 +131,11 @@ class KafkaConfigsTest {
 
     @Test
     void shouldApplyTheTimestampDifferenceWhereNoNewerKeyIsSet() {
-        Map<String, String> topic = Map.of("message.timestamp.difference.max.ms", "7", "message.timestamp.after.max.ms", "3");
+        Map<String, String> topic =
+                Map.of("message.timestamp.difference.max.ms", "7", "message.timestamp.after.max.ms", "3");
 
-        MessageConfig messages = StoredSettings.log(LogConfig.DEFAULTS, List.of(topic)).messages();
+        MessageConfig messages =
+                StoredSettings.log(LogConfig.DEFAULTS, List.of(topic)).messages();
 
         assertThat(messages.timestampBeforeMax()).isEqualTo(Duration.ofMillis(7));
         assertThat(messages.timestampAfterMax()).isEqualTo(Duration.ofMillis(3));
@@ -146,7 +150,9 @@ class KafkaConfigsTest {
                 .filteredOn(entry -> entry.key().equals(key))
                 .extracting(ConfigEntry::value)
                 .containsExactly("9");
-        assertThat(LiveConfig.ofBroker(2, Map.of(), policy)).extracting(ConfigEntry::key).doesNotContain(key);
+        assertThat(LiveConfig.ofBroker(2, Map.of(), policy))
+                .extracting(ConfigEntry::key)
+                .doesNotContain(key);
         assertThat(StoredSettings.isBrokerSetting(key, "9")).isTrue();
     }
 }

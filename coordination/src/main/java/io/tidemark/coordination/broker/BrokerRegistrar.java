@@ -222,7 +222,8 @@ public final class BrokerRegistrar {
         switch (verdict) {
             case REPLACE -> session.delete(path, node.stat().version(), step((ZkResult<Void> deleted) -> examine()));
             case ASK -> ask(found);
-            default -> fail(Reason.BAD_NODE, path + " is a persistent node, which no broker makes: delete it");
+            default ->
+                fail(Reason.BAD_NODE, path + " is a persistent node, but a registration must be ephemeral: delete it");
         }
     }
 
@@ -273,7 +274,7 @@ public final class BrokerRegistrar {
     }
 
     private void ask(@Nullable BrokerRegistration other) {
-        LOG.warn("broker {}: {} is of another session and process ({})", self.id(), path, describe(other));
+        LOG.warn("broker {}: {} belongs to another session and process ({})", self.id(), path, describe(other));
         if (rivalOverdue) {
             failInUse(other);
             return;

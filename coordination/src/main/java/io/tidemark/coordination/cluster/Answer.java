@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The answer to a {@link ClusterEvent.Request}. */
+/** A controller response: the result of a {@link ClusterEvent.Request}. */
 public sealed interface Answer {
     /** Done, and nothing more to say. */
     record Done() implements Answer {}

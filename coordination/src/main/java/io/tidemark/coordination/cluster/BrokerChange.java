@@ -34,12 +34,12 @@ import org.jspecify.annotations.Nullable;
 final class BrokerChange {
     private final ClusterSettings settings;
     private final TopicRules rules;
-    private final Settlement settlement;
+    private final PartitionReconciler reconciler;
 
-    BrokerChange(ClusterSettings settings, TopicRules rules, Settlement settlement) {
+    BrokerChange(ClusterSettings settings, TopicRules rules, PartitionReconciler reconciler) {
         this.settings = settings;
         this.rules = rules;
-        this.settlement = settlement;
+        this.reconciler = reconciler;
     }
 
     /** The broker nodes as they are now. A broker that was removed while it was registering does not count. */
@@ -76,7 +76,7 @@ final class BrokerChange {
                     settings.sessionTimeout(),
                     new ClusterEvent.GraceElapsed(asked.id(), asked.brokerEpoch())));
         } else {
-            lose(draft, asked.id(), "its process does not answer");
+            lose(draft, asked.id(), "its process does not respond");
         }
         goOn(draft);
     }
@@ -84,7 +84,7 @@ final class BrokerChange {
     /** A living broker did not register again in time. */
     void onGraceElapsed(ClusterDraft draft, ClusterEvent.GraceElapsed elapsed) {
         if (isAbout(draft.questions.now().get(elapsed.brokerId()), elapsed.brokerEpoch(), Question.Phase.GRACE)) {
-            lose(draft, elapsed.brokerId(), "it has been without a session for too long");
+            lose(draft, elapsed.brokerId(), "it has had no ZooKeeper session for too long");
             goOn(draft);
         }
     }
@@ -97,7 +97,7 @@ final class BrokerChange {
         draft.impairments.change().clear();
         draft.impairments.change().putAll(impaired.impairments());
         if (draft.phase() == Phase.RUNNING) {
-            settlement.settle(draft, new TreeSet<>());
+            reconciler.settle(draft, new TreeSet<>());
         }
     }
 
@@ -149,7 +149,7 @@ final class BrokerChange {
         draft.departures
                 .change()
                 .putIfAbsent(brokerId, new Departure(request.brokerEpoch(), Departure.Reason.SHUTTING_DOWN));
-        settlement.settle(draft, new TreeSet<>());
+        reconciler.settle(draft, new TreeSet<>());
         List<TopicPartition> remaining = new ArrayList<>();
         draft.forEachPartition(partition -> {
             if (partition.leader() == brokerId) {
@@ -183,7 +183,8 @@ final class BrokerChange {
         draft.questions.change().put(vanished.id(), new Question(vanished, Question.Phase.ASKED));
         draft.command(new Command.Identify(vanished));
         draft.notice(
-                Notice.Kind.BROKER_QUESTIONED, "broker " + vanished.id() + " has no node: asking " + vanished.peer());
+                Notice.Kind.BROKER_QUESTIONED,
+                "broker " + vanished.id() + " lost its registration: probing " + vanished.peer());
     }
 
     private static void askAssigned(ClusterDraft draft) {
@@ -219,7 +220,7 @@ final class BrokerChange {
 
     private void goOn(ClusterDraft draft) {
         if (draft.phase() == Phase.RUNNING) {
-            settlement.settle(draft, Incarnations.takeAccount(draft));
+            reconciler.settle(draft, Incarnations.takeAccount(draft));
         } else if (draft.questions.now().values().stream().noneMatch(each -> each.phase() == Question.Phase.ASKED)) {
             begin(draft);
         }
@@ -231,7 +232,7 @@ final class BrokerChange {
         rules.applyMinIsr(draft);
         SortedSet<Integer> restarted = Incarnations.takeAccount(draft);
         TopicDeletion.resume(draft);
-        settlement.settle(draft, restarted);
+        reconciler.settle(draft, restarted);
         draft.reachable().keySet().forEach(draft::pushFull);
     }
 

@@ -30,11 +30,11 @@ final class BrokerMaintenance {
     private static final Duration DRAIN_DELAY = Duration.ofMillis(50);
 
     private final TopicRules rules;
-    private final Settlement settlement;
+    private final PartitionReconciler reconciler;
 
-    BrokerMaintenance(TopicRules rules, Settlement settlement) {
+    BrokerMaintenance(TopicRules rules, PartitionReconciler reconciler) {
         this.rules = rules;
-        this.settlement = settlement;
+        this.reconciler = reconciler;
     }
 
     void answer(ClusterDraft draft, ClusterEvent.BrokerRequest request) {
@@ -62,7 +62,7 @@ final class BrokerMaintenance {
 
     /** Brings the partitions into line with the policy. */
     void settle(ClusterDraft draft) {
-        settlement.settle(draft, new TreeSet<>());
+        reconciler.settle(draft, new TreeSet<>());
     }
 
     private Answer alter(ClusterDraft draft, ClusterEvent.BrokerAltered request) {

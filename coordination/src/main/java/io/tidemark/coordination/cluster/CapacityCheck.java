@@ -91,7 +91,7 @@ final class CapacityCheck {
     private String describe(int brokerId) {
         BrokerCapacity capacity = capacity(brokerId);
         return capacity.diskLow()
-                ? "broker " + brokerId + " is below its floor of free disk space"
+                ? "broker " + brokerId + " is low on disk space"
                 : "broker " + brokerId + " has " + usage.replicasOn(brokerId) + " of at most " + capacity.maxReplicas()
                         + " replicas";
     }

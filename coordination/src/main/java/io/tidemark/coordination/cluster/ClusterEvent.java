@@ -39,6 +39,7 @@ public sealed interface ClusterEvent {
     /** Whether a request changes something, or is only answered as if it did. */
     enum Effect {
         APPLIED,
+        /** Validate only. */
         SAID
     }
 

@@ -27,10 +27,10 @@ public final class ClusterMachine {
         safety = settings.rules();
         TopicRules rules = new TopicRules(settings);
         recovery = new RecoveryElection(settings);
-        Settlement settlement = new Settlement(rules, recovery);
-        brokers = new BrokerChange(settings, rules, settlement);
-        maintenance = new BrokerMaintenance(rules, settlement);
-        topics = new TopicChange(settings, rules, settlement);
+        PartitionReconciler reconciler = new PartitionReconciler(rules, recovery);
+        brokers = new BrokerChange(settings, rules, reconciler);
+        maintenance = new BrokerMaintenance(rules, reconciler);
+        topics = new TopicChange(settings, rules, reconciler);
         adoption = new Adoption(rules, topics);
         reassignments = new ReassignmentProgress(rules);
     }
@@ -101,7 +101,7 @@ public final class ClusterMachine {
 
     private void answer(ClusterDraft draft, ClusterEvent.Request request) {
         if (draft.phase() != Phase.RUNNING) {
-            draft.refuse(request.token(), ErrorCode.NOT_CONTROLLER, "the controller has just begun its term");
+            draft.refuse(request.token(), ErrorCode.NOT_CONTROLLER, "the controller is still starting");
         } else if (request instanceof ClusterEvent.IsrProposed proposed) {
             IsrChange.onProposal(draft, proposed);
         } else if (request instanceof ClusterEvent.DamageReported report) {

@@ -32,7 +32,14 @@ public record ClusterSettings(
             TopicDefaults topicDefaults,
             SafetyRules rules,
             int chrootBytes) {
-        this(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, chrootBytes, CleanupPolicy.DELETE);
+        this(
+                sessionTimeout,
+                recoveryRetry,
+                maxPartitionsPerTopic,
+                topicDefaults,
+                rules,
+                chrootBytes,
+                CleanupPolicy.DELETE);
     }
 
     /** Without a chroot. */
@@ -59,11 +66,13 @@ public record ClusterSettings(
 
     /** The same below a chroot of so many bytes. */
     public ClusterSettings withChrootBytes(int bytes) {
-        return new ClusterSettings(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, bytes, cleanupPolicy);
+        return new ClusterSettings(
+                sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, bytes, cleanupPolicy);
     }
 
     /** The same with another default cleanup policy. */
     public ClusterSettings withCleanupPolicy(CleanupPolicy policy) {
-        return new ClusterSettings(sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, chrootBytes, policy);
+        return new ClusterSettings(
+                sessionTimeout, recoveryRetry, maxPartitionsPerTopic, topicDefaults, rules, chrootBytes, policy);
     }
 }

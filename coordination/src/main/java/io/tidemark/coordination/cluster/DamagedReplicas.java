@@ -40,7 +40,7 @@ final class DamagedReplicas {
             draft.refuse(
                     report.token(),
                     error.get(),
-                    "broker " + report.brokerId() + " may not report a damage of " + report.partition());
+                    "broker " + report.brokerId() + " may not report corruption of " + report.partition());
         } else if (report.leaderEpoch() < current.leaderEpoch()) {
             draft.reply(report.token(), new Answer.Done());
         } else {
@@ -94,6 +94,6 @@ final class DamagedReplicas {
     }
 
     static String noticeText(PartitionState partition, int damaged) {
-        return partition.partition() + ": the copy of broker " + damaged + " is damaged, and is to be fetched again";
+        return partition.partition() + ": the copy of broker " + damaged + " is corrupt and will be re-replicated";
     }
 }

@@ -68,7 +68,8 @@ final class Incarnations {
                 number = Math.max(number, greatestEntry(draft, registration.id())) + 1;
                 draft.notice(
                         Notice.Kind.NEW_INCARNATION,
-                        "broker " + registration.id() + " does not prove the logs on record: incarnation " + number);
+                        "broker " + registration.id() + " cannot prove that its logs are intact: new incarnation "
+                                + number);
             }
             if (arrival != Arrival.SAME_PROCESS) {
                 restarted.add(registration.id());

@@ -101,7 +101,7 @@ final class IsrChange {
                 return Optional.of("broker " + brokerId + " is named twice");
             }
             if (!current.isReplica(brokerId)) {
-                return Optional.of("broker " + brokerId + " is no replica");
+                return Optional.of("broker " + brokerId + " is not a replica");
             }
             boolean added = !current.inIsr(brokerId);
             boolean isSeen = anyEpoch || view.isCurrent(brokerId, member.brokerEpoch());
@@ -110,9 +110,11 @@ final class IsrChange {
             }
         }
         if (Demotion.evictsSuccessor(view, current, ids)) {
-            return Optional.of("the leader does not respond, so its followers are not at fault");
+            return Optional.of("the leader is unresponsive, so it may not remove followers from the ISR");
         }
-        return ids.contains(current.leader()) ? Optional.empty() : Optional.of("the leader is not named");
+        return ids.contains(current.leader())
+                ? Optional.empty()
+                : Optional.of("the proposed ISR does not contain the leader");
     }
 
     private static List<Member> entries(ClusterDraft draft, PartitionState current, List<ProposedMember> wanted) {

@@ -50,7 +50,9 @@ final class MoveRequests {
             for (int index = 0; index < each.marks().size(); index++) {
                 PartitionMove move = each.spec().moves().get(index);
                 if (!each.marks().get(index).hasEnded()) {
-                    open.put(move.partition(), new OpenMove(each.id(), move, each.marks().get(index)));
+                    open.put(
+                            move.partition(),
+                            new OpenMove(each.id(), move, each.marks().get(index)));
                 }
             }
         }
@@ -93,7 +95,8 @@ final class MoveRequests {
         PartitionState state = draft.partition(partition);
         if (state == null) {
             return refused(
-                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "unknown partition " + TopicRules.brief(partition.toString()));
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "unknown partition " + TopicRules.brief(partition.toString()));
         }
         OpenMove current = open.get(partition);
         if (target.replicas().isEmpty()) {
@@ -109,7 +112,8 @@ final class MoveRequests {
         List<Integer> origin = current == null || hasArrived(state, current.move())
                 ? state.replicas()
                 : current.move().from();
-        PartitionMove move = new PartitionMove(state.topicId(), partition, state.partitionEpoch(), origin, target.replicas());
+        PartitionMove move =
+                new PartitionMove(state.topicId(), partition, state.partitionEpoch(), origin, target.replicas());
         Optional<Answer.Refused> badTarget = ReassignmentAdmission.badTarget(draft.view(), move);
         if (badTarget.isPresent()) {
             return badTarget;
@@ -121,7 +125,8 @@ final class MoveRequests {
         cancelled.add(partition);
         return refused(
                 ErrorCode.REASSIGNMENT_IN_PROGRESS,
-                "the move of " + partition + " in reassignment " + current.reassignment() + " is being cancelled; retry");
+                "the move of " + partition + " in reassignment " + current.reassignment()
+                        + " is being cancelled; retry");
     }
 
     private static boolean isSatisfied(PartitionState state, @Nullable OpenMove current, List<Integer> target) {
@@ -141,7 +146,8 @@ final class MoveRequests {
         for (Reassignment each : running(draft)) {
             List<Mark> marks = new ArrayList<>(each.marks());
             for (int index = 0; index < marks.size(); index++) {
-                if (marks.get(index) == Mark.OPEN && cancelled.contains(each.spec().moves().get(index).partition())) {
+                if (marks.get(index) == Mark.OPEN
+                        && cancelled.contains(each.spec().moves().get(index).partition())) {
                     marks.set(index, Mark.CANCELLING);
                 }
             }

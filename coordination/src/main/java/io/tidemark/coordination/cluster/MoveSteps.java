@@ -94,8 +94,8 @@ final class MoveSteps {
         if (mark == Mark.CANCELLING) {
             return new Next(
                     Action.COPY,
-                    "acknowledged records rest on the new copies until " + state.effectiveMinIsr() + " of the origin "
-                            + move.from() + " are in sync");
+                    "acknowledged records depend on the new replicas until " + state.effectiveMinIsr()
+                            + " of the origin " + move.from() + " are in sync");
         }
         return new Next(Action.COPY, obstacle(state, move.to()));
     }

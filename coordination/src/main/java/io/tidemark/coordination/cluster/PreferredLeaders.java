@@ -51,7 +51,7 @@ final class PreferredLeaders {
         if (request.effect() == ClusterEvent.Effect.APPLIED) {
             draft.put(moved);
             if (!current.inIsr(target)) {
-                Settlement.report(draft, moved, LeaderElection.Kind.ELIGIBLE);
+                PartitionReconciler.report(draft, moved, LeaderElection.Kind.ELIGIBLE);
             }
         }
         draft.reply(request.token(), new Answer.LeaderTransferred(moved.leaderEpoch()));

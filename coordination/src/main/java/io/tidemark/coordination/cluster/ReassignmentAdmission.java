@@ -45,7 +45,7 @@ final class ReassignmentAdmission {
         }
         if (spec.batchSize() < 1 || spec.movesPerBroker() < 0 || spec.throttleBytesPerSecond() < 0) {
             return Optional.of(
-                    "the batch size is at least 1, and neither the throttle nor the moves per broker are negative");
+                    "the batch size must be at least 1, and the throttle and the moves per broker must not be negative");
         }
         if (moves.isEmpty()
                 || moves.size() > ReassignmentSpec.MAX_MOVES

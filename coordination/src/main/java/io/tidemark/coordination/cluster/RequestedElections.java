@@ -81,7 +81,8 @@ final class RequestedElections {
         }
         if (Stream.concat(partition.isr().stream(), partition.eligible().stream())
                 .anyMatch(member -> view.isInQuestion(member.brokerId()))) {
-            return unchanged(partition, Outcome.IMPOSSIBLE, "a broker that was in sync may be back in a moment");
+            return unchanged(
+                    partition, Outcome.IMPOSSIBLE, "an in-sync broker lost its registration and may still return");
         }
         List<Integer> live = partition.replicas().stream().filter(view::isLive).toList();
         if (RestoreFence.isFenced(partition)) {

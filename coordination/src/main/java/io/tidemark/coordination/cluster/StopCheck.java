@@ -28,7 +28,7 @@ final class StopCheck {
 
     static Answer answer(ClusterDraft draft, SortedSet<Integer> stopping) {
         if (stopping.isEmpty()) {
-            return new Answer.Refused(ErrorCode.INVALID_REQUEST, "no broker is named");
+            return new Answer.Refused(ErrorCode.INVALID_REQUEST, "no broker id was given");
         }
         for (int brokerId : stopping) {
             Optional<Answer.Refused> unknown = BrokerCensus.unknown(draft, brokerId);

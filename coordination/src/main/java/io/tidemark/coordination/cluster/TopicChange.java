@@ -34,12 +34,12 @@ final class TopicChange {
 
     private final ClusterSettings settings;
     private final TopicRules rules;
-    private final Settlement settlement;
+    private final PartitionReconciler reconciler;
 
-    TopicChange(ClusterSettings settings, TopicRules rules, Settlement settlement) {
+    TopicChange(ClusterSettings settings, TopicRules rules, PartitionReconciler reconciler) {
         this.settings = settings;
         this.rules = rules;
-        this.settlement = settlement;
+        this.reconciler = reconciler;
     }
 
     /** Whether a topic may be called so: {@code [a-zA-Z0-9._-]}, 1 to 249 characters, neither {@code .} nor {@code ..}. */
@@ -101,7 +101,8 @@ final class TopicChange {
             draft.refuse(
                     request.token(),
                     ErrorCode.INVALID_PARTITIONS,
-                    "topic " + topic.name() + " has " + existing.size() + " partitions, and none can be taken away");
+                    "topic " + topic.name() + " has " + existing.size()
+                            + " partitions, and the number cannot be reduced");
             return;
         }
         if (topic.partitions().values().stream().anyMatch(each -> RestoreFence.isFenced(each.state()))) {
@@ -187,7 +188,7 @@ final class TopicChange {
             draft.putConfigs(topic, configs);
             if (TopicRules.differForController(topic.configs(), configs)) {
                 rules.applyMinIsr(draft);
-                settlement.settle(draft, new TreeSet<>());
+                reconciler.settle(draft, new TreeSet<>());
             }
         }
         draft.reply(request.token(), answer);
@@ -233,8 +234,8 @@ final class TopicChange {
         if (wanted.replicationFactor() < 1 || wanted.replicationFactor() > liveBrokers) {
             return refused(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "the replication factor is at least 1 and at most the " + liveBrokers
-                            + " live brokers without a drain, not " + wanted.replicationFactor());
+                    "the replication factor must be at least 1 and at most the " + liveBrokers
+                            + " live brokers that are not drained, not " + wanted.replicationFactor());
         }
         if (creationBytes(wanted) > MAX_CREATION_BYTES) {
             return refused(

@@ -79,9 +79,10 @@ final class TopicOverrides {
 
     private static Optional<String> absent(Topic topic, TopicConfigsRequested request) {
         return request.unset().stream()
-                .filter(key -> !request.options().ignoreAbsent() && !topic.configs().containsKey(key))
+                .filter(key ->
+                        !request.options().ignoreAbsent() && !topic.configs().containsKey(key))
                 .findFirst()
-                .map(key -> "topic " + topic.name() + " has no " + TopicRules.brief(key) + " of its own, but "
-                        + topic.configs().keySet());
+                .map(key -> "topic " + topic.name() + " has no " + TopicRules.brief(key)
+                        + " override; its overrides are " + topic.configs().keySet());
     }
 }

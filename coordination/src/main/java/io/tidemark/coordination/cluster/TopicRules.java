@@ -27,7 +27,8 @@ final class TopicRules {
     /** What is wrong with the overrides (unknown keys, illegal values, texts without end), or nothing. */
     static Optional<String> refusal(SortedMap<String, String> configs) {
         for (Map.Entry<String, String> entry : configs.entrySet()) {
-            boolean listsReplicas = entry.getKey().endsWith(".replication.throttled.replicas") && !isTooLong(entry.getKey());
+            boolean listsReplicas =
+                    entry.getKey().endsWith(".replication.throttled.replicas") && !isTooLong(entry.getKey());
             int longest = listsReplicas ? LONGEST_REPLICA_LIST : LONGEST_TEXT;
             if (isTooLong(entry.getKey()) || entry.getValue().length() > longest) {
                 return Optional.of("a setting's key or value has more than " + longest + " characters");

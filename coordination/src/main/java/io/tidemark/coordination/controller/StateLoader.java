@@ -188,7 +188,7 @@ final class StateLoader {
         Runnable assemble = () -> ReassignmentNodes.read(id, header, version, chunks.values())
                 .ifPresentOrElse(
                         reassignments::add,
-                        () -> unreadable.add(ZkPaths.reassignment(id), "its marks do not fit its moves"));
+                        () -> unreadable.add(ZkPaths.reassignment(id), "its progress marks do not match its moves"));
         checkChildren(ZkPaths.reassignment(id), UnreadableNodes.numbers(header.chunks()));
         for (int number = 0; number < header.chunks(); number++) {
             int chunk = number;

@@ -279,7 +279,7 @@ public final class CuratorZkSession implements ZkSession, ZkHandles.Listener {
             try {
                 call.accept(handle, slot);
             } catch (IllegalArgumentException e) {
-                LOG.error("ZooKeeper operation that makes no sense", e);
+                LOG.error("invalid ZooKeeper operation", e);
                 reply(slot, ZkResult.failed(Kind.FAILED));
             }
         });

@@ -21,12 +21,12 @@ public record EmbeddedZooKeeperConfig(
 
     /** Throws {@link IllegalArgumentException} that names the setting. */
     public EmbeddedZooKeeperConfig {
-        require(port >= 0 && port <= 65_535, "clientPort is in [0, 65535], not " + port);
+        require(port >= 0 && port <= 65_535, "clientPort must be in [0, 65535], not " + port);
         require(!host.isBlank(), "clientPortAddress is empty");
-        require(tickTimeMs > 0, "tickTime is positive, not " + tickTimeMs);
+        require(tickTimeMs > 0, "tickTime must be positive, not " + tickTimeMs);
         require(
                 minSessionTimeoutMs > 0 && minSessionTimeoutMs <= maxSessionTimeoutMs,
-                "minSessionTimeout is positive and at most maxSessionTimeout");
+                "minSessionTimeout must be positive and at most maxSessionTimeout");
     }
 
     /** On loopback, with ticks of half a second, so that sessions of 1 to 60 seconds are given. */

@@ -38,7 +38,7 @@ final class ZkReplies {
     }
 
     private static Kind unexpected(int code, String path) {
-        LOG.error("ZooKeeper answered {} ({}) for {}", Code.get(code), code, path);
+        LOG.error("ZooKeeper returned {} ({}) for {}", Code.get(code), code, path);
         return Kind.FAILED;
     }
 

@@ -39,7 +39,7 @@ public record ZkSettings(
     public ZkSettings {
         clientProperties = Collections.unmodifiableSortedMap(new TreeMap<>(clientProperties));
         if (sessionTimeout.toMillis() <= 0 || sessionTimeout.toMillis() > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("a session timeout is positive, not " + sessionTimeout);
+            throw new IllegalArgumentException("the session timeout must be positive, not " + sessionTimeout);
         }
         if (connect.isBlank() || connect.startsWith("/")) {
             throw new IllegalArgumentException("expected host:port[,host:port][/chroot], not \"" + connect + "\"");

@@ -131,7 +131,7 @@ record ZooKeeperArguments(EmbeddedZooKeeperConfig config, Optional<Path> portFil
         try {
             return Integer.parseInt(String.valueOf(text));
         } catch (NumberFormatException e) {
-            throw new UsageException(key + " is a number, not \"" + text + "\"");
+            throw new UsageException(key + " must be a number, not \"" + text + "\"");
         }
     }
 }

@@ -37,7 +37,9 @@ class MoveRequestsTest {
 
     private static List<ErrorCode> errors(Answer answer) {
         return ((Answer.MoveResults) answer)
-                .refusals().stream().map(each -> each.map(Answer.Refused::error).orElse(NONE)).toList();
+                .refusals().stream()
+                        .map(each -> each.map(Answer.Refused::error).orElse(NONE))
+                        .toList();
     }
 
     private List<ErrorCode> move(PartitionTarget... targets) {
@@ -53,7 +55,8 @@ class MoveRequestsTest {
     @Test
     void eachPartitionHasItsOwnResult() {
         assertThat(move(target(9, "12"), target(1, "19"), target(0, "45"), target(2, "-")))
-                .containsExactly(UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, NONE, NO_REASSIGNMENT_IN_PROGRESS);
+                .containsExactly(
+                        UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, NONE, NO_REASSIGNMENT_IN_PROGRESS);
         moves.finish(0);
         assertThat(moves.partition(0).replicas()).isEqualTo(ids("45"));
     }
@@ -62,7 +65,8 @@ class MoveRequestsTest {
     void aTargetThatIsReachedOrUnderWayWritesNothing() {
         move(target(0, "45"));
         int writes = moves.cluster.writeCount();
-        assertThat(move(target(0, "45"), target(1, moves.partition(1).replicas().toString()))).containsExactly(NONE, NONE);
+        assertThat(move(target(0, "45"), target(1, moves.partition(1).replicas().toString())))
+                .containsExactly(NONE, NONE);
         assertThat(moves.cluster.writeCount()).isEqualTo(writes);
     }
 

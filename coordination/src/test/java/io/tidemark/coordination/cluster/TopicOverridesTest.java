@@ -38,7 +38,10 @@ class TopicOverridesTest {
     }
 
     private static TopicConfigsRequested edit(Map<String, String> append, Map<String, String> subtract) {
-        return request(Map.of(), List.of(), new TopicConfigOptions(false, false, new TreeMap<>(append), new TreeMap<>(subtract)));
+        return request(
+                Map.of(),
+                List.of(),
+                new TopicConfigOptions(false, false, new TreeMap<>(append), new TreeMap<>(subtract)));
     }
 
     private Topic topic() {
@@ -58,7 +61,8 @@ class TopicOverridesTest {
     @Test
     void replacingRemovesWhatIsNotSet() {
         var replace = new TopicConfigOptions(true, false, new TreeMap<>(), new TreeMap<>());
-        assertThat(refusal(request(Map.of("retention.ms", "x"), List.of(), replace))).contains("retention.ms");
+        assertThat(refusal(request(Map.of("retention.ms", "x"), List.of(), replace)))
+                .contains("retention.ms");
         assertThat(topic().configs()).containsOnlyKeys("flush.ms");
         cluster.on(request(Map.of("retention.ms", "5"), List.of(), replace));
         assertThat(topic().configs()).isEqualTo(Map.of("retention.ms", "5"));
@@ -84,7 +88,8 @@ class TopicOverridesTest {
     @Test
     void appendingStartsFromTheClustersDefaultThenTheFiles() {
         TopicConfigsRequested append = edit(Map.of(POLICY, "delete"), Map.of());
-        BrokerPolicy deleting = BrokerPolicy.NONE.withConfigs(BrokerPolicy.CLUSTER, map("log.cleanup.policy", "delete"));
+        BrokerPolicy deleting =
+                BrokerPolicy.NONE.withConfigs(BrokerPolicy.CLUSTER, map("log.cleanup.policy", "delete"));
         Answer ofFile = TopicOverrides.after(topic(), append, BrokerPolicy.NONE, CleanupPolicy.COMPACT);
         Answer ofCluster = TopicOverrides.after(topic(), append, deleting, CleanupPolicy.COMPACT);
         assertThat(((Answer.TopicConfigs) ofFile).configs()).containsEntry(POLICY, "compact,delete");
@@ -96,6 +101,7 @@ class TopicOverridesTest {
         String fits = "10:1,".repeat(11_999) + "10:11";
         cluster.on(new TopicConfigsRequested(TOKEN, "t", map(REPLICAS, fits)));
         assertThat(topic().configs()).containsEntry(REPLICAS, fits);
-        assertThat(refusal(new TopicConfigsRequested(TOKEN, "t", map(REPLICAS, fits + "1")))).contains("60000");
+        assertThat(refusal(new TopicConfigsRequested(TOKEN, "t", map(REPLICAS, fits + "1"))))
+                .contains("60000");
     }
 }

@@ -36,8 +36,7 @@ class AddedFieldsTest {
 
         String text = ZkCodec.encodeBrokerPolicy(policy, ZkCodec.NOTHING_CARRIED);
 
-        assertThat(text)
-                .contains("\"overrides\":{\"1\":{\"configs\":{\"log.retention.ms\":\"5\"}}},\"added\":");
+        assertThat(text).contains("\"overrides\":{\"1\":{\"configs\":{\"log.retention.ms\":\"5\"}}},\"added\":");
         assertThat(ZkCodec.decodeBrokerPolicy(text).value()).isEqualTo(policy);
     }
 }

@@ -49,7 +49,7 @@ final class ZooKeeperArgumentsTest {
         assertRefused("--port needs a value", "--port");
         assertRefused("--port is given twice", "--port", "1", "--port", "2");
         assertRefused("no data directory");
-        assertRefused("clientPort is a number, not \"x\"", "--data-dir", "d", "--port", "x");
+        assertRefused("clientPort must be a number, not \"x\"", "--data-dir", "d", "--port", "x");
         assertRefused("[0, 65535]", "--data-dir", "d", "--port", "70000");
         assertRefused("dataDirr", "--config", file.toString());
         assertRefused("cannot read", "--config", dir.resolve("none").toString());

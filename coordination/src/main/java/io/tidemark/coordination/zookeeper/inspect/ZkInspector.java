@@ -57,7 +57,7 @@ public final class ZkInspector implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         private UnreachableException(String connect) {
-            super("no ZooKeeper answers at " + connect);
+            super("no response from ZooKeeper at " + connect);
         }
     }
 

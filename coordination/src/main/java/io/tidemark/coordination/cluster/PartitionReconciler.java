@@ -4,12 +4,12 @@ import io.tidemark.model.PartitionState;
 import java.util.Objects;
 import java.util.SortedSet;
 
-/** Brings every partition, recovery round and deletion into line with what the brokers are good for now. */
-final class Settlement {
+/** Reconciles every partition, recovery round and deletion with the brokers' current states. */
+final class PartitionReconciler {
     private final TopicRules rules;
     private final RecoveryElection recovery;
 
-    Settlement(TopicRules rules, RecoveryElection recovery) {
+    PartitionReconciler(TopicRules rules, RecoveryElection recovery) {
         this.rules = rules;
         this.recovery = recovery;
     }
