@@ -104,7 +104,7 @@ final class ClusterLimitsTest {
         cluster.on(creation("t", 10, 2));
 
         assertThat(held()).containsExactly(2, 0, 9, 9);
-        assertPastLimit(cluster.on(creation("u", 1, 3)), "broker 2 is below its floor");
+        assertPastLimit(cluster.on(creation("u", 1, 3)), "broker 2 is low on disk space");
         capacity(2, 1_000, false);
         cluster.on(creation("u", 1, 3));
         assertThat(held()).containsExactly(2, 1, 10, 10);
@@ -117,7 +117,7 @@ final class ClusterLimitsTest {
 
         assertPastLimit(
                 cluster.on(creationOn("t", 3, 3, 1)), "broker 1 has 0 of at most 2 replicas, and cannot take 3 more");
-        assertPastLimit(cluster.on(creationOn("t", 1, 2)), "broker 2 is below its floor");
+        assertPastLimit(cluster.on(creationOn("t", 1, 2)), "broker 2 is low on disk space");
         cluster.on(creationOn("t", 2, 1));
 
         assertPastLimit(

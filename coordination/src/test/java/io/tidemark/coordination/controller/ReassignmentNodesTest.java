@@ -100,6 +100,6 @@ final class ReassignmentNodesTest {
         assertThat(loaded.unreadable().notices())
                 .singleElement()
                 .satisfies(notice ->
-                        assertThat(notice.text()).contains("/admin/reassignments/r", "marks do not fit its moves"));
+                        assertThat(notice.text()).contains("/admin/reassignments/r", "marks do not match its moves"));
     }
 }
