@@ -70,7 +70,7 @@ class DiskFloorsIT extends CommandsIT {
                         .toString())
                 .contains("broker 2 is below its floor");
         patiently().until(() -> run("cluster health").out().contains("broker 2 is below its floor"));
-        assertThat(run("topic create everywhere -p 1 -r 3").err()).contains("broker 2 is below its floor");
+        assertThat(run("topic create everywhere -p 1 -r 3").err()).contains("broker 2 is low on disk space");
 
         ok("topic trim led --to latest --yes");
         awaitLevel("OK");
