@@ -12,22 +12,29 @@ import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerStrays;
 import io.tidemark.model.ConfigChange;
 import io.tidemark.model.ElectionType;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionTarget;
 import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicAdoption;
+import io.tidemark.model.TopicConfigOptions;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.wire.v1.AddPartitionsResponse;
 import io.tidemark.wire.v1.AdoptTopicRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsRequest;
 import io.tidemark.wire.v1.AlterBrokerConfigsResponse;
 import io.tidemark.wire.v1.AlterBrokerRequest;
 import io.tidemark.wire.v1.AlterReassignmentRequest;
+import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteTopicResponse;
 import io.tidemark.wire.v1.ElectLeadersRequest;
+import io.tidemark.wire.v1.MovePartitionsRequest;
+import io.tidemark.wire.v1.MovePartitionsResponse;
 import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.RemoveStraysRequest;
 import io.tidemark.wire.v1.RemoveStraysResponse;
@@ -95,18 +102,13 @@ public final class ControllerCalls {
                     Answer.TopicAdopted.class,
                     adopted -> StraysMapper.toWire(adopted.topic())),
             REMOVE_STRAYS,
+            ofTopicConfigs(AdminRequest.ALTER_TOPIC, (request, context) -> alterTopic(request)),
+            ofTopicConfigs(AdminRequest.RECONFIGURE_TOPIC, (request, context) -> reconfigureTopic(request)),
             ControllerCall.of(
-                    AdminRequest.ALTER_TOPIC,
-                    (request, context) -> token -> new ClusterEvent.TopicConfigsRequested(
-                            token,
-                            request.getName(),
-                            new TreeMap<>(request.getSetMap()),
-                            new TreeSet<>(request.getUnsetList()),
-                            effect(request.getValidateOnly())),
-                    Answer.TopicConfigs.class,
-                    altered -> AlterTopicResponse.newBuilder()
-                            .putAllConfigs(altered.configs())
-                            .build()),
+                    AdminRequest.MOVE_PARTITIONS,
+                    ControllerCalls::movePartitions,
+                    Answer.MoveResults.class,
+                    ControllerCalls::moveResults),
             ControllerCall.of(
                     AdminRequest.ELECT_LEADERS,
                     (request, context) -> electLeaders(request),
@@ -120,8 +122,7 @@ public final class ControllerCalls {
                             .setLeaderEpoch(moved.leaderEpoch())
                             .build()),
             ofReassignments(AdminRequest.START_REASSIGNMENT, ControllerCalls::startReassignment),
-            ofReassignments(
-                    AdminRequest.ALTER_REASSIGNMENT, (request, context) -> alterReassignment(request)),
+            ofReassignments(AdminRequest.ALTER_REASSIGNMENT, (request, context) -> alterReassignment(request)),
             ofReassignments(
                     AdminRequest.LIST_REASSIGNMENTS,
                     (request, context) -> token -> new ClusterEvent.ReassignmentsAsked(token, request.getId())),
@@ -170,6 +171,53 @@ public final class ControllerCalls {
         long start = context.randomness().nextLong();
         return token ->
                 new ClusterEvent.TopicCreationRequested(token, spec, id, start, effect(request.getValidateOnly()));
+    }
+
+    private static ControllerCall<AlterTopicRequest, AlterTopicResponse> ofTopicConfigs(
+            AdminRequest<AlterTopicRequest, AlterTopicResponse> kind,
+            ControllerCall.EventMapper<AlterTopicRequest> event) {
+        return ControllerCall.of(
+                kind,
+                event,
+                Answer.TopicConfigs.class,
+                altered -> AlterTopicResponse.newBuilder()
+                        .putAllConfigs(altered.configs())
+                        .build());
+    }
+
+    private static LongFunction<ClusterEvent.Request> alterTopic(AlterTopicRequest request) {
+        if (!AdminMapper.options(request).equals(TopicConfigOptions.NONE)) {
+            throw new IllegalArgumentException(
+                    "replace_all, ignore_absent, append and subtract require ReconfigureTopic");
+        }
+        return reconfigureTopic(request);
+    }
+
+    private static LongFunction<ClusterEvent.Request> reconfigureTopic(AlterTopicRequest request) {
+        return token -> new ClusterEvent.TopicConfigsRequested(
+                token,
+                request.getName(),
+                new TreeMap<>(request.getSetMap()),
+                new TreeSet<>(request.getUnsetList()),
+                effect(request.getValidateOnly()),
+                AdminMapper.options(request));
+    }
+
+    private static LongFunction<ClusterEvent.Request> movePartitions(
+            MovePartitionsRequest request, ControllerCall.Context context) {
+        List<PartitionTarget> targets = AdminMapper.targets(request);
+        long random = context.randomness().nextLong();
+        return token -> new ClusterEvent.MovesRequested(token, request.getOwner(), targets, random, context.nowMs());
+    }
+
+    private static MovePartitionsResponse moveResults(Answer.MoveResults results) {
+        MovePartitionsResponse.Builder response = MovePartitionsResponse.newBuilder();
+        results.refusals()
+                .forEach(refusal -> response.addResultsBuilder()
+                        .setError(ErrorCodes.toWire(
+                                refusal.map(Answer.Refused::error).orElse(ErrorCode.NONE)))
+                        .setErrorMessage(refusal.map(Answer.Refused::message).orElse("")));
+        return response.build();
     }
 
     private static LongFunction<ClusterEvent.Request> adoptTopic(AdoptTopicRequest request) {

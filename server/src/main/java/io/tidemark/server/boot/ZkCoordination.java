@@ -206,6 +206,7 @@ final class ZkCoordination {
                         RECOVERY_RETRY,
                         MAX_PARTITIONS_PER_TOPIC,
                         config.topicDefaults())
-                .withChrootBytes(chrootBytes);
+                .withChrootBytes(chrootBytes)
+                .withCleanupPolicy(config.log().compaction().policy());
     }
 }

@@ -8,10 +8,13 @@ import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.PartitionTarget;
+import io.tidemark.model.TopicConfigOptions;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.IsrChannel;
@@ -34,11 +37,14 @@ import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import io.tidemark.wire.v1.DeleteTopicRequest;
 import io.tidemark.wire.v1.DeleteTopicResponse;
+import io.tidemark.wire.v1.MovePartitionsRequest;
+import io.tidemark.wire.v1.MovePartitionsResponse;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -139,6 +145,46 @@ final class LocalControllerTest {
                         new TreeSet<>(List.of("segment.bytes")),
                         ClusterEvent.Effect.SAID));
         assertThat(got.get(0).getConfigsMap()).containsExactly(Map.entry("retention.ms", "7"));
+    }
+
+    @Test
+    void shouldTakeTheNewerOptionsOnlyInTheCallThatOlderControllersRefuse() {
+        List<AlterTopicResponse> got = new ArrayList<>();
+        answer = new Answer.TopicConfigs(new TreeMap<>());
+        AlterTopicRequest request = AlterTopicRequest.newBuilder()
+                .setName("a")
+                .setReplaceAll(true)
+                .putAppend("k", "v")
+                .build();
+
+        decide(AdminServiceGrpc.getAlterTopicMethod(), request, got::add);
+        decide(AdminServiceGrpc.getReconfigureTopicMethod(), request, got::add);
+
+        assertThat(got).extracting(AdminMapper::error).containsExactly(ErrorCode.INVALID_REQUEST, ErrorCode.NONE);
+        var options = new TopicConfigOptions(true, false, new TreeMap<>(Map.of("k", "v")), new TreeMap<>());
+        assertThat(asked)
+                .containsExactly(new ClusterEvent.TopicConfigsRequested(
+                        42, "a", new TreeMap<>(), new TreeSet<>(), ClusterEvent.Effect.APPLIED, options));
+    }
+
+    @Test
+    void shouldMovePartitionsWithAResultForEach() {
+        List<MovePartitionsResponse> got = new ArrayList<>();
+        var unknown = new Answer.Refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "unknown");
+        answer = new Answer.MoveResults(List.of(Optional.empty(), Optional.of(unknown)));
+        MovePartitionsRequest.Builder request = MovePartitionsRequest.newBuilder();
+        request.addTargetsBuilder().addReplicas(3).getPartitionBuilder().setTopic("a");
+        request.addTargetsBuilder().getPartitionBuilder().setTopic("b");
+
+        decide(AdminServiceGrpc.getMovePartitionsMethod(), request.build(), got::add);
+
+        assertThat(((ClusterEvent.MovesRequested) asked.get(0)).targets())
+                .containsExactly(
+                        new PartitionTarget(new TopicPartition("a", 0), List.of(3)),
+                        new PartitionTarget(new TopicPartition("b", 0), List.of()));
+        assertThat(got.get(0).getResultsList())
+                .extracting(AdminMapper::error)
+                .containsExactly(ErrorCode.NONE, unknown.error());
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.tidemark.server.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.controller.BrokerCommands.LogEndAnswer;
@@ -23,6 +22,7 @@ import io.tidemark.model.TopicState;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Follower;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.grpc.control.CommandMapper;
 import io.tidemark.server.grpc.data.ReplicaFetchMapper;
 import io.tidemark.wire.internal.v1.DescribeLogEndsRequest;
@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What brokers say to each other comes out as it went in. */
 final class MappersTest {
+    private static final Endpoint AT = new Endpoint("h", 1);
     private static final TopicId TOPIC_ID = new TopicId(-5, 7);
     private static final TopicPartition PARTITION = new TopicPartition("orders", 3);
 
@@ -61,6 +62,9 @@ final class MappersTest {
         partitions.put(3, state);
         TreeMap<Integer, BrokerRegistration> brokers = new TreeMap<>();
         brokers.put(2, registration());
+        brokers.put(
+                3,
+                new BrokerRegistration(3, 1, 1, AT, AT, AT, "", List.of("d"), -1).withKafka(new Endpoint("k", 9094)));
         return new ClusterUpdate(
                 true,
                 brokers,

@@ -138,7 +138,7 @@ final class SecurityIT {
             case "Produce", "Fetch", "ListOffsets" -> "partitions { topic: 'secret' }";
             case "Publish", "PublishStream", "DescribeConfigs" -> "topic: 'secret'";
             case "Subscribe" -> "start { topic: 'secret' from { offset: 0 } }";
-            case "CreateTopic", "AddPartitions", "AlterTopic", "DeleteTopic" -> "name: 'secret'";
+            case "CreateTopic", "AddPartitions", "AlterTopic", "ReconfigureTopic", "DeleteTopic" -> "name: 'secret'";
             case "DeleteRecords" -> "partition { topic: 'secret' }";
             default -> "";
         };

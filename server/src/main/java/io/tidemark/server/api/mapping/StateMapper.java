@@ -15,6 +15,7 @@ import io.tidemark.model.TopicState;
 import io.tidemark.wire.internal.v1.ConfigOverrides;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -138,6 +139,7 @@ public final class StateMapper {
     private static io.tidemark.wire.internal.v1.BrokerRegistration toWire(BrokerRegistration broker) {
         var wire = io.tidemark.wire.internal.v1.BrokerRegistration.newBuilder();
         CapacityMapper.toWire(broker.capacity()).ifPresent(wire::setCapacity);
+        broker.kafka().ifPresent(kafka -> wire.setKafka(toWire(kafka)));
         return wire.setId(broker.id())
                 .setBrokerEpoch(broker.brokerEpoch())
                 .setProcessNonce(broker.processNonce())
@@ -161,7 +163,8 @@ public final class StateMapper {
                 wire.getRack(),
                 wire.getDirectoryIdsList(),
                 wire.getContinuesEpoch(),
-                CapacityMapper.fromWire(wire.getCapacity()));
+                CapacityMapper.fromWire(wire.getCapacity()),
+                wire.hasKafka() ? Optional.of(fromWire(wire.getKafka())) : Optional.empty());
     }
 
     private static io.tidemark.wire.internal.v1.BrokerPolicy toWire(BrokerPolicy policy) {

@@ -40,7 +40,10 @@ final class MetadataMapper {
         TopicState state = topic.state();
         return state != null
                 ? toWire(state)
-                : TopicMetadata.newBuilder().setName(topic.name()).setError(ErrorCodes.toWire(topic.error())).build();
+                : TopicMetadata.newBuilder()
+                        .setName(topic.name())
+                        .setError(ErrorCodes.toWire(topic.error()))
+                        .build();
     }
 
     private static TopicMetadata toWire(TopicState topic) {
@@ -78,6 +81,7 @@ final class MetadataMapper {
                 .setRack(broker.rack())
                 .setDrained(drained.contains(broker.id()));
         CapacityMapper.toWire(broker.capacity()).ifPresent(wire::setCapacity);
+        broker.kafka().ifPresent(kafka -> wire.setKafka(StateMapper.toWire(kafka)));
         if (broker.http().port() != 0) {
             wire.setHttp(StateMapper.toWire(broker.http()));
         }
