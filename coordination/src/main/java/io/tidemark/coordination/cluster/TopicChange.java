@@ -101,8 +101,7 @@ final class TopicChange {
             draft.refuse(
                     request.token(),
                     ErrorCode.INVALID_PARTITIONS,
-                    "topic " + topic.name() + " has " + existing.size()
-                            + " partitions, and the number cannot be reduced");
+                    "topic " + topic.name() + " has " + existing.size() + " partitions; it cannot shrink");
             return;
         }
         if (topic.partitions().values().stream().anyMatch(each -> RestoreFence.isFenced(each.state()))) {
