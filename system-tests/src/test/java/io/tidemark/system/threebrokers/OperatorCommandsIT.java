@@ -38,7 +38,7 @@ final class OperatorCommandsIT extends CommandsIT {
         "topic create kept -r 1, 1, TOPIC_ALREADY_EXISTS",
         "topic create kept --if-not-exists, 0, exists already",
         "topic create other --replica-assignment 1:3 --if-not-exists, 1, INVALID_REPLICA_ASSIGNMENT",
-        "topic add-partitions kept --total 0, 1, the number cannot be reduced",
+        "topic add-partitions kept --total 0, 1, it cannot shrink",
         "topic add-partitions other --total 2, 1, no topic other",
         "topic describe kept --health, 0, 0 of 1",
         "topic describe behind --health, 2, under-replicated",
