@@ -166,35 +166,40 @@ public final class FakeBroker implements AutoCloseable {
 
     private List<io.grpc.BindableService> clientServices(StreamContext clients) {
         return List.of(
-                new ProduceService(new ProduceApi(
-                        (request, answer) -> produce.produce(request, answer),
-                        answer -> answer.accept(new ProducerIds.Allocated(ErrorCode.NONE, 7))),
+                new ProduceService(
+                        new ProduceApi(
+                                (request, answer) -> produce.produce(request, answer),
+                                answer -> answer.accept(new ProducerIds.Allocated(ErrorCode.NONE, 7))),
                         clients),
                 new FetchService(
                         new FetchApi((request, answer) -> fetch.fetch(request, answer), 4 << 20),
-new OffsetsApi(
-                        (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
-                        (questions, isWanted, answer) -> answer.accept(questions.stream()
-                                .<OffsetLookup>map(question -> new OffsetLookup.Found(question.timestampMs() / 10, 3))
-                                .toList()), (partition, epoch, known) -> new OffsetLookup.Found(12, 3)),
+                        new OffsetsApi(
+                                (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
+                                (questions, isWanted, answer) -> answer.accept(questions.stream()
+                                        .<OffsetLookup>map(
+                                                question -> new OffsetLookup.Found(question.timestampMs() / 10, 3))
+                                        .toList()),
+                                (partition, epoch, known) -> new OffsetLookup.Found(12, 3)),
                         clients),
                 new MetadataService(
-                        new MetadataApi(() -> ClusterView.EMPTY,
-                        CLUSTER_ID,
-                        id,
-                        Map.of(),
-                        FileComparisons.start(() -> new ConfigOutcome.Invalid<>(List.of("no file")))),
+                        new MetadataApi(
+                                () -> ClusterView.EMPTY,
+                                CLUSTER_ID,
+                                id,
+                                Map.of(),
+                                FileComparisons.start(() -> new ConfigOutcome.Invalid<>(List.of("no file")))),
                         clients),
-                new AdminService(new AdminApi(
-                        controllerChannel,
-                        (request, timeout, answer) -> {
-                            answer.accept(new Forwarded.NotSent<>("nobody leads"));
-                            return () -> {};
-                        },
-                        () -> new BrokerReplicas(id, List.of(), List.of()),
-                        loop,
-                        new StrayCalls(Optional::empty, chosen -> {}, loop),
-                        loop),
+                new AdminService(
+                        new AdminApi(
+                                controllerChannel,
+                                (request, timeout, answer) -> {
+                                    answer.accept(new Forwarded.NotSent<>("nobody leads"));
+                                    return () -> {};
+                                },
+                                () -> new BrokerReplicas(id, List.of(), List.of()),
+                                loop,
+                                new StrayCalls(Optional::empty, chosen -> {}, loop),
+                                loop),
                         clients));
     }
 

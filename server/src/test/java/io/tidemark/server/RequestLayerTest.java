@@ -51,14 +51,20 @@ import org.junit.jupiter.api.Test;
 /** No transport can get around {@code server.api}, and so around the ACLs. */
 final class RequestLayerTest {
     private static final JavaClasses MAIN = new ClassFileImporter().importPath("target/classes");
-    private static final DescribedPredicate<JavaClass> TRANSPORTS = resideInAnyPackage("io.tidemark.server.grpc..", "io.tidemark.server.kafka..");
+    private static final DescribedPredicate<JavaClass> TRANSPORTS =
+            resideInAnyPackage("io.tidemark.server.grpc..", "io.tidemark.server.kafka..");
 
     @Test
     void shouldKeepGrpcOutOfTheRequestLayer() {
         noClasses()
-                .that().resideInAPackage("io.tidemark.server.api..")
-                .should().dependOnClassesThat().resideInAnyPackage("io.grpc..", "io.tidemark.server.grpc..", "io.tidemark.server.kafka..")
-                .orShould().dependOnClassesThat().haveSimpleNameEndingWith("Grpc")
+                .that()
+                .resideInAPackage("io.tidemark.server.api..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.grpc..", "io.tidemark.server.grpc..", "io.tidemark.server.kafka..")
+                .orShould()
+                .dependOnClassesThat()
+                .haveSimpleNameEndingWith("Grpc")
                 .check(MAIN);
     }
 
@@ -68,10 +74,32 @@ final class RequestLayerTest {
                 .that(TRANSPORTS)
                 .should()
                 .dependOnClassesThat(belongToAnyOf(
-                        ProduceHandler.class, FetchHandler.class, DeleteRecordsHandler.class, ReplicationAssembly.class, ReplicaManager.class,
-                        ReplicaInventory.class, LocalReplicas.class, Partition.class, ControllerLoop.class, AclStore.class, MetadataCache.class, ClusterView.class,
-                        ProducePort.class, ProducerIdSource.class, FetchPort.class, OffsetsPort.class, TimeOffsetsPort.class, TimeSearches.class, EpochEndsPort.class,
-                        DeleteRecordsPort.class, AdminRoute.class, LeaderRoute.class, ControllerPort.class, StrayCalls.class, FileComparisons.class, AclApi.Store.class))
+                        ProduceHandler.class,
+                        FetchHandler.class,
+                        DeleteRecordsHandler.class,
+                        ReplicationAssembly.class,
+                        ReplicaManager.class,
+                        ReplicaInventory.class,
+                        LocalReplicas.class,
+                        Partition.class,
+                        ControllerLoop.class,
+                        AclStore.class,
+                        MetadataCache.class,
+                        ClusterView.class,
+                        ProducePort.class,
+                        ProducerIdSource.class,
+                        FetchPort.class,
+                        OffsetsPort.class,
+                        TimeOffsetsPort.class,
+                        TimeSearches.class,
+                        EpochEndsPort.class,
+                        DeleteRecordsPort.class,
+                        AdminRoute.class,
+                        LeaderRoute.class,
+                        ControllerPort.class,
+                        StrayCalls.class,
+                        FileComparisons.class,
+                        AclApi.Store.class))
                 .orShould()
                 .dependOnClassesThat()
                 .areAssignableTo(ProducerIds.class)
@@ -96,7 +124,8 @@ final class RequestLayerTest {
         noClasses()
                 .that(TRANSPORTS.and(not(resideInAnyPackage("io.tidemark.server.grpc.plain"))))
                 .should()
-                .dependOnClassesThat(belongToAnyOf(PublishPort.class, SubscribePort.class).or(resideInAnyPackage("io.tidemark.server.plain")))
+                .dependOnClassesThat(belongToAnyOf(PublishPort.class, SubscribePort.class)
+                        .or(resideInAnyPackage("io.tidemark.server.plain")))
                 .check(MAIN);
     }
 

@@ -49,7 +49,11 @@ public final class AclApi {
             } else if (outcome instanceof AclStore.Outcome.Done done) {
                 AclChange effect = done.effect();
                 if (!validateOnly) {
-                    LOG.info("{} created the ACLs {} and deleted {}", caller.principal(), effect.create(), effect.delete());
+                    LOG.info(
+                            "{} created the ACLs {} and deleted {}",
+                            caller.principal(),
+                            effect.create(),
+                            effect.delete());
                 }
                 callback.accept(new Altered(ErrorCode.NONE, "", effect));
             }

@@ -61,7 +61,8 @@ public final class AdminApi {
         serve(AdminRequest.DESCRIBE_REPLICAS, (caller, request, responder) -> describeReplicas(responder));
         serve(
                 AdminRequest.LIST_STRAYS,
-                (caller, request, responder) -> strays.list(caller::sees, response -> responder.respond(response, AdminMapper.error(response))));
+                (caller, request, responder) -> strays.list(
+                        caller::sees, response -> responder.respond(response, AdminMapper.error(response))));
     }
 
     /** Needs the right of {@code kind}. The response names no topic that the caller may not describe. */
@@ -73,7 +74,8 @@ public final class AdminApi {
         }
         @SuppressWarnings("unchecked") // serve() files each handler under a kind of the same types.
         Handler<Q, A> handler = (Handler<Q, A>) Objects.requireNonNull(handlers.get(kind), kind.name());
-        handler.handle(caller, request, caller.isRestricted() ? new RedactingResponder<>(caller, responder) : responder);
+        handler.handle(
+                caller, request, caller.isRestricted() ? new RedactingResponder<>(caller, responder) : responder);
     }
 
     private <Q, A extends Message> void serve(AdminRequest<Q, A> kind, Handler<Q, A> handler) {
@@ -88,19 +90,22 @@ public final class AdminApi {
         return (caller, request, responder) -> new AdminCall<>(operation, request, responder, scheduler).attempt();
     }
 
-    private void deleteRecords(Caller caller, DeleteRecordsRequest request, Responder<DeleteRecordsResponse> responder) {
+    private void deleteRecords(
+            Caller caller, DeleteRecordsRequest request, Responder<DeleteRecordsResponse> responder) {
         String objection = DeleteRecordsMapper.objection(request);
         if (objection.isEmpty()) {
             retried(AdminOperation.deleteRecords(leaders)).handle(caller, request, responder);
         } else {
-            responder.respond(DeleteRecordsMapper.refused(ErrorCode.INVALID_REQUEST, objection), ErrorCode.INVALID_REQUEST);
+            responder.respond(
+                    DeleteRecordsMapper.refused(ErrorCode.INVALID_REQUEST, objection), ErrorCode.INVALID_REQUEST);
         }
     }
 
     private void describeReplicas(Responder<DescribeReplicasResponse> responder) {
         if (!descriptions.tryAcquire()) {
             responder.respond(
-                    AdminRequest.DESCRIBE_REPLICAS.error(ErrorCode.THROTTLED, MAX_DESCRIPTIONS + " such calls are waiting"),
+                    AdminRequest.DESCRIBE_REPLICAS.error(
+                            ErrorCode.THROTTLED, MAX_DESCRIPTIONS + " such calls are waiting"),
                     ErrorCode.THROTTLED);
             return;
         }

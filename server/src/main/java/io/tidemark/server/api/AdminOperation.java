@@ -34,8 +34,7 @@ record AdminOperation<Q, A>(
     }
 
     /** Asks the controller what is assigned to this broker, and then removes here what is not. */
-    static AdminOperation<RemoveStraysRequest, RemoveStraysResponse> removeStrays(
-            AdminRoute route, StrayCalls strays) {
+    static AdminOperation<RemoveStraysRequest, RemoveStraysResponse> removeStrays(AdminRoute route, StrayCalls strays) {
         Attempt<RemoveStraysRequest, RemoveStraysResponse> attempt = (request, timeout, answer) -> {
             route.forward(ControllerCalls.REMOVE_STRAYS, request, timeout, reply -> {
                 if (reply instanceof Forwarded.Answered<RemoveStraysResponse> checked
@@ -58,8 +57,7 @@ record AdminOperation<Q, A>(
     }
 
     /** The controller decides, and goes on with what it was asked, whoever still waits. */
-    static <Q, A extends Message> AdminOperation<Q, A> ofController(
-            ControllerCall<Q, A> call, AdminRoute route) {
+    static <Q, A extends Message> AdminOperation<Q, A> ofController(ControllerCall<Q, A> call, AdminRoute route) {
         return new AdminOperation<>(
                 (request, timeout, answer) -> {
                     route.forward(call, request, timeout, answer);

@@ -54,27 +54,96 @@ import java.util.stream.Stream;
  * @param <A> the response
  */
 public final class AdminRequest<Q, A extends Message> {
-    public static final AdminRequest<CreateTopicRequest, CreateTopicResponse> CREATE_TOPIC = new AdminRequest<>("CreateTopic", CreateTopicResponse.getDefaultInstance(), onTopic(Operation.CREATE, CreateTopicRequest::getName));
-    public static final AdminRequest<AddPartitionsRequest, AddPartitionsResponse> ADD_PARTITIONS = new AdminRequest<>("AddPartitions", AddPartitionsResponse.getDefaultInstance(), onTopic(Operation.ALTER, AddPartitionsRequest::getName));
-    public static final AdminRequest<AlterTopicRequest, AlterTopicResponse> ALTER_TOPIC = new AdminRequest<>("AlterTopic", AlterTopicResponse.getDefaultInstance(), onTopic(Operation.ALTER, AlterTopicRequest::getName));
-    public static final AdminRequest<DeleteTopicRequest, DeleteTopicResponse> DELETE_TOPIC = new AdminRequest<>("DeleteTopic", DeleteTopicResponse.getDefaultInstance(), onTopic(Operation.DELETE, DeleteTopicRequest::getName));
-    public static final AdminRequest<DeleteRecordsRequest, DeleteRecordsResponse> DELETE_RECORDS = new AdminRequest<>("DeleteRecords", DeleteRecordsResponse.getDefaultInstance(), onTopic(Operation.DELETE, request -> request.getPartition().getTopic()));
-    public static final AdminRequest<AdoptTopicRequest, AdoptTopicResponse> ADOPT_TOPIC = new AdminRequest<>("AdoptTopic", AdoptTopicResponse.getDefaultInstance(), alterClusterAnd(onTopic(Operation.CREATE, AdoptTopicRequest::getName)));
-    public static final AdminRequest<RemoveStraysRequest, RemoveStraysResponse> REMOVE_STRAYS = new AdminRequest<>("RemoveStrays", RemoveStraysResponse.getDefaultInstance(), alterClusterAnd(onTopic(Operation.DELETE, RemoveStraysRequest::getTopic)));
-    public static final AdminRequest<TransferLeaderRequest, TransferLeaderResponse> TRANSFER_LEADER = new AdminRequest<>("TransferLeader", TransferLeaderResponse.getDefaultInstance(), alterClusterAnd(visible(request -> Stream.of(request.getPartition()))));
-    public static final AdminRequest<ElectLeadersRequest, ElectLeadersResponse> ELECT_LEADERS = new AdminRequest<>("ElectLeaders", ElectLeadersResponse.getDefaultInstance(), alterClusterAnd(visible(request -> request.getPartitionsList().stream())));
-    public static final AdminRequest<StartReassignmentRequest, ReassignmentsResponse> START_REASSIGNMENT = new AdminRequest<>("StartReassignment", ReassignmentsResponse.getDefaultInstance(), alterClusterAnd(visible(request -> request.getMovesList().stream().map(PlannedMove::getPartition))));
-    public static final AdminRequest<AlterReassignmentRequest, ReassignmentsResponse> ALTER_REASSIGNMENT = new AdminRequest<>("AlterReassignment", ReassignmentsResponse.getDefaultInstance(), alterClusterAnd(visible(request -> request.hasCancelMove() ? Stream.of(request.getCancelMove()) : Stream.empty())));
-    public static final AdminRequest<AlterBrokerRequest, BrokersResponse> ALTER_BROKER = new AdminRequest<>("AlterBroker", BrokersResponse.getDefaultInstance(), onCluster(Operation.ALTER));
-    public static final AdminRequest<AlterBrokerConfigsRequest, AlterBrokerConfigsResponse> ALTER_BROKER_CONFIGS = new AdminRequest<>("AlterBrokerConfigs", AlterBrokerConfigsResponse.getDefaultInstance(), onCluster(Operation.ALTER));
-    public static final AdminRequest<ResignControllerRequest, ResignControllerResponse> RESIGN_CONTROLLER = new AdminRequest<>("ResignController", ResignControllerResponse.getDefaultInstance(), onCluster(Operation.ALTER));
-    public static final AdminRequest<DescribeReplicasRequest, DescribeReplicasResponse> DESCRIBE_REPLICAS = new AdminRequest<>("DescribeReplicas", DescribeReplicasResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
-    public static final AdminRequest<ListStraysRequest, ListStraysResponse> LIST_STRAYS = new AdminRequest<>("ListStrays", ListStraysResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
-    public static final AdminRequest<ListReassignmentsRequest, ReassignmentsResponse> LIST_REASSIGNMENTS = new AdminRequest<>("ListReassignments", ReassignmentsResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
-    public static final AdminRequest<DescribeBrokersRequest, BrokersResponse> DESCRIBE_BROKERS = new AdminRequest<>("DescribeBrokers", BrokersResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
-    public static final AdminRequest<CheckStopRequest, CheckStopResponse> CHECK_STOP = new AdminRequest<>("CheckStop", CheckStopResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
+    public static final AdminRequest<CreateTopicRequest, CreateTopicResponse> CREATE_TOPIC = new AdminRequest<>(
+            "CreateTopic",
+            CreateTopicResponse.getDefaultInstance(),
+            onTopic(Operation.CREATE, CreateTopicRequest::getName));
+    public static final AdminRequest<AddPartitionsRequest, AddPartitionsResponse> ADD_PARTITIONS = new AdminRequest<>(
+            "AddPartitions",
+            AddPartitionsResponse.getDefaultInstance(),
+            onTopic(Operation.ALTER, AddPartitionsRequest::getName));
+    public static final AdminRequest<AlterTopicRequest, AlterTopicResponse> ALTER_TOPIC = new AdminRequest<>(
+            "AlterTopic",
+            AlterTopicResponse.getDefaultInstance(),
+            onTopic(Operation.ALTER, AlterTopicRequest::getName));
+    public static final AdminRequest<DeleteTopicRequest, DeleteTopicResponse> DELETE_TOPIC = new AdminRequest<>(
+            "DeleteTopic",
+            DeleteTopicResponse.getDefaultInstance(),
+            onTopic(Operation.DELETE, DeleteTopicRequest::getName));
+    public static final AdminRequest<DeleteRecordsRequest, DeleteRecordsResponse> DELETE_RECORDS = new AdminRequest<>(
+            "DeleteRecords",
+            DeleteRecordsResponse.getDefaultInstance(),
+            onTopic(Operation.DELETE, request -> request.getPartition().getTopic()));
+    public static final AdminRequest<AdoptTopicRequest, AdoptTopicResponse> ADOPT_TOPIC = new AdminRequest<>(
+            "AdoptTopic",
+            AdoptTopicResponse.getDefaultInstance(),
+            alterClusterAnd(onTopic(Operation.CREATE, AdoptTopicRequest::getName)));
+    public static final AdminRequest<RemoveStraysRequest, RemoveStraysResponse> REMOVE_STRAYS = new AdminRequest<>(
+            "RemoveStrays",
+            RemoveStraysResponse.getDefaultInstance(),
+            alterClusterAnd(onTopic(Operation.DELETE, RemoveStraysRequest::getTopic)));
+    public static final AdminRequest<TransferLeaderRequest, TransferLeaderResponse> TRANSFER_LEADER =
+            new AdminRequest<>(
+                    "TransferLeader",
+                    TransferLeaderResponse.getDefaultInstance(),
+                    alterClusterAnd(visible(request -> Stream.of(request.getPartition()))));
+    public static final AdminRequest<ElectLeadersRequest, ElectLeadersResponse> ELECT_LEADERS = new AdminRequest<>(
+            "ElectLeaders",
+            ElectLeadersResponse.getDefaultInstance(),
+            alterClusterAnd(visible(request -> request.getPartitionsList().stream())));
+    public static final AdminRequest<StartReassignmentRequest, ReassignmentsResponse> START_REASSIGNMENT =
+            new AdminRequest<>(
+                    "StartReassignment",
+                    ReassignmentsResponse.getDefaultInstance(),
+                    alterClusterAnd(
+                            visible(request -> request.getMovesList().stream().map(PlannedMove::getPartition))));
+    public static final AdminRequest<AlterReassignmentRequest, ReassignmentsResponse> ALTER_REASSIGNMENT =
+            new AdminRequest<>(
+                    "AlterReassignment",
+                    ReassignmentsResponse.getDefaultInstance(),
+                    alterClusterAnd(visible(
+                            request -> request.hasCancelMove() ? Stream.of(request.getCancelMove()) : Stream.empty())));
+    public static final AdminRequest<AlterBrokerRequest, BrokersResponse> ALTER_BROKER =
+            new AdminRequest<>("AlterBroker", BrokersResponse.getDefaultInstance(), onCluster(Operation.ALTER));
+    public static final AdminRequest<AlterBrokerConfigsRequest, AlterBrokerConfigsResponse> ALTER_BROKER_CONFIGS =
+            new AdminRequest<>(
+                    "AlterBrokerConfigs", AlterBrokerConfigsResponse.getDefaultInstance(), onCluster(Operation.ALTER));
+    public static final AdminRequest<ResignControllerRequest, ResignControllerResponse> RESIGN_CONTROLLER =
+            new AdminRequest<>(
+                    "ResignController", ResignControllerResponse.getDefaultInstance(), onCluster(Operation.ALTER));
+    public static final AdminRequest<DescribeReplicasRequest, DescribeReplicasResponse> DESCRIBE_REPLICAS =
+            new AdminRequest<>(
+                    "DescribeReplicas", DescribeReplicasResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
+    public static final AdminRequest<ListStraysRequest, ListStraysResponse> LIST_STRAYS =
+            new AdminRequest<>("ListStrays", ListStraysResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
+    public static final AdminRequest<ListReassignmentsRequest, ReassignmentsResponse> LIST_REASSIGNMENTS =
+            new AdminRequest<>(
+                    "ListReassignments", ReassignmentsResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
+    public static final AdminRequest<DescribeBrokersRequest, BrokersResponse> DESCRIBE_BROKERS =
+            new AdminRequest<>("DescribeBrokers", BrokersResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
+    public static final AdminRequest<CheckStopRequest, CheckStopResponse> CHECK_STOP =
+            new AdminRequest<>("CheckStop", CheckStopResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
 
-    public static final List<AdminRequest<?, ?>> ALL = List.of(CREATE_TOPIC, ADD_PARTITIONS, ALTER_TOPIC, DELETE_TOPIC, DELETE_RECORDS, ADOPT_TOPIC, REMOVE_STRAYS, TRANSFER_LEADER, ELECT_LEADERS, START_REASSIGNMENT, ALTER_REASSIGNMENT, ALTER_BROKER, ALTER_BROKER_CONFIGS, RESIGN_CONTROLLER, DESCRIBE_REPLICAS, LIST_STRAYS, LIST_REASSIGNMENTS, DESCRIBE_BROKERS, CHECK_STOP);
+    public static final List<AdminRequest<?, ?>> ALL = List.of(
+            CREATE_TOPIC,
+            ADD_PARTITIONS,
+            ALTER_TOPIC,
+            DELETE_TOPIC,
+            DELETE_RECORDS,
+            ADOPT_TOPIC,
+            REMOVE_STRAYS,
+            TRANSFER_LEADER,
+            ELECT_LEADERS,
+            START_REASSIGNMENT,
+            ALTER_REASSIGNMENT,
+            ALTER_BROKER,
+            ALTER_BROKER_CONFIGS,
+            RESIGN_CONTROLLER,
+            DESCRIBE_REPLICAS,
+            LIST_STRAYS,
+            LIST_REASSIGNMENTS,
+            DESCRIBE_BROKERS,
+            CHECK_STOP);
 
     private final String name;
     private final A emptyResponse;

@@ -32,7 +32,11 @@ public record ClusterMetadata(
      * @param id null if a request by name failed
      * @param state null unless the error is NONE
      */
-    public record Topic(String name, @Nullable TopicId id, ErrorCode error, @Nullable TopicState state) {
+    public record Topic(
+            String name,
+            @Nullable TopicId id,
+            ErrorCode error,
+            @Nullable TopicState state) {
         static Topic of(TopicState state) {
             return new Topic(state.name(), state.id(), ErrorCode.NONE, state);
         }

@@ -120,8 +120,7 @@ public final class ControllerCalls {
                             .setLeaderEpoch(moved.leaderEpoch())
                             .build()),
             ofReassignments(AdminRequest.START_REASSIGNMENT, ControllerCalls::startReassignment),
-            ofReassignments(
-                    AdminRequest.ALTER_REASSIGNMENT, (request, context) -> alterReassignment(request)),
+            ofReassignments(AdminRequest.ALTER_REASSIGNMENT, (request, context) -> alterReassignment(request)),
             ofReassignments(
                     AdminRequest.LIST_REASSIGNMENTS,
                     (request, context) -> token -> new ClusterEvent.ReassignmentsAsked(token, request.getId())),

@@ -67,7 +67,8 @@ public final class FetchApi {
     }
 
     private static @Nullable PartError check(Caller caller, ConsumerFetch.Request request, ConsumerFetch.Entry entry) {
-        PartError denied = PartError.unauthorized(caller, Access.Operation.READ, entry.partition().topic());
+        PartError denied = PartError.unauthorized(
+                caller, Access.Operation.READ, entry.partition().topic());
         if (denied != null) {
             return denied;
         }
@@ -96,7 +97,8 @@ public final class FetchApi {
 
     /** The right may have been revoked while the fetch waited. */
     private static ConsumerFetch.Result authorizedAgain(Caller caller, ConsumerFetch.Result result) {
-        PartError denied = PartError.unauthorized(caller, Access.Operation.READ, result.partition().topic());
+        PartError denied = PartError.unauthorized(
+                caller, Access.Operation.READ, result.partition().topic());
         return denied == null ? result : refused(result.partition(), denied);
     }
 

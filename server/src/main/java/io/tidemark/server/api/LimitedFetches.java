@@ -31,7 +31,11 @@ final class LimitedFetches implements FetchPort {
         ConsumerFetch.Request fitting = request.maxBytes() <= allowedBytes
                 ? request
                 : new ConsumerFetch.Request(
-                        request.maxWaitMs(), request.minBytes(), (int) allowedBytes, request.entries(), request.skipEmptyBatches());
+                        request.maxWaitMs(),
+                        request.minBytes(),
+                        (int) allowedBytes,
+                        request.entries(),
+                        request.skipEmptyBatches());
         return port.fetch(
                 fitting, results -> answer.accept(responseBytes.isFull() ? withoutRecords(results) : results));
     }

@@ -101,7 +101,9 @@ public final class MetadataApi {
         if (selection instanceof TopicSelection.ById identified) {
             return identified.ids().stream().distinct().map(id -> byId(caller, view, id));
         }
-        return view.topics().values().stream().filter(topic -> caller.sees(topic.name())).map(ClusterMetadata.Topic::of);
+        return view.topics().values().stream()
+                .filter(topic -> caller.sees(topic.name()))
+                .map(ClusterMetadata.Topic::of);
     }
 
     private static ClusterMetadata.Topic byName(Caller caller, ClusterView view, String name) {
@@ -109,7 +111,9 @@ public final class MetadataApi {
             return new ClusterMetadata.Topic(name, null, ErrorCode.AUTHORIZATION_FAILED, null);
         }
         TopicState state = view.topics().get(name);
-        return state == null ? new ClusterMetadata.Topic(name, null, missing(view), null) : ClusterMetadata.Topic.of(state);
+        return state == null
+                ? new ClusterMetadata.Topic(name, null, missing(view), null)
+                : ClusterMetadata.Topic.of(state);
     }
 
     private static ClusterMetadata.Topic byId(Caller caller, ClusterView view, TopicId id) {

@@ -37,7 +37,9 @@ public final class OffsetsApi {
             OffsetLookup known = withoutSearch(caller, query);
             if (known == null) {
                 order.accepted();
-                long timestampMs = query.position() == OffsetQuery.Position.TIMESTAMP ? query.timestampMs() : TimeOffsetsPort.Question.LARGEST;
+                long timestampMs = query.position() == OffsetQuery.Position.TIMESTAMP
+                        ? query.timestampMs()
+                        : TimeOffsetsPort.Question.LARGEST;
                 searches.add(new TimeOffsetsPort.Question(
                         query.partition(), timestampMs, query.leaderEpoch(), query.topicId()));
             } else {
@@ -60,7 +62,9 @@ public final class OffsetsApi {
         if (caller.refusal(Access.Operation.DESCRIBE, partition.topic()).isPresent()) {
             return refused(ErrorCode.AUTHORIZATION_FAILED);
         }
-        return clientLeaderEpoch < -1 ? refused(ErrorCode.INVALID_REQUEST) : epochs.endOf(partition, epoch, clientLeaderEpoch);
+        return clientLeaderEpoch < -1
+                ? refused(ErrorCode.INVALID_REQUEST)
+                : epochs.endOf(partition, epoch, clientLeaderEpoch);
     }
 
     /** For a protocol that refuses the whole request if {@link #list} would refuse one of its topics. */
@@ -78,8 +82,10 @@ public final class OffsetsApi {
             return refused(ErrorCode.INVALID_REQUEST);
         }
         return switch (query.position()) {
-            case EARLIEST -> ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
-            case LATEST -> ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.LATEST, query.leaderEpoch());
+            case EARLIEST ->
+                ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
+            case LATEST ->
+                ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.LATEST, query.leaderEpoch());
             case TIMESTAMP, MAX_TIMESTAMP -> null;
         };
     }

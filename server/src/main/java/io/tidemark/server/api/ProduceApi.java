@@ -37,7 +37,8 @@ public final class ProduceApi {
                 order.accepted();
                 accepted.add(part);
             } else {
-                order.completed(new Produce.Result(part.partition(), refusal.error(), refusal.message(), -1, -1, -1, -1));
+                order.completed(
+                        new Produce.Result(part.partition(), refusal.error(), refusal.message(), -1, -1, -1, -1));
             }
         }
         if (accepted.isEmpty()) {
@@ -45,7 +46,8 @@ public final class ProduceApi {
             return () -> {};
         }
         return handler.produce(
-                new Produce.Request(request.acks(), Math.min(MAX_TIMEOUT_MS, request.timeoutMs()), accepted, request.origin()),
+                new Produce.Request(
+                        request.acks(), Math.min(MAX_TIMEOUT_MS, request.timeoutMs()), accepted, request.origin()),
                 results -> callback.accept(order.merge(results)));
     }
 
@@ -61,7 +63,8 @@ public final class ProduceApi {
     }
 
     private static @Nullable PartError check(Caller caller, Produce.Request request, Produce.Part part) {
-        PartError denied = PartError.unauthorized(caller, Access.Operation.WRITE, part.partition().topic());
+        PartError denied = PartError.unauthorized(
+                caller, Access.Operation.WRITE, part.partition().topic());
         if (denied != null) {
             return denied;
         }

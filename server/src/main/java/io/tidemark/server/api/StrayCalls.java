@@ -63,10 +63,7 @@ public final class StrayCalls {
      * @param assigned the partitions that the controller assigns to this broker, which may not have been pushed yet
      */
     void remove(RemoveStraysRequest request, List<Integer> assigned, Consumer<RemoveStraysResponse> answer) {
-        onLoop(
-                AdminRequest.REMOVE_STRAYS,
-                answer,
-                held -> remove(request, new TreeSet<>(assigned), held));
+        onLoop(AdminRequest.REMOVE_STRAYS, answer, held -> remove(request, new TreeSet<>(assigned), held));
     }
 
     private RemoveStraysResponse remove(RemoveStraysRequest request, Set<Integer> assigned, BrokerStrays held) {
@@ -111,9 +108,8 @@ public final class StrayCalls {
         }
         pushLoop.execute(() -> {
             waiting.release();
-            answer.accept(strays.get()
-                    .map(work)
-                    .orElseGet(() -> kind.error(ErrorCode.BROKER_NOT_AVAILABLE, NOT_KNOWN)));
+            answer.accept(
+                    strays.get().map(work).orElseGet(() -> kind.error(ErrorCode.BROKER_NOT_AVAILABLE, NOT_KNOWN)));
         });
     }
 }

@@ -108,7 +108,10 @@ final class Listeners {
                 new InFlightBytes(config.requests().clientBudgetBytes()),
                 meters(foundation),
                 foundation.storageFailures()::isTripped);
-        budgets = new ClientBudgets(ClientBudgets.Sizes.ofThisProcess(NettyLoops.maxDirectMemory()), clients.streams().unsentBytes(), foundation.clock());
+        budgets = new ClientBudgets(
+                ClientBudgets.Sizes.ofThisProcess(NettyLoops.maxDirectMemory()),
+                clients.streams().unsentBytes(),
+                foundation.clock());
         timeSearches = timeSearches(foundation, inside);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = foundation.loops().open("describe-replicas");
@@ -158,9 +161,16 @@ final class Listeners {
         ReplicationAssembly replicas = inside.replicas();
         return new BrokerApi(
                 new ProduceApi(inside.topics().produces(replicas.produces()::produce), inside.producerIds()::allocate),
-                new FetchApi(inside.topics().fetches(budgets.fetches(replicas.fetches()::fetch)), config.requests().fetchMaxBytes()),
+                new FetchApi(
+                        inside.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
+                        config.requests().fetchMaxBytes()),
                 new OffsetsApi(OffsetsPort.of(replicas.local()), timeSearches, EpochEndsPort.of(replicas.local())),
-                new MetadataApi(inside.metadata()::view, inside.clusterId(), config.brokerId(), config.texts(), fileComparisons),
+                new MetadataApi(
+                        inside.metadata()::view,
+                        inside.clusterId(),
+                        config.brokerId(),
+                        config.texts(),
+                        fileComparisons),
                 new AdminApi(
                         inside.route(),
                         inside.leaders(),
@@ -197,7 +207,8 @@ final class Listeners {
         ControllerService controller = new ControllerService(inside.controller(), peers);
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(
-                new ReplicaFetchService(inside.topics().replicaFetches(inside.replicas().fetches()::fetchAsReplica), peers),
+                new ReplicaFetchService(
+                        inside.topics().replicaFetches(inside.replicas().fetches()::fetchAsReplica), peers),
                 inside.commands(),
                 controller,
                 controller.adminCalls(),

@@ -34,7 +34,11 @@ final class AdminApiTest {
                 new StrayCalls(Optional::empty, chosen -> {}, waiting::add),
                 scheduler);
         RequestMeter meter = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock()).of("DescribeReplicas");
-        Consumer<FakeCall<DescribeReplicasResponse>> describe = call -> api.call(Caller.ANONYMOUS, AdminRequest.DESCRIBE_REPLICAS, DescribeReplicasRequest.getDefaultInstance(), new UnaryResponder<>(call, meter));
+        Consumer<FakeCall<DescribeReplicasResponse>> describe = call -> api.call(
+                Caller.ANONYMOUS,
+                AdminRequest.DESCRIBE_REPLICAS,
+                DescribeReplicasRequest.getDefaultInstance(),
+                new UnaryResponder<>(call, meter));
         List<FakeCall<DescribeReplicasResponse>> calls = Stream.generate(FakeCall<DescribeReplicasResponse>::new)
                 .limit(AdminApi.MAX_DESCRIPTIONS + 1)
                 .toList();

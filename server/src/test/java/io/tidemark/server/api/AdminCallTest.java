@@ -150,8 +150,8 @@ final class AdminCallTest {
     @CsvSource({"true, NONE", "false, UNKNOWN_TOPIC_OR_PARTITION"})
     void shouldTakeAMissingTopicAsDeletedOnlyAfterALostAttempt(boolean lost, ErrorCode expected) {
         // given
-        var delete =
-                AdminMethods.controllerCall(AdminServiceGrpc.getDeleteTopicMethod()).orElseThrow();
+        var delete = AdminMethods.controllerCall(AdminServiceGrpc.getDeleteTopicMethod())
+                .orElseThrow();
         route.script.add(lost ? LOST : NOBODY);
         route.script.add(new Forwarded.Answered<>(delete.refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no topic")));
         FakeCall<DeleteTopicResponse> deletion = new FakeCall<>();

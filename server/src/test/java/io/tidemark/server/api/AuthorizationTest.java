@@ -53,14 +53,20 @@ final class AuthorizationTest {
     private final List<String> reached = new ArrayList<>();
     private final List<ErrorCode> errors = new ArrayList<>();
     private final List<Acl> acls = new ArrayList<>();
-    private final Caller caller = Caller.of(new Principal("eve"), () -> new AclPolicy(true, List.of(), acls), why -> {});
+    private final Caller caller =
+            Caller.of(new Principal("eve"), () -> new AclPolicy(true, List.of(), acls), why -> {});
 
     @SuppressWarnings("unchecked") // A spy returns nothing of its type argument.
     private final BrokerApi api = new BrokerApi(
             new ProduceApi(spy(ProducePort.class), spy(ProducerIdSource.class)),
             new FetchApi(spy(FetchPort.class), 1),
             new OffsetsApi(spy(OffsetsPort.class), spy(TimeOffsetsPort.class), spy(EpochEndsPort.class)),
-            new MetadataApi(spy(Supplier.class), "cluster", 1, Map.of(), new FileComparisons(spy(Supplier.class), spy(Executor.class), () -> {})),
+            new MetadataApi(
+                    spy(Supplier.class),
+                    "cluster",
+                    1,
+                    Map.of(),
+                    new FileComparisons(spy(Supplier.class), spy(Executor.class), () -> {})),
             new AdminApi(
                     spy(AdminRoute.class),
                     spy(LeaderRoute.class),
@@ -129,7 +135,8 @@ final class AuthorizationTest {
         FetchPort revoking = (request, callback) -> {
             assertThat(request.skipEmptyBatches()).isTrue();
             acls.clear();
-            callback.accept(List.of(new ConsumerFetch.Result(SECRET, ErrorCode.NONE, "", 1, 0, ByteBuffer.allocate(9), null, -1, -1)));
+            callback.accept(List.of(
+                    new ConsumerFetch.Result(SECRET, ErrorCode.NONE, "", 1, 0, ByteBuffer.allocate(9), null, -1, -1)));
             return () -> {};
         };
         Limit nearlyFull = new Limit("response_bytes", 4, new AtomicLong(), new ManualClock());
@@ -141,7 +148,8 @@ final class AuthorizationTest {
         assertThat(results.get(0).batches().remaining()).isZero();
     }
 
-    // Fails if: a refused part reaches the handler or takes another with it, or the copy of the request loses its origin
+    // Fails if: a refused part reaches the handler or takes another with it, or the copy of the request loses its
+    // origin
     @Test
     void shouldAppendOnlyThePartsThatAreAllowed() {
         allow(Access.toTopic(Operation.WRITE, "open"));
@@ -153,7 +161,10 @@ final class AuthorizationTest {
         };
 
         new ProduceApi(handler, callback -> {})
-                .produce(caller, new Produce.Request(Acks.ALL, 5, List.of(part(SECRET), open), Produce.Origin.KAFKA), results -> results.forEach(result -> errors.add(result.error())));
+                .produce(
+                        caller,
+                        new Produce.Request(Acks.ALL, 5, List.of(part(SECRET), open), Produce.Origin.KAFKA),
+                        results -> results.forEach(result -> errors.add(result.error())));
 
         assertThat(errors).containsExactly(ErrorCode.AUTHORIZATION_FAILED, ErrorCode.NONE);
     }
@@ -165,7 +176,8 @@ final class AuthorizationTest {
         TopicState open = new TopicState("open", new TopicId(1, 1), new TreeMap<>(), new TreeMap<>());
         TopicState secret = new TopicState("secret", new TopicId(2, 2), new TreeMap<>(), new TreeMap<>());
         TopicId unknown = new TopicId(3, 3);
-        ClusterView view = new ClusterView(1, 1, new TreeMap<>(), new TreeMap<>(Map.of("open", open, "secret", secret)), BrokerPolicy.NONE);
+        ClusterView view = new ClusterView(
+                1, 1, new TreeMap<>(), new TreeMap<>(Map.of("open", open, "secret", secret)), BrokerPolicy.NONE);
 
         ClusterMetadata cluster = new MetadataApi(() -> view, "cluster", 1, Map.of(), null)
                 .describe(caller, new TopicSelection.ById(List.of(open.id(), secret.id(), unknown)));
@@ -178,21 +190,39 @@ final class AuthorizationTest {
     }
 
     private Call call(String operation) {
-        List<OffsetQuery> queries = Stream.of(OffsetQuery.Position.values()).map(position -> new OffsetQuery(SECRET, null, -1, position, 0)).toList();
+        List<OffsetQuery> queries = Stream.of(OffsetQuery.Position.values())
+                .map(position -> new OffsetQuery(SECRET, null, -1, position, 0))
+                .toList();
         return switch (operation) {
-            case "ProduceApi.produce" -> () -> api.produce().produce(caller, new Produce.Request(Acks.ALL, 0, List.of(part(SECRET))), results -> errors.add(results.get(0).error()));
-            case "ProduceApi.refuse" -> () -> errors.add(api.produce().refuse(caller, "secret", MALFORMED).error());
+            case "ProduceApi.produce" ->
+                () -> api.produce()
+                        .produce(
+                                caller,
+                                new Produce.Request(Acks.ALL, 0, List.of(part(SECRET))),
+                                results -> errors.add(results.get(0).error()));
+            case "ProduceApi.refuse" ->
+                () -> errors.add(
+                        api.produce().refuse(caller, "secret", MALFORMED).error());
             case "ProduceApi.initProducerId" -> () -> api.produce().initProducerId(caller, id -> {});
-            case "FetchApi.fetch" -> () -> api.fetch().fetch(caller, fetch(), results -> errors.add(results.get(0).error()));
-            case "FetchApi.refuse" -> () -> errors.add(api.fetch().refuse(caller, "secret", MALFORMED).error());
-            case "OffsetsApi.list" -> () -> api.offsets().list(caller, queries, () -> true, all -> all.forEach(this::note));
+            case "FetchApi.fetch" ->
+                () -> api.fetch()
+                        .fetch(
+                                caller,
+                                fetch(),
+                                results -> errors.add(results.get(0).error()));
+            case "FetchApi.refuse" ->
+                () -> errors.add(api.fetch().refuse(caller, "secret", MALFORMED).error());
+            case "OffsetsApi.list" ->
+                () -> api.offsets().list(caller, queries, () -> true, all -> all.forEach(this::note));
             case "OffsetsApi.endOfEpoch" -> () -> note(api.offsets().endOfEpoch(caller, SECRET, 0, -1));
             case "OffsetsApi.authorizeAll" -> () -> api.offsets().authorizeAll(caller, List.of("secret"));
             case "MetadataApi.describe" -> () -> api.metadata().describe(caller, new TopicSelection.All());
-            case "MetadataApi.configs" -> () -> {
-                assertThatThrownBy(() -> api.metadata().configs(caller, null)).isInstanceOf(NotAuthorizedException.class);
-                api.metadata().configs(caller, "secret");
-            };
+            case "MetadataApi.configs" ->
+                () -> {
+                    assertThatThrownBy(() -> api.metadata().configs(caller, null))
+                            .isInstanceOf(NotAuthorizedException.class);
+                    api.metadata().configs(caller, "secret");
+                };
             case "MetadataApi.pendingRestart" -> () -> api.metadata().pendingRestart(caller, null, responder());
             case "AdminApi.call" -> () -> AdminRequest.ALL.forEach(this::admin);
             case "AclApi.describe" -> () -> api.acls().describe(caller);
@@ -205,7 +235,9 @@ final class AuthorizationTest {
     /** A request about the secret topic, if that kind names one. */
     @SuppressWarnings("unchecked") // The rpc's marshaller knows the type of its request.
     private <Q, A extends Message> void admin(AdminRequest<Q, A> kind) {
-        Message.Builder request = ((MethodDescriptor.PrototypeMarshaller<Message>) AdminMethods.of(kind).getRequestMarshaller()).getMessagePrototype().toBuilder();
+        Message.Builder request = ((MethodDescriptor.PrototypeMarshaller<Message>)
+                        AdminMethods.of(kind).getRequestMarshaller())
+                .getMessagePrototype().toBuilder();
         if (request instanceof DeleteRecordsRequest.Builder deletion) {
             deletion.setPartition(AdminMapper.toWire(SECRET));
         } else if (request.getDescriptorForType().findFieldByName("name") != null) {
@@ -217,21 +249,25 @@ final class AuthorizationTest {
     /** Records the error of a failure. */
     @SuppressWarnings("unchecked") // It takes no response.
     private <A> Responder<A> responder() {
-        return (Responder<A>) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Responder.class}, (self, method, arguments) -> switch (method.getName()) {
-            case "fail" -> errors.add(((Responder.Failure) arguments[0]).error());
-            case "isWanted" -> true;
-            case "timeLeft" -> arguments[0];
-            case "whenGone" -> null;
-            default -> throw new AssertionError("unexpected: " + method);
-        });
+        return (Responder<A>) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Responder.class},
+                (self, method, arguments) -> switch (method.getName()) {
+                    case "fail" -> errors.add(((Responder.Failure) arguments[0]).error());
+                    case "isWanted" -> true;
+                    case "timeLeft" -> arguments[0];
+                    case "whenGone" -> null;
+                    default -> throw new AssertionError("unexpected: " + method);
+                });
     }
 
     /** Records each call, and never responds. */
     private <T> T spy(Class<T> port) {
-        return port.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {port}, (self, method, arguments) -> {
-            reached.add(name(method));
-            return method.getReturnType() == Cancellable.class ? (Cancellable) () -> {} : null;
-        }));
+        return port.cast(Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {port}, (self, method, arguments) -> {
+                    reached.add(name(method));
+                    return method.getReturnType() == Cancellable.class ? (Cancellable) () -> {} : null;
+                }));
     }
 
     private void note(OffsetLookup lookup) {

@@ -32,10 +32,10 @@ final class PreloadTest {
             classes = {
                 PartitionProduce.Builder.class,
                 ProduceService.class,
-ResponseStream.class,
-ProduceApi.class,
-FetchApi.class,
-ErrorCodes.class,
+                ResponseStream.class,
+                ProduceApi.class,
+                FetchApi.class,
+                ErrorCodes.class,
                 ProduceHandler.class,
                 BatchValidator.class,
                 AppendResult.Appended.class,
@@ -50,10 +50,14 @@ ErrorCodes.class,
     void shouldNameNothingThatMatchesNoClass() throws Exception {
         List<String> entries = new ArrayList<>();
         for (Class<?> member : Preload.ONE_OF_EACH_JAR) {
-            entries.addAll(entriesOf(Path.of(member.getProtectionDomain().getCodeSource().getLocation().toURI())));
+            entries.addAll(entriesOf(Path.of(
+                    member.getProtectionDomain().getCodeSource().getLocation().toURI())));
         }
 
-        assertThat(Preload.PREFIXES).filteredOn(prefix -> entries.stream().noneMatch(Preload.classesAt(prefix).asMatchPredicate())).isEmpty();
+        assertThat(Preload.PREFIXES)
+                .filteredOn(prefix ->
+                        entries.stream().noneMatch(Preload.classesAt(prefix).asMatchPredicate()))
+                .isEmpty();
     }
 
     @Test

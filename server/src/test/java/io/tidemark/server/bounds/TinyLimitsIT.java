@@ -66,7 +66,10 @@ final class TinyLimitsIT {
     @BeforeEach
     void start() throws IOException {
         StreamContext clients = context();
-        ClientBudgets budgets = new ClientBudgets(new ClientBudgets.Sizes(10, CALLS, 1 << 20, 8 << 20, 64 << 10, 3 << 20, 1), clients.streams().unsentBytes(), clock);
+        ClientBudgets budgets = new ClientBudgets(
+                new ClientBudgets.Sizes(10, CALLS, 1 << 20, 8 << 20, 64 << 10, 3 << 20, 1),
+                clients.streams().unsentBytes(),
+                clock);
         ClientLimits limits = new ClientLimits(budgets, registry, clock);
         FetchPort megabytes = (request, answer) -> {
             TopicPartition partition = request.entries().get(0).partition();
@@ -81,8 +84,10 @@ final class TinyLimitsIT {
         };
         FetchService fetches = new FetchService(
                 new FetchApi(budgets.fetches(megabytes), 4 << 20),
-new OffsetsApi(                (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
-                (questions, isWanted, answer) -> {}, (partition, epoch, known) -> new OffsetLookup.Found(12, 3)),
+                new OffsetsApi(
+                        (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
+                        (questions, isWanted, answer) -> {},
+                        (partition, epoch, known) -> new OffsetLookup.Found(12, 3)),
                 clients);
         listeners = GrpcListeners.start(
                 ListenerSettings.of(ANY_PORT, ANY_PORT, MessageLimits.fitting(1, 1)),

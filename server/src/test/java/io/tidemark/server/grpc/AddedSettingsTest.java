@@ -2,10 +2,10 @@ package io.tidemark.server.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.server.api.mapping.StateMapper;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicState;
+import io.tidemark.server.api.mapping.StateMapper;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

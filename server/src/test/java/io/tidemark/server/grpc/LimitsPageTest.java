@@ -52,7 +52,10 @@ final class LimitsPageTest {
     void shouldStateEachSharedLimitAsItIsWithTheDefaultHeap() throws IOException {
         MeterRegistry registry = new SimpleMeterRegistry();
         var unused = new ClientLimits(
-                new ClientBudgets(ClientBudgets.Sizes.of(HEAP_BYTES, HEAP_BYTES, DESCRIPTORS), new AtomicLong(), new ManualClock()),
+                new ClientBudgets(
+                        ClientBudgets.Sizes.of(HEAP_BYTES, HEAP_BYTES, DESCRIPTORS),
+                        new AtomicLong(),
+                        new ManualClock()),
                 registry,
                 new ManualClock());
         LimitMeters.register(registry, LogLimits.forHeap(HEAP_BYTES));

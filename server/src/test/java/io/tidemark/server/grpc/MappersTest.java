@@ -3,7 +3,6 @@ package io.tidemark.server.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.controller.BrokerCommands.LogEndAnswer;
@@ -23,6 +22,7 @@ import io.tidemark.model.TopicState;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Follower;
+import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.grpc.control.CommandMapper;
 import io.tidemark.server.grpc.data.ReplicaFetchMapper;
 import io.tidemark.wire.internal.v1.DescribeLogEndsRequest;

@@ -134,7 +134,10 @@ final class GrpcPingerIT {
         MeterRegistry registry = new SimpleMeterRegistry();
         StreamContext clients = context(registry);
         ClientLimits limits = new ClientLimits(
-                new ClientBudgets(new ClientBudgets.Sizes(1, 100, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1), clients.streams().unsentBytes(), new ManualClock()),
+                new ClientBudgets(
+                        new ClientBudgets.Sizes(1, 100, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1),
+                        clients.streams().unsentBytes(),
+                        new ManualClock()),
                 registry,
                 new ManualClock());
         shown.holds(Health.Condition.RESPONSIVE);

@@ -404,8 +404,8 @@ final class PeersIT extends TwoBrokers {
     @Test
     void shouldTellALostAttemptFromOneThatWasNeverMade() throws Exception {
         // given
-        var create =
-                AdminMethods.controllerCall(AdminServiceGrpc.getCreateTopicMethod()).orElseThrow();
+        var create = AdminMethods.controllerCall(AdminServiceGrpc.getCreateTopicMethod())
+                .orElseThrow();
         BlockingQueue<Forwarded<CreateTopicResponse>> answers = new LinkedBlockingQueue<>();
         CreateTopicRequest request =
                 CreateTopicRequest.newBuilder().setName("a").build();
@@ -427,7 +427,8 @@ final class PeersIT extends TwoBrokers {
     @Test
     void shouldRefuseAtOnceACallThatAnOlderControllerDoesNotKnow() throws Exception {
         // given
-        var adopt = AdminMethods.controllerCall(AdminServiceGrpc.getAdoptTopicMethod()).orElseThrow();
+        var adopt = AdminMethods.controllerCall(AdminServiceGrpc.getAdoptTopicMethod())
+                .orElseThrow();
         BlockingQueue<Forwarded<AdoptTopicResponse>> answers = new LinkedBlockingQueue<>();
         Server older = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .build()

@@ -24,12 +24,16 @@ public final class Responses {
     public static <A extends Message> A withError(A response, ErrorCode error, String message) {
         Descriptor type = response.getDescriptorForType();
         return (A) response.toBuilder()
-                .setField(type.findFieldByName("error"), ErrorCodes.toWire(error).getValueDescriptor())
+                .setField(
+                        type.findFieldByName("error"), ErrorCodes.toWire(error).getValueDescriptor())
                 .setField(type.findFieldByName("error_message"), brief(message))
                 .build();
     }
 
     public static LeaderHint leaderHint(int leader, int leaderEpoch) {
-        return LeaderHint.newBuilder().setLeaderId(leader).setLeaderEpoch(leaderEpoch).build();
+        return LeaderHint.newBuilder()
+                .setLeaderId(leader)
+                .setLeaderEpoch(leaderEpoch)
+                .build();
     }
 }

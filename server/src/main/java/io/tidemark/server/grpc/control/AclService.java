@@ -45,12 +45,19 @@ public final class AclService extends AclServiceGrpc.AclServiceImplBase {
         try {
             api.authorizeAlter(caller);
             AclChange change = AclMapper.change(request.getCreateList(), request.getDeleteList());
-            api.alter(caller, change, request.getValidateOnly(), altered -> responder.respond(toWire(altered), altered.error()));
+            api.alter(
+                    caller,
+                    change,
+                    request.getValidateOnly(),
+                    altered -> responder.respond(toWire(altered), altered.error()));
         } catch (NotAuthorizedException e) {
             responder.deny(e);
         } catch (IllegalArgumentException e) {
             responder.respond(
-                    Responses.withError(AlterAclsResponse.getDefaultInstance(), ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage())),
+                    Responses.withError(
+                            AlterAclsResponse.getDefaultInstance(),
+                            ErrorCode.INVALID_REQUEST,
+                            String.valueOf(e.getMessage())),
                     ErrorCode.INVALID_REQUEST);
         }
     }

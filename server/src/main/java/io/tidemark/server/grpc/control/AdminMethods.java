@@ -16,7 +16,9 @@ public final class AdminMethods {
     private static final Map<String, MethodDescriptor<?, ?>> BY_NAME = new HashMap<>();
 
     static {
-        AdminServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> BY_NAME.put(method.getBareMethodName(), method));
+        AdminServiceGrpc.getServiceDescriptor()
+                .getMethods()
+                .forEach(method -> BY_NAME.put(method.getBareMethodName(), method));
     }
 
     private AdminMethods() {}

@@ -25,13 +25,19 @@ public final class AdminService implements BindableService {
     /** Throws if an rpc of the contract is not served. */
     @Override
     public ServerServiceDefinition bindService() {
-        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(AdminServiceGrpc.getServiceDescriptor());
+        ServerServiceDefinition.Builder service =
+                ServerServiceDefinition.builder(AdminServiceGrpc.getServiceDescriptor());
         AdminRequest.ALL.forEach(kind -> bind(service, kind));
         return service.build();
     }
 
     private <Q, A extends Message> void bind(ServerServiceDefinition.Builder service, AdminRequest<Q, A> kind) {
-        service.addMethod(AdminMethods.of(kind), ServerCalls.asyncUnaryCall((request, observer) ->
-                api.call(CallerContext.current(), kind, request, new UnaryResponder<>(observer, meters.of(kind.name())))));
+        service.addMethod(
+                AdminMethods.of(kind),
+                ServerCalls.asyncUnaryCall((request, observer) -> api.call(
+                        CallerContext.current(),
+                        kind,
+                        request,
+                        new UnaryResponder<>(observer, meters.of(kind.name())))));
     }
 }

@@ -44,7 +44,8 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
     public void controlledShutdown(
             ControlledShutdownRequest request, StreamObserver<ControlledShutdownResponse> observer) {
         UnaryResponder<ControlledShutdownResponse> responder = responder(observer, "ControlledShutdown");
-        controller.controlledShutdown(request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
+        controller.controlledShutdown(
+                request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
     }
 
     @Override
@@ -57,7 +58,8 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
     public void allocateProducerIds(
             AllocateProducerIdsRequest request, StreamObserver<AllocateProducerIdsResponse> observer) {
         UnaryResponder<AllocateProducerIdsResponse> responder = responder(observer, "AllocateProducerIds");
-        controller.allocateProducerIds(request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
+        controller.allocateProducerIds(
+                request, reply -> responder.respond(reply, ErrorCodes.fromWire(reply.getError())));
     }
 
     /** The operators' calls that other brokers pass on; they go no further from here. */
@@ -69,7 +71,8 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
 
     private <Q, A extends Message> void bind(ServerServiceDefinition.Builder service, ControllerCall<Q, A> call) {
         service.addMethod(AdminMethods.of(call.kind()), ServerCalls.asyncUnaryCall((request, observer) -> {
-            UnaryResponder<A> responder = responder(observer, "Controller" + call.kind().name());
+            UnaryResponder<A> responder =
+                    responder(observer, "Controller" + call.kind().name());
             controller.decide(call, request, reply -> responder.respond(reply, AdminMapper.error(reply)));
         }));
     }

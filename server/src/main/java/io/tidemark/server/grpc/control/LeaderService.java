@@ -31,7 +31,8 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
         UnaryResponder<DeleteRecordsResponse> responder = new UnaryResponder<>(observer, meter);
         String objection = DeleteRecordsMapper.objection(request);
         if (!objection.isEmpty()) {
-            responder.respond(DeleteRecordsMapper.refused(ErrorCode.INVALID_REQUEST, objection), ErrorCode.INVALID_REQUEST);
+            responder.respond(
+                    DeleteRecordsMapper.refused(ErrorCode.INVALID_REQUEST, objection), ErrorCode.INVALID_REQUEST);
             return;
         }
         Cancellable deletion = leader.deleteRecords(

@@ -42,10 +42,12 @@ final class FetchMapper {
                 entries.add(entry(part));
             }
         }
-        return new Parsed(new ConsumerFetch.Request(wire.getMaxWaitMs(), wire.getMinBytes(), wire.getMaxBytes(), entries), order);
+        return new Parsed(
+                new ConsumerFetch.Request(wire.getMaxWaitMs(), wire.getMinBytes(), wire.getMaxBytes(), entries), order);
     }
 
-    static FetchResponse toWire(long correlationId, PartOrder<FetchPartitionResult> order, List<ConsumerFetch.Result> results) {
+    static FetchResponse toWire(
+            long correlationId, PartOrder<FetchPartitionResult> order, List<ConsumerFetch.Result> results) {
         return FetchResponse.newBuilder()
                 .setCorrelationId(correlationId)
                 .addAllResults(order.merge(results, FetchMapper::toWire))

@@ -49,7 +49,11 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
         UnaryResponder<ListOffsetsResponse> responder = new UnaryResponder<>(observer, offsetsMeter);
         Caller caller = CallerContext.current();
         try {
-            offsets.authorizeAll(caller, request.getPartitionsList().stream().map(ListOffsetsPartition::getTopic).toList());
+            offsets.authorizeAll(
+                    caller,
+                    request.getPartitionsList().stream()
+                            .map(ListOffsetsPartition::getTopic)
+                            .toList());
             OffsetsMapper mapper = new OffsetsMapper(request);
             offsets.list(caller, mapper.queries(), responder::isWanted, lookups -> {
                 ListOffsetsResponse response = mapper.toWire(lookups);

@@ -40,7 +40,10 @@ final class MetadataMapper {
         TopicState state = topic.state();
         return state != null
                 ? toWire(state)
-                : TopicMetadata.newBuilder().setName(topic.name()).setError(ErrorCodes.toWire(topic.error())).build();
+                : TopicMetadata.newBuilder()
+                        .setName(topic.name())
+                        .setError(ErrorCodes.toWire(topic.error()))
+                        .build();
     }
 
     private static TopicMetadata toWire(TopicState topic) {

@@ -43,7 +43,8 @@ public final class MetadataService extends MetadataServiceGrpc.MetadataServiceIm
 
     @Override
     public void describeConfigs(DescribeConfigsRequest request, StreamObserver<DescribeConfigsResponse> observer) {
-        UnaryResponder<DescribeConfigsResponse> responder = new UnaryResponder<>(observer, meters.of("DescribeConfigs"));
+        UnaryResponder<DescribeConfigsResponse> responder =
+                new UnaryResponder<>(observer, meters.of("DescribeConfigs"));
         String topic = request.getTopic().isEmpty() ? null : request.getTopic();
         if (request.getPendingRestart()) {
             api.pendingRestart(CallerContext.current(), topic, responder);
@@ -54,7 +55,8 @@ public final class MetadataService extends MetadataServiceGrpc.MetadataServiceIm
             responder.respond(
                     configs.error() == ErrorCode.NONE
                             ? BrokersMapper.entriesToWire(configs.entries())
-                            : Responses.withError(DescribeConfigsResponse.getDefaultInstance(), configs.error(), configs.message()),
+                            : Responses.withError(
+                                    DescribeConfigsResponse.getDefaultInstance(), configs.error(), configs.message()),
                     configs.error());
         } catch (NotAuthorizedException e) {
             responder.deny(e);

@@ -11,7 +11,6 @@ import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.api.mapping.TopicIdField;
 import io.tidemark.wire.v1.ListOffsetsPartition;
-import io.tidemark.wire.v1.ListOffsetsPartition.Position;
 import io.tidemark.wire.v1.ListOffsetsRequest;
 import io.tidemark.wire.v1.ListOffsetsResponse;
 import io.tidemark.wire.v1.ListOffsetsResult;
@@ -39,7 +38,9 @@ final class OffsetsMapper {
         for (int i = 0; i < lookups.size(); i++) {
             results.add(toWire(queries.get(i), lookups.get(i)));
         }
-        return ListOffsetsResponse.newBuilder().addAllResults(order.merge(results)).build();
+        return ListOffsetsResponse.newBuilder()
+                .addAllResults(order.merge(results))
+                .build();
     }
 
     /** The first error in a response, or NONE. */
@@ -57,7 +58,8 @@ final class OffsetsMapper {
         if (malformed != null || position == null) {
             order.completed(result(part.getTopic(), part.getPartition())
                     .setError(ErrorCodes.toWire(ErrorCode.INVALID_REQUEST))
-                    .setErrorMessage(malformed == null ? "position must be EARLIEST, LATEST or TIMESTAMP" : malformed.message())
+                    .setErrorMessage(
+                            malformed == null ? "position must be EARLIEST, LATEST or TIMESTAMP" : malformed.message())
                     .build());
             return;
         }
@@ -80,11 +82,16 @@ final class OffsetsMapper {
     }
 
     private static ListOffsetsResult.Builder result(String topic, int partition) {
-        return ListOffsetsResult.newBuilder().setTopic(topic).setPartition(partition).setOffset(-1).setLeaderEpoch(-1);
+        return ListOffsetsResult.newBuilder()
+                .setTopic(topic)
+                .setPartition(partition)
+                .setOffset(-1)
+                .setLeaderEpoch(-1);
     }
 
     private static ListOffsetsResult toWire(OffsetQuery query, OffsetLookup lookup) {
-        ListOffsetsResult.Builder result = result(query.partition().topic(), query.partition().partition());
+        ListOffsetsResult.Builder result =
+                result(query.partition().topic(), query.partition().partition());
         if (lookup instanceof OffsetLookup.Found found) {
             return result.setOffset(found.offset())
                     .setLeaderEpoch(found.leaderEpoch())

@@ -64,7 +64,10 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
             long correlationId = wire.getCorrelationId();
             ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, api, caller);
             PartOrder<PartitionProduceResult> order = parsed.order();
-            request.waitsOn(api.produce(caller, parsed.request(), results -> respond(request, ProduceMapper.toWire(correlationId, order, results))));
+            request.waitsOn(api.produce(
+                    caller,
+                    parsed.request(),
+                    results -> respond(request, ProduceMapper.toWire(correlationId, order, results))));
         } finally {
             context.budget().release(sizeBytes);
         }

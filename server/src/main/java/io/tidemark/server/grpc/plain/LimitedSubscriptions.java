@@ -42,7 +42,12 @@ public final class LimitedSubscriptions implements SubscribePort {
         while (limit.used() > limit.max()) {
             Counted largest = Collections.max(open, Comparator.comparingLong(each -> each.countedBytes));
             largest.close();
-            largest.listener.onFailure(new Plain.Failure(Plain.Failure.Kind.READ, ErrorCode.THROTTLED, ErrorCode.THROTTLED.outcome(), limit.hit(), Plain.About.topic("")));
+            largest.listener.onFailure(new Plain.Failure(
+                    Plain.Failure.Kind.READ,
+                    ErrorCode.THROTTLED,
+                    ErrorCode.THROTTLED.outcome(),
+                    limit.hit(),
+                    Plain.About.topic("")));
         }
     }
 

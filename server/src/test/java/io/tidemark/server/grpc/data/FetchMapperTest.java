@@ -32,11 +32,13 @@ final class FetchMapperTest {
 
     /** Through the request layer, to a handler that returns {@code results}. */
     private FetchResponse fetch(FetchRequest wire, ConsumerFetch.Result... results) {
-        FetchApi api = new FetchApi((request, callback) -> {
-            handled.add(request);
-            callback.accept(List.of(results));
-            return () -> {};
-        }, MAX_BYTES);
+        FetchApi api = new FetchApi(
+                (request, callback) -> {
+                    handled.add(request);
+                    callback.accept(List.of(results));
+                    return () -> {};
+                },
+                MAX_BYTES);
         FetchMapper.Parsed parsed = FetchMapper.fromWire(wire, api, Caller.ANONYMOUS);
         List<ConsumerFetch.Result> all = new ArrayList<>();
         api.fetch(Caller.ANONYMOUS, parsed.request(), all::addAll);
@@ -44,7 +46,8 @@ final class FetchMapperTest {
     }
 
     private static ConsumerFetch.Result empty(int partition) {
-        return new ConsumerFetch.Result(new TopicPartition("a", partition), ErrorCode.NONE, "", 0, 0, ByteBuffer.allocate(0), null, -1, -1);
+        return new ConsumerFetch.Result(
+                new TopicPartition("a", partition), ErrorCode.NONE, "", 0, 0, ByteBuffer.allocate(0), null, -1, -1);
     }
 
     private static FetchPartition.Builder part(String topic, int partition) {
@@ -168,10 +171,14 @@ final class FetchMapperTest {
 
         // when
         List<TimeOffsetsPort.Question> searched = new ArrayList<>();
-        OffsetsApi api = new OffsetsApi(offsets, (questions, isWanted, callback) -> {
-            searched.addAll(questions);
-            callback.accept(List.of(new OffsetLookup.Found(31, 7), new OffsetLookup.Refused(ErrorCode.THROTTLED, -1, -1)));
-        }, null);
+        OffsetsApi api = new OffsetsApi(
+                offsets,
+                (questions, isWanted, callback) -> {
+                    searched.addAll(questions);
+                    callback.accept(List.of(
+                            new OffsetLookup.Found(31, 7), new OffsetLookup.Refused(ErrorCode.THROTTLED, -1, -1)));
+                },
+                null);
         OffsetsMapper mapper = new OffsetsMapper(request);
         List<OffsetLookup> lookups = new ArrayList<>();
         api.list(Caller.ANONYMOUS, mapper.queries(), () -> true, lookups::addAll);

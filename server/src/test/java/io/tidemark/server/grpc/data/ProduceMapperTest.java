@@ -22,11 +22,13 @@ final class ProduceMapperTest {
 
     /** Through the request layer, to a handler that returns {@code results}. */
     private ProduceResponse produce(ProduceRequest wire, Produce.Result... results) {
-        ProduceApi api = new ProduceApi((request, callback) -> {
-            handled.add(request);
-            callback.accept(List.of(results));
-            return () -> {};
-        }, callback -> {});
+        ProduceApi api = new ProduceApi(
+                (request, callback) -> {
+                    handled.add(request);
+                    callback.accept(List.of(results));
+                    return () -> {};
+                },
+                callback -> {});
         ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, api, Caller.ANONYMOUS);
         List<Produce.Result> all = new ArrayList<>();
         api.produce(Caller.ANONYMOUS, parsed.request(), all::addAll);
@@ -108,9 +110,7 @@ final class ProduceMapperTest {
 
         // then
         for (ProduceRequest wire : List.of(unset, unknown)) {
-            assertThat(produce(wire)
-                            .getResults(0)
-                            .getError())
+            assertThat(produce(wire).getResults(0).getError())
                     .isEqualTo(io.tidemark.wire.v1.ErrorCode.ERROR_CODE_INVALID_REQUIRED_ACKS);
         }
         assertThat(handled).isEmpty();
@@ -120,7 +120,8 @@ final class ProduceMapperTest {
     void shouldBoundTheTimeout() {
         ProduceRequest.Builder wire =
                 ProduceRequest.newBuilder().setAcks(Acks.ACKS_ALL).addPartitions(part("a", 0));
-        assertThat(ProduceMapper.firstError(produce(wire.setTimeoutMs(-5).build()))).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(ProduceMapper.firstError(produce(wire.setTimeoutMs(-5).build())))
+                .isEqualTo(ErrorCode.INVALID_REQUEST);
         produce(wire.setTimeoutMs(Integer.MAX_VALUE).build(), done("a", 0, 1));
         assertThat(handled).extracting(Produce.Request::timeoutMs).containsExactly(600_000);
     }
@@ -128,12 +129,11 @@ final class ProduceMapperTest {
     @Test
     void shouldNameABetterLeaderOnlyWhenThereIsOne() {
         // given
-        ProduceRequest wire =
-                ProduceRequest.newBuilder()
-                        .setAcks(Acks.ACKS_ALL)
-                        .addPartitions(part("a", 0))
-                        .addPartitions(part("a", 1))
-                        .build();
+        ProduceRequest wire = ProduceRequest.newBuilder()
+                .setAcks(Acks.ACKS_ALL)
+                .addPartitions(part("a", 0))
+                .addPartitions(part("a", 1))
+                .build();
         Produce.Result moved = new Produce.Result(
                 new TopicPartition("a", 0), ErrorCode.NOT_LEADER_OR_FOLLOWER, "moved", -1, -1, 0, 12);
 

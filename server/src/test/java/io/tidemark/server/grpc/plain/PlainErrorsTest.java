@@ -66,8 +66,8 @@ final class PlainErrorsTest {
 
     @Test
     void shouldTellTheValidRange() throws Exception {
-        StatusRuntimeException status =
-                PlainErrors.status("Subscribe", failure(Kind.READ, ErrorCode.OFFSET_OUT_OF_RANGE, ErrorCode.Outcome.FAILED));
+        StatusRuntimeException status = PlainErrors.status(
+                "Subscribe", failure(Kind.READ, ErrorCode.OFFSET_OUT_OF_RANGE, ErrorCode.Outcome.FAILED));
         assertThat(status.getStatus().getCode()).isEqualTo(Status.Code.OUT_OF_RANGE);
         assertThat(info(status).getMetadataMap())
                 .containsEntry("earliest", "10")
