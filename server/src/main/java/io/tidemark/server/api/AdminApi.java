@@ -105,7 +105,7 @@ public final class AdminApi {
         if (!descriptions.tryAcquire()) {
             responder.respond(
                     AdminRequest.DESCRIBE_REPLICAS.error(
-                            ErrorCode.THROTTLED, MAX_DESCRIPTIONS + " such calls are waiting"),
+                            ErrorCode.THROTTLED, MAX_DESCRIPTIONS + " requests of this kind are already queued"),
                     ErrorCode.THROTTLED);
             return;
         }

@@ -92,7 +92,7 @@ final class AdminCall<Q, A extends Message> {
             leftWithoutDeadline = leftWithoutDeadline.minus(wait);
             scheduler.schedule(wait, this::attempt);
         } else if (mayBeDone) {
-            responder.fail(Responder.Failure.TIMED_OUT, "no answer in time, outcome unknown: " + reason);
+            responder.fail(Responder.Failure.TIMED_OUT, "timed out, outcome unknown: " + reason);
         } else {
             responder.respond(operation.refusal().apply(operation.absent(), reason), operation.absent());
         }

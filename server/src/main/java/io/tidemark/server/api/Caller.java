@@ -73,7 +73,7 @@ public final class Caller {
     public Optional<String> refusalToSpeakFor(int brokerId) {
         return principal.isBroker(brokerId)
                 ? Optional.empty()
-                : refuse(principal + " may not speak for broker " + brokerId);
+                : refuse(principal + " may not send requests as broker " + brokerId);
     }
 
     public Optional<String> refuse(String why) {

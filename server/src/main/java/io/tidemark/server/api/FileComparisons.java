@@ -63,7 +63,7 @@ public final class FileComparisons implements AutoCloseable {
             });
         } catch (RejectedExecutionException e) {
             responder.respond(
-                    refusal(ErrorCode.THROTTLED, "too many requests wait for the broker's file"), ErrorCode.THROTTLED);
+                    refusal(ErrorCode.THROTTLED, "too many requests are waiting to read the broker's configuration file"), ErrorCode.THROTTLED);
         }
     }
 

@@ -82,7 +82,7 @@ public final class MetadataApi {
         } else {
             // The caller was authorized for the topic only, and may have no right to the broker's settings.
             responder.respond(
-                    FileComparisons.refusal(ErrorCode.INVALID_REQUEST, "no setting of a topic waits for a restart"),
+                    FileComparisons.refusal(ErrorCode.INVALID_REQUEST, "topic settings never need a restart"),
                     ErrorCode.INVALID_REQUEST);
         }
     }

@@ -86,7 +86,7 @@ public final class RequestMeter {
 
     private Timer phase(String phase) {
         return Timer.builder("tidemark.request")
-                .description("time of requests, in all and by what it was spent on")
+                .description("request latency, in total and by phase")
                 .tag("rpc", rpc)
                 .tag("phase", phase)
                 .serviceLevelObjectives(BUCKETS)
@@ -95,7 +95,7 @@ public final class RequestMeter {
 
     private Counter counter(ErrorCode error) {
         return Counter.builder("tidemark.requests")
-                .description("requests answered, by the first error of their parts")
+                .description("completed requests, by the first error of their parts")
                 .tag("rpc", rpc)
                 .tag("error", error.name())
                 .register(registry);

@@ -103,7 +103,7 @@ public final class StrayCalls {
     private <A extends Message> void onLoop(
             AdminRequest<?, A> kind, Consumer<A> answer, Function<BrokerStrays, A> work) {
         if (!waiting.tryAcquire()) {
-            answer.accept(kind.error(ErrorCode.THROTTLED, MAX_WAITING + " such calls are waiting"));
+            answer.accept(kind.error(ErrorCode.THROTTLED, MAX_WAITING + " requests of this kind are already queued"));
             return;
         }
         pushLoop.execute(() -> {

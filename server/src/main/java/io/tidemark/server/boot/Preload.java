@@ -50,7 +50,7 @@ final class Preload {
                     Class.forName(name);
                 }
             } catch (IOException | URISyntaxException | ClassNotFoundException e) {
-                LOG.debug("the classes beside {} are loaded when they are needed", member, e);
+                LOG.debug("could not preload the classes in the jar of {}; they are loaded on first use", member, e);
             }
         }
     }

@@ -107,7 +107,7 @@ final class AccessRules implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String name = call.getMethodDescriptor().getFullMethodName();
         @SuppressWarnings("unchecked") // each rule is filed under the method whose requests it takes
-        Rule<Q> rule = (Rule<Q>) rules.getOrDefault(name, (who, request) -> who.refuse(name + " has no rule"));
+        Rule<Q> rule = (Rule<Q>) rules.getOrDefault(name, (who, request) -> who.refuse(name + " has no access rule"));
         Caller caller = CallerContext.current();
         ServerCall.Listener<Q> service = next.startCall(call, headers);
         return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(service) {

@@ -29,7 +29,7 @@ public final class Bytes {
         try {
             UnsafeByteOperations.unsafeWriteTo(received, claim);
         } catch (IOException e) {
-            throw new UncheckedIOException("a copy in memory cannot fail", e);
+            throw new UncheckedIOException("an in-memory copy failed", e);
         }
         return claim.result();
     }

@@ -79,7 +79,7 @@ final class CallLimits implements ServerInterceptor {
         try {
             return ((InputStream) response).available();
         } catch (IOException e) {
-            throw new UncheckedIOException("a response in memory knows its size", e);
+            throw new UncheckedIOException("cannot get the size of an in-memory response", e);
         }
     }
 

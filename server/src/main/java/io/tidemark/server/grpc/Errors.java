@@ -41,23 +41,23 @@ public final class Errors {
     /** The failure as it goes to the caller of {@code rpc}, logged as loudly as it deserves. */
     static StatusRuntimeException failed(String rpc, Throwable failure) {
         if (failure instanceof StatusRuntimeException status) {
-            LOG.debug("{} fails: {}", rpc, status.getStatus());
+            LOG.debug("{} failed: {}", rpc, status.getStatus());
             return status;
         }
         if (failure instanceof StatusException status) {
-            LOG.debug("{} fails: {}", rpc, status.getStatus());
+            LOG.debug("{} failed: {}", rpc, status.getStatus());
             return status.getStatus().asRuntimeException(status.getTrailers());
         }
         if (failure instanceof MalformedRequestException) {
-            LOG.debug("{} is refused: {}", rpc, failure.getMessage());
+            LOG.debug("{} was refused: {}", rpc, failure.getMessage());
             return status(Code.INVALID_ARGUMENT, ErrorCode.INVALID_REQUEST, String.valueOf(failure.getMessage()));
         }
         if (failure instanceof TimeoutException) {
-            LOG.debug("{} was not done in time: {}", rpc, failure.getMessage());
+            LOG.debug("{} timed out: {}", rpc, failure.getMessage());
             return timedOut(String.valueOf(failure.getMessage()));
         }
         if (failure instanceof KafkaStorageException) {
-            LOG.warn("{} met a storage failure: {}", rpc, failure.getMessage());
+            LOG.warn("{} failed with a storage error: {}", rpc, failure.getMessage());
             return status(Code.UNAVAILABLE, ErrorCode.KAFKA_STORAGE_ERROR, "this broker's storage has failed");
         }
         LOG.error("{} failed", rpc, failure);

@@ -97,7 +97,7 @@ final class GrpcListener {
         calls.beginStop();
         streams.finishAll();
         if (!awaitTermination(grace)) {
-            LOG.info("ending {} calls of {} after {}", calls.count(), spec.name(), grace);
+            LOG.info("closing {} open calls on the listener for {} after {}", calls.count(), spec.name(), grace);
             calls.abortAll();
             awaitTermination(CLOSE_WAIT);
         }

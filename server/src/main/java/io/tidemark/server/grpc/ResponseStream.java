@@ -186,7 +186,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
     }
 
     private Ending storageFailed() {
-        return new Ending(Errors.failed(meter.rpc(), new KafkaStorageException("nothing is answered any more")));
+        return new Ending(Errors.failed(meter.rpc(), new KafkaStorageException("no more responses are sent after a storage failure")));
     }
 
     private void writeOne(T message) {
@@ -288,7 +288,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
         @Override
         public void onError(Throwable cause) {
             // The caller cancelled or is gone: the cancel handler has done everything.
-            LOG.debug("the caller of {} is gone: {}", meter.rpc(), cause.getMessage());
+            LOG.debug("the caller of {} cancelled or disconnected: {}", meter.rpc(), cause.getMessage());
         }
 
         @Override

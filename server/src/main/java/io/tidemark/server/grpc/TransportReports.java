@@ -40,7 +40,7 @@ final class TransportReports {
         boolean tooLarge = report.getThrown() instanceof StatusRuntimeException failure
                 && failure.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
         if (tooLarge) {
-            LOG.info("a message is refused: {}", report.getThrown().getMessage());
+            LOG.info("refused a message: {}", report.getThrown().getMessage());
         }
         return !tooLarge;
     }

@@ -116,7 +116,7 @@ public final class UnaryResponder<T> implements Responder<T> {
             step.run();
         } catch (RuntimeException e) {
             // Only a call that the transport closed meanwhile refuses its answer.
-            LOG.debug("the answer of {} finds nobody", meter.rpc(), e);
+            LOG.debug("dropped the response to {}: the call is already closed", meter.rpc(), e);
         }
     }
 }

@@ -119,7 +119,7 @@ final class UnreadableMessages implements ServerInterceptor {
                     : Errors.failed(
                             String.valueOf(rpc),
                             new MalformedRequestException(
-                                    new IllegalArgumentException("the bytes are no message of " + rpc)));
+                                    new IllegalArgumentException("cannot parse the request of " + rpc)));
             Metadata trailers = told.getTrailers();
             call.close(told.getStatus(), trailers == null ? new Metadata() : trailers);
         }

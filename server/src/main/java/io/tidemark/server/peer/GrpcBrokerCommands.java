@@ -89,7 +89,7 @@ public final class GrpcBrokerCommands implements BrokerCommands, AutoCloseable {
                 CommandMapper.toWire(of.brokerEpoch(), logs),
                 wire -> answer.accept(orNull(of, () -> CommandMapper.fromWire(wire))),
                 status -> {
-                    LOG.debug("broker {} does not say how far its logs go: {}", of.id(), status);
+                    LOG.debug("could not get the log end offsets of broker {}: {}", of.id(), status);
                     answer.accept(null);
                 });
     }
@@ -114,7 +114,7 @@ public final class GrpcBrokerCommands implements BrokerCommands, AutoCloseable {
         try {
             return parse.get();
         } catch (IllegalArgumentException e) {
-            LOG.error("broker {} told nonsense about its logs", of.id(), e);
+            LOG.error("broker {} sent malformed log end offsets", of.id(), e);
             return null;
         }
     }
@@ -145,7 +145,7 @@ public final class GrpcBrokerCommands implements BrokerCommands, AutoCloseable {
 
         private boolean isStorageFailure(int brokerId, PushResponse message) {
             if (message.getStorageFailure()) {
-                LOG.warn("broker {} says that its storage failed", brokerId);
+                LOG.warn("broker {} reported a storage failure", brokerId);
                 listener.brokerStorageFailed(brokerId, brokerEpoch);
             }
             return message.getStorageFailure();
@@ -161,7 +161,7 @@ public final class GrpcBrokerCommands implements BrokerCommands, AutoCloseable {
 
         @Override
         public void failed(Status status) {
-            LOG.debug("a push to broker {} was not answered: {}", brokerId, status);
+            LOG.debug("no response to a push to broker {}: {}", brokerId, status);
             answer.accept(null);
         }
     }

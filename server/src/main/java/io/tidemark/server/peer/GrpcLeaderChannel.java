@@ -63,7 +63,7 @@ final class GrpcLeaderChannel implements LeaderChannel {
             try {
                 parsed = ReplicaFetchMapper.fromWire(wire);
             } catch (IllegalArgumentException e) {
-                LOG.error("broker {} answered a fetch with nonsense", leaderId, e);
+                LOG.error("broker {} sent a malformed fetch response", leaderId, e);
                 parsed = ReplicaFetch.Answer.failed(ErrorCode.UNKNOWN_SERVER_ERROR);
             }
             answer.accept(parsed);

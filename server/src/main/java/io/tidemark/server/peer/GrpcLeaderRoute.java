@@ -50,7 +50,7 @@ public final class GrpcLeaderRoute implements LeaderRoute {
         }
         BrokerRegistration leader = view.brokers().get(state.get().leader());
         if (leader == null) {
-            answer.accept(new Forwarded.NotSent<>(partition + " has no leader that lives"));
+            answer.accept(new Forwarded.NotSent<>(partition + " has no live leader"));
             return NOTHING_WAITS;
         }
         return UnaryCall.send(

@@ -43,7 +43,7 @@ final class GrpcPeerIdentifier implements PeerIdentifier {
                 },
                 status -> {
                     channel.shutdownNow();
-                    LOG.debug("broker {} at {} does not say who it is: {}", at.id(), at.peer(), status);
+                    LOG.debug("could not identify broker {} at {}: {}", at.id(), at.peer(), status);
                     answer.accept(null);
                 });
     }

@@ -75,7 +75,7 @@ public final class GrpcPeerProbe implements PeerProbe, AutoCloseable {
                 CommandMapper.toWire(about),
                 wire -> answer.accept(CommandMapper.fromWire(wire)),
                 status -> {
-                    LOG.debug("broker {} has no opinion about broker {}: {}", of.id(), about.brokerId(), status);
+                    LOG.debug("broker {} could not probe broker {}: {}", of.id(), about.brokerId(), status);
                     answer.accept(null);
                 });
     }

@@ -174,7 +174,7 @@ final class PeerStream<Q, A> implements AutoCloseable {
                 entry.startTimer(
                         timeout,
                         () -> end(Status.DEADLINE_EXCEEDED.withDescription(
-                                "no answer within " + timeout.toMillis() + " ms")));
+                                "no response within " + timeout.toMillis() + " ms")));
                 write(request);
             }
             failIfEnded();
@@ -192,10 +192,10 @@ final class PeerStream<Q, A> implements AutoCloseable {
             }
             Pending entry = pending.poll();
             if (entry == null) {
-                end(Status.INTERNAL.withDescription("an answer to nothing"));
+                end(Status.INTERNAL.withDescription("received a response without a request"));
             } else if (entry.number != protocol.answerNumber().applyAsLong(answer)) {
-                entry.failed(Status.INTERNAL.withDescription("answered out of order"));
-                end(Status.INTERNAL.withDescription("answered out of order"));
+                entry.failed(Status.INTERNAL.withDescription("received a response out of order"));
+                end(Status.INTERNAL.withDescription("received a response out of order"));
             } else {
                 entry.answered(answer);
             }

@@ -50,7 +50,7 @@ final class UnaryCall<A> implements StreamObserver<A> {
         try {
             ClientCall<Q, A> sent = target.channel().newCall(target.method(), options);
             ClientCalls.asyncUnaryCall(sent, request, call);
-            return () -> sent.cancel("nobody waits for the answer", null);
+            return () -> sent.cancel("the response is no longer needed", null);
         } catch (RuntimeException e) {
             call.onError(e);
             return () -> {};
@@ -74,7 +74,7 @@ final class UnaryCall<A> implements StreamObserver<A> {
     @Override
     public void onCompleted() {
         if (done.compareAndSet(false, true)) {
-            failed.accept(Status.INTERNAL.withDescription("the peer ended the call without an answer"));
+            failed.accept(Status.INTERNAL.withDescription("the peer ended the call without a response"));
         }
     }
 }

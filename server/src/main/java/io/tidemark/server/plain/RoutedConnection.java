@@ -123,7 +123,7 @@ final class RoutedConnection implements BrokerConnection {
             }
         });
         if (closed || routes.to(brokerId).isEmpty()) {
-            release(unavailable("no connection can be made"));
+            release(unavailable("cannot connect"));
         } else if (probing.isEmpty()) {
             untried.addAll(routes.to(brokerId));
             probeNext();
@@ -140,7 +140,7 @@ final class RoutedConnection implements BrokerConnection {
             if (error == ErrorCode.BROKER_NOT_AVAILABLE || error == ErrorCode.INVALID_REQUEST) {
                 loop.execute(() -> giveUp(connection));
             }
-            answer.accept(error == ErrorCode.INVALID_REQUEST ? unavailable("the call is not served there") : reply);
+            answer.accept(error == ErrorCode.INVALID_REQUEST ? unavailable("the listener does not serve this call") : reply);
         };
     }
 

@@ -50,13 +50,13 @@ public final class BrokerCredentials implements Supplier<Credentials> {
             Credentials found = current.reread();
             if (!found.equals(current)) {
                 current = verified(found);
-                LOG.info("certificates are reloaded; that of {} is valid until {}", self, expiry(found.chain()));
+                LOG.info("reloaded the certificates; the certificate of {} is valid until {}", self, expiry(found.chain()));
             }
             problem = "";
         } catch (IOException e) {
             String why = String.valueOf(e.getMessage());
             if (!why.equals(problem)) {
-                LOG.warn("the certificates in use are kept: {}", why);
+                LOG.warn("keeping the current certificates: {}", why);
             }
             problem = why;
         }

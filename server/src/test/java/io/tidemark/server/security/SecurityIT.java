@@ -321,8 +321,8 @@ final class SecurityIT {
         for (MethodDescriptor<?, ?> method : EveryRpc.of(channel)) {
             if (method.getFullMethodName().startsWith("tidemark.")) {
                 String outcome = EveryRpc.outcome(channel, method, "");
-                assertThat(outcome).doesNotContain("has no rule");
-                if (!outcome.equals("PERMISSION_DENIED: broker-9 may not speak for broker 0 []")) {
+                assertThat(outcome).doesNotContain("has no access rule");
+                if (!outcome.equals("PERMISSION_DENIED: broker-9 may not send requests as broker 0 []")) {
                     withoutSender.add(method.getBareMethodName());
                 }
             }

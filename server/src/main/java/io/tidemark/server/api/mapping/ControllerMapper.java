@@ -23,7 +23,7 @@ import java.util.List;
  */
 public final class ControllerMapper {
     private static final Answer.Refused WRONG_KIND =
-            new Answer.Refused(ErrorCode.UNKNOWN_SERVER_ERROR, "the controller answered another question");
+            new Answer.Refused(ErrorCode.UNKNOWN_SERVER_ERROR, "the controller returned a response of the wrong type");
 
     private ControllerMapper() {}
 

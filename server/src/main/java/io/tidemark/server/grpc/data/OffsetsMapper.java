@@ -108,9 +108,9 @@ final class OffsetsMapper {
     private static String message(OffsetQuery query, ErrorCode error) {
         return switch (error) {
             case INVALID_REQUEST -> query.problem().orElse("");
-            case THROTTLED -> "too many searches by time are under way; try again";
+            case THROTTLED -> "too many searches by time are in progress; retry";
             case REQUEST_TIMED_OUT -> "the search by time took too long";
-            case CORRUPT_MESSAGE -> "the search by time met a damaged batch";
+            case CORRUPT_MESSAGE -> "the search by time found a corrupt batch";
             case INCONSISTENT_TOPIC_ID -> TopicIdCheck.MISMATCH;
             default -> "";
         };

@@ -81,7 +81,7 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
         boolean given = result.error() == ErrorCode.NONE;
         return InitProducerIdResponse.newBuilder()
                 .setError(ErrorCodes.toWire(result.error()))
-                .setErrorMessage(given ? "" : "no producer id can be had from the controller now")
+                .setErrorMessage(given ? "" : "could not allocate a producer id from the controller; retry")
                 .setProducerId(result.producerId())
                 .setProducerEpoch(given ? 0 : -1)
                 .build();

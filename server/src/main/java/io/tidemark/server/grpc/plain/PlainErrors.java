@@ -37,9 +37,9 @@ final class PlainErrors {
     static StatusRuntimeException status(String rpc, Plain.Failure failure, Message... details) {
         Code code = codeOf(failure);
         if (code == Code.INTERNAL) {
-            LOG.error("{} met an error that it cannot explain: {}", rpc, failure);
+            LOG.error("{} failed with an unexpected error: {}", rpc, failure);
         } else {
-            LOG.debug("{} fails: {}", rpc, failure);
+            LOG.debug("{} failed: {}", rpc, failure);
         }
         ErrorInfo.Builder info = Errors.info(failure.error());
         if (failure.kind() == Plain.Failure.Kind.WRITE) {

@@ -93,7 +93,7 @@ final class PlainMapper {
                 require(wire.getTimestampMs() >= 0, "timestamp_ms must not be negative");
                 yield new Plain.Place.Timestamp(wire.getTimestampMs());
             }
-            case PLACE_NOT_SET -> throw malformed("a place to begin needs an offset, an edge or a timestamp");
+            case PLACE_NOT_SET -> throw malformed("a start position needs an offset, an edge or a timestamp");
         };
     }
 

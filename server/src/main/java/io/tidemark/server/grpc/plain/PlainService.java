@@ -90,7 +90,7 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
             return;
         }
         if (!context.budget().hasRoom()) {
-            refuse(responder, ErrorCode.THROTTLED, "the broker has no room for the record now", wire.getTopic());
+            refuse(responder, ErrorCode.THROTTLED, "the broker's publish buffer is full; retry", wire.getTopic());
         } else if (!open.tryBegin()) {
             refuse(responder, ErrorCode.BROKER_SHUTTING_DOWN, "the broker is stopping", wire.getTopic());
         } else {

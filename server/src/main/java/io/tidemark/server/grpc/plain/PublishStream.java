@@ -205,7 +205,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
     @Override
     public void onError(Throwable cause) {
         // The caller cancelled or is gone: the cancel handler has done everything.
-        LOG.debug("the caller of {} is gone: {}", meter.rpc(), cause.getMessage());
+        LOG.debug("the caller of {} cancelled or disconnected: {}", meter.rpc(), cause.getMessage());
     }
 
     @Override
@@ -319,7 +319,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
             step.run();
         } catch (RuntimeException e) {
             // Only a call that the transport closed meanwhile refuses its answer.
-            LOG.debug("the answer of {} finds nobody", meter.rpc(), e);
+            LOG.debug("dropped the response to {}: the call is already closed", meter.rpc(), e);
         }
     }
 }

@@ -107,7 +107,7 @@ public final class Subscriber implements OpenStream {
             return;
         }
         if (number > MAX_READING) {
-            refuse(ErrorCode.THROTTLED, "the broker has " + MAX_READING + " subscribers, and takes no more");
+            refuse(ErrorCode.THROTTLED, "the broker has " + MAX_READING + " subscribers, which is its limit");
             return;
         }
         startTimer = loop.schedule(START_WITHIN, () -> {
@@ -131,7 +131,7 @@ public final class Subscriber implements OpenStream {
             @Override
             public void onError(Throwable cause) {
                 // The caller cancelled or is gone: the cancel handler has done everything.
-                LOG.debug("the caller of {} is gone: {}", meter.rpc(), cause.getMessage());
+                LOG.debug("the caller of {} cancelled or disconnected: {}", meter.rpc(), cause.getMessage());
             }
 
             @Override
