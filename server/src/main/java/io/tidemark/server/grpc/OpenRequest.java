@@ -34,7 +34,7 @@ public final class OpenRequest<T extends MessageLite> {
      */
     public void respond(T message, ErrorCode error) {
         if (waiting.getAndSet(DONE) != DONE) {
-            stream.answered(this, message, error);
+            stream.responded(this, message, error);
         }
     }
 

@@ -101,7 +101,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
     }
 
     /** Sends a message that answers nothing. The caller sees to it that there are few. */
-    public void sendUnasked(T message) {
+    public void sendUnsolicited(T message) {
         open.incrementAndGet();
         enqueue(message);
     }
@@ -119,7 +119,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
         drain();
     }
 
-    void answered(OpenRequest<T> request, T message, ErrorCode error) {
+    void responded(OpenRequest<T> request, T message, ErrorCode error) {
         parked.remove(request);
         meter.answered(request.begunAtNs(), error);
         request.handledAtNs().ifPresent(meter::waited);

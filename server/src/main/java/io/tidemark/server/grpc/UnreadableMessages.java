@@ -48,7 +48,7 @@ final class UnreadableMessages implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        ServerCall<Q, A> serial = new OneAtATime<>(call);
+        ServerCall<Q, A> serial = new SerializedCall<>(call);
         return new Guard<>(serial, next.startCall(serial, headers));
     }
 
@@ -56,10 +56,10 @@ final class UnreadableMessages implements ServerInterceptor {
      * A call is no thread's in particular: a service answers from its own threads, while the guard may end the call on the
      * transport's.
      */
-    private static final class OneAtATime<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
+    private static final class SerializedCall<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
         private final Object lock = new Object();
 
-        OneAtATime(ServerCall<Q, A> call) {
+        SerializedCall(ServerCall<Q, A> call) {
             super(call);
         }
 

@@ -84,7 +84,7 @@ public final class BrokerCommandService extends BrokerCommandServiceGrpc.BrokerC
         PushResponse message = PushResponse.newBuilder().setStorageFailure(true).build();
         int told = 0;
         for (ResponseStream<PushResponse> stream : streams) {
-            stream.sendUnasked(message);
+            stream.sendUnsolicited(message);
             told++;
         }
         return told;
