@@ -63,7 +63,10 @@ public final class FileComparisons implements AutoCloseable {
             });
         } catch (RejectedExecutionException e) {
             responder.respond(
-                    refusal(ErrorCode.THROTTLED, "too many requests are waiting to read the broker's configuration file"), ErrorCode.THROTTLED);
+                    refusal(
+                            ErrorCode.THROTTLED,
+                            "too many requests are waiting to read the broker's configuration file"),
+                    ErrorCode.THROTTLED);
         }
     }
 

@@ -186,7 +186,8 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
     }
 
     private Ending storageFailed() {
-        return new Ending(Errors.failed(meter.rpc(), new KafkaStorageException("no more responses are sent after a storage failure")));
+        return new Ending(Errors.failed(
+                meter.rpc(), new KafkaStorageException("no more responses are sent after a storage failure")));
     }
 
     private void writeOne(T message) {

@@ -140,7 +140,8 @@ final class RoutedConnection implements BrokerConnection {
             if (error == ErrorCode.BROKER_NOT_AVAILABLE || error == ErrorCode.INVALID_REQUEST) {
                 loop.execute(() -> giveUp(connection));
             }
-            answer.accept(error == ErrorCode.INVALID_REQUEST ? unavailable("the listener does not serve this call") : reply);
+            answer.accept(
+                    error == ErrorCode.INVALID_REQUEST ? unavailable("the listener does not serve this call") : reply);
         };
     }
 

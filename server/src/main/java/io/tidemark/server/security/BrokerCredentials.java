@@ -50,7 +50,10 @@ public final class BrokerCredentials implements Supplier<Credentials> {
             Credentials found = current.reread();
             if (!found.equals(current)) {
                 current = verified(found);
-                LOG.info("reloaded the certificates; the certificate of {} is valid until {}", self, expiry(found.chain()));
+                LOG.info(
+                        "reloaded the certificates; the certificate of {} is valid until {}",
+                        self,
+                        expiry(found.chain()));
             }
             problem = "";
         } catch (IOException e) {

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.OffsetsApi;
-import io.tidemark.server.api.OffsetsPort;
 import io.tidemark.server.api.TimeOffsetsPort;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.wire.v1.FetchPartition;
@@ -150,12 +150,6 @@ final class FetchMapperTest {
     @Test
     void shouldAnswerQuestionsForOffsets() {
         // given
-        OffsetsPort offsets = (partition, topicId, which, epoch) -> {
-            if (partition.partition() == 9) {
-                return new OffsetLookup.Refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, 2, 8);
-            }
-            return new OffsetLookup.Found(which == OffsetLookup.Which.EARLIEST ? 1 : 50, epoch);
-        };
         ListOffsetsRequest request = ListOffsetsRequest.newBuilder()
                 .addPartitions(position("a", 0, Position.POSITION_EARLIEST))
                 .addPartitions(position("a", 0, Position.POSITION_LATEST))
@@ -172,7 +166,7 @@ final class FetchMapperTest {
         // when
         List<TimeOffsetsPort.Question> searched = new ArrayList<>();
         OffsetsApi api = new OffsetsApi(
-                offsets,
+                FetchMapperTest::lookup,
                 (questions, isWanted, callback) -> {
                     searched.addAll(questions);
                     callback.accept(List.of(
@@ -203,6 +197,13 @@ final class FetchMapperTest {
         assertThat(response.getResults(6).getErrorMessage()).contains("timestamp_ms");
         assertThat(response.getResults(7).getErrorMessage()).isNotEmpty();
         assertThat(OffsetsMapper.firstError(response)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    private static OffsetLookup lookup(TopicPartition partition, TopicId topicId, OffsetLookup.Which which, int epoch) {
+        if (partition.partition() == 9) {
+            return new OffsetLookup.Refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, 2, 8);
+        }
+        return new OffsetLookup.Found(which == OffsetLookup.Which.EARLIEST ? 1 : 50, epoch);
     }
 
     private static ListOffsetsPartition position(String topic, int partition, Position position) {
