@@ -2,11 +2,11 @@ package io.tidemark.cli.broker;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.model.StopObstacle;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "can-stop",
         description = {
-            "Say whether brokers can be stopped together without stopping writes.",
-            "Exit status 0: they can; 2: they cannot, for the reasons shown."
+            "Check whether brokers can stop without blocking writes.",
+            "Exit code 2 if they cannot be stopped together; the reasons are listed."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker can-stop 2", "  tidemark broker can-stop 2 5 -o json"})
@@ -36,7 +36,7 @@ public final class BrokerCanStop implements Callable<Integer> {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    @Parameters(paramLabel = "ID", arity = "1..*", description = "ids of the brokers")
+    @Parameters(paramLabel = "ID", arity = "1..*", description = "broker ids")
     private List<Integer> brokerIds = new ArrayList<>();
 
     @Override
@@ -52,7 +52,7 @@ public final class BrokerCanStop implements Callable<Integer> {
         } else {
             output.output().tree(json, List.of("not safe to stop"), LISTING, obstacles);
         }
-        return obstacles.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+        return obstacles.isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
     private static JsonObject json(StopObstacle obstacle) {

@@ -1,9 +1,9 @@
 package io.tidemark.cli.demo;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Progress;
 import io.tidemark.cli.dev.LocalCluster;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Progress;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
@@ -61,7 +61,7 @@ final class Demo {
         killer.setDaemon(true);
         killer.start();
         int sent = produce(ledger, killed);
-        progress.step(ledger.count() + " of " + sent + " records are acknowledged; consuming");
+        progress.step(ledger.count() + " of " + sent + " records acknowledged; consuming");
         if (ledger.failures() > 0) {
             progress.note(ledger.failures() + " sends failed, the last with: " + ledger.lastFailure());
         }
@@ -175,7 +175,7 @@ final class Demo {
         ByteBuffer value = record.record().value();
         if (value == null || value.remaining() < Integer.BYTES) {
             throw new CommandFailure(
-                    ExitCode.FAILED, "a record came back that was never sent: offset " + record.offset());
+                    ExitCode.FAILED, "consumed a record that was never produced: offset " + record.offset());
         }
         return value.getInt(value.position());
     }

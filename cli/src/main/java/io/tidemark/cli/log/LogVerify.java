@@ -2,13 +2,13 @@ package io.tidemark.cli.log;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressOption;
-import io.tidemark.cli.ReportOption;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.ReportOption;
+import io.tidemark.cli.support.Units;
 import io.tidemark.core.log.offline.Finding;
 import io.tidemark.core.log.offline.LogFiles;
 import io.tidemark.core.log.offline.LogVerifier;
@@ -31,10 +31,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description = {
-            "Check a log directory, a partition's directory, or one file of it; exit code 2 if anything is wrong.",
-            "Checked are frame, CRC, offsets and epochs of each batch, indexes and epoch file against the batches,",
-            "segments against each other, checkpoints against the logs. What the files cannot tell is said too.",
-            "It writes nothing and takes no lock; of a running broker the end of a log may seem unfinished."
+            "Verify a log directory, a partition directory or a single file.",
+            "Checks each batch's framing, CRC, offsets and epochs, the indexes and epoch file against "
+                    + "the batches,",
+            "segment continuity, and checkpoints against the logs. Also reports what could not be checked.",
+            "Writes nothing and takes no lock, so the log of a running broker may appear to end in a "
+                    + "partial batch. Exit code 2 if a problem is found."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -54,10 +56,10 @@ final class LogVerify implements Callable<Integer> {
 
     private record Numbered(int number, Finding finding) {}
 
-    @Parameters(paramLabel = "PATH", description = "a log directory, a partition's directory, or a file of one")
+    @Parameters(paramLabel = "PATH", description = "a log directory, a partition directory, or a file in one")
     private Path path = Path.of(".");
 
-    @Option(names = "--deep", description = "decode every record too; default: batches with their CRC")
+    @Option(names = "--deep", description = "also decode every record; default: check batches and their CRCs only")
     private boolean deep;
 
     @Mixin
@@ -66,26 +68,27 @@ final class LogVerify implements Callable<Integer> {
     @Mixin
     private ProgressOption progress = new ProgressOption();
 
-    private final Heard heard = new Heard();
+    private final FindingCollector collector = new FindingCollector();
 
     @Override
     public Integer call() throws IOException {
         OfflinePath.require(
                 path,
                 EnumSet.complementOf(EnumSet.of(OfflineTarget.Kind.OTHER)),
-                "a log directory, a partition's directory or a file of one");
+                "a log directory, a partition directory or a file in one");
         Output out = output.output();
-        LogVerifier verifier = LogFiles.verifier(deep ? LogVerifier.Depth.RECORDS : LogVerifier.Depth.BATCHES, heard);
+        LogVerifier verifier =
+                LogFiles.verifier(deep ? LogVerifier.Depth.RECORDS : LogVerifier.Depth.BATCHES, collector);
         Verification result = verify(verifier, out);
         List<Numbered> shown = numbered();
         out.tree(json(result), List.of(), LISTING, shown);
         remark(result, shown, out);
-        return result.findings() == 0 ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+        return result.findings() == 0 ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
     private Verification verify(LogVerifier verifier, Output out) throws IOException {
         long totalBytes = verifier.sizeBytes(path);
-        try (Progress line = progress.start(progress.mode(out), () -> progressLine(heard.bytes(), totalBytes))) {
+        try (Progress line = progress.start(progress.mode(out), () -> progressLine(collector.bytes(), totalBytes))) {
             Verification result = verifier.verify(path);
             line.end();
             return result;
@@ -99,7 +102,7 @@ final class LogVerify implements Callable<Integer> {
 
     private List<Numbered> numbered() {
         List<Numbered> rows = new ArrayList<>();
-        for (Finding finding : heard.findings()) {
+        for (Finding finding : collector.findings()) {
             rows.add(new Numbered(rows.size() + 1, finding));
         }
         return rows;
@@ -112,10 +115,10 @@ final class LogVerify implements Callable<Integer> {
                     .add(Integer.toString(row.number()));
         }
         nexts.forEach((next, numbers) -> out.remark("next for " + String.join(", ", numbers) + ": " + next));
-        if (heard.notKept() > 0) {
-            out.remark(heard.notKept() + " more findings are not shown");
+        if (collector.notKept() > 0) {
+            out.remark(collector.notKept() + " more findings are not shown");
         }
-        result.unknown().forEach(what -> out.remark("not known: " + what));
+        result.unknown().forEach(what -> out.remark("not checked: " + what));
         out.remark(Units.count(result.files()) + " files, " + Units.count(result.batches()) + " batches"
                 + (deep ? ", " + Units.count(result.records()) + " records" : "") + ", " + Units.bytes(result.bytes())
                 + ": " + (result.findings() == 0 ? "clean" : Units.count(result.findings()) + " findings"));
@@ -131,7 +134,7 @@ final class LogVerify implements Callable<Integer> {
         json.addProperty("bytes", result.bytes());
         json.addProperty("findingCount", result.findings());
         JsonArray findings = new JsonArray();
-        heard.findings().forEach(finding -> findings.add(json(finding)));
+        collector.findings().forEach(finding -> findings.add(json(finding)));
         json.add("findings", findings);
         JsonArray unknown = new JsonArray();
         result.unknown().forEach(unknown::add);

@@ -1,7 +1,7 @@
 package io.tidemark.cli.log;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.core.log.offline.LogFiles;
 import io.tidemark.core.log.offline.OfflineTarget;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class OfflinePath {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "expected " + expected + ", not " + path,
-                    "log directories are those that log.dirs names; they hold one directory per partition");
+                    "log directories are listed in log.dirs and hold one directory per partition");
         }
     }
 }

@@ -2,9 +2,9 @@ package io.tidemark.cli.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
 import io.tidemark.model.PendingSetting;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -40,7 +40,7 @@ final class PendingReportTest {
         assertThat(out.toString()).isEmpty();
 
         assertThat(print(Output.Format.table, 3)).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("no change waits for a restart");
+        assertThat(out.toString()).contains("no changes are pending a restart");
     }
 
     // Fails if: programs get the dash of the table for an absent value
