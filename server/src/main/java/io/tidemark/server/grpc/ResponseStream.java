@@ -101,7 +101,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
     }
 
     /** Sends a message that answers nothing. The caller sees to it that there are few. */
-    public void sendUnasked(T message) {
+    public void sendUnsolicited(T message) {
         open.incrementAndGet();
         enqueue(message);
     }
@@ -119,7 +119,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
         drain();
     }
 
-    void answered(OpenRequest<T> request, T message, ErrorCode error) {
+    void responded(OpenRequest<T> request, T message, ErrorCode error) {
         parked.remove(request);
         meter.answered(request.begunAtNs(), error);
         request.handledAtNs().ifPresent(meter::waited);
@@ -186,7 +186,8 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
     }
 
     private Ending storageFailed() {
-        return new Ending(Errors.failed(meter.rpc(), new KafkaStorageException("nothing is answered any more")));
+        return new Ending(Errors.failed(
+                meter.rpc(), new KafkaStorageException("no more responses are sent after a storage failure")));
     }
 
     private void writeOne(T message) {
@@ -288,7 +289,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
         @Override
         public void onError(Throwable cause) {
             // The caller cancelled or is gone: the cancel handler has done everything.
-            LOG.debug("the caller of {} is gone: {}", meter.rpc(), cause.getMessage());
+            LOG.debug("the caller of {} cancelled or disconnected: {}", meter.rpc(), cause.getMessage());
         }
 
         @Override

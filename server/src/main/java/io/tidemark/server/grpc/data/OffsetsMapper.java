@@ -11,7 +11,6 @@ import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.api.mapping.TopicIdField;
 import io.tidemark.wire.v1.ListOffsetsPartition;
-import io.tidemark.wire.v1.ListOffsetsPartition.Position;
 import io.tidemark.wire.v1.ListOffsetsRequest;
 import io.tidemark.wire.v1.ListOffsetsResponse;
 import io.tidemark.wire.v1.ListOffsetsResult;
@@ -39,7 +38,9 @@ final class OffsetsMapper {
         for (int i = 0; i < lookups.size(); i++) {
             results.add(toWire(queries.get(i), lookups.get(i)));
         }
-        return ListOffsetsResponse.newBuilder().addAllResults(order.merge(results)).build();
+        return ListOffsetsResponse.newBuilder()
+                .addAllResults(order.merge(results))
+                .build();
     }
 
     /** The first error in a response, or NONE. */
@@ -57,7 +58,8 @@ final class OffsetsMapper {
         if (malformed != null || position == null) {
             order.completed(result(part.getTopic(), part.getPartition())
                     .setError(ErrorCodes.toWire(ErrorCode.INVALID_REQUEST))
-                    .setErrorMessage(malformed == null ? "position must be EARLIEST, LATEST or TIMESTAMP" : malformed.message())
+                    .setErrorMessage(
+                            malformed == null ? "position must be EARLIEST, LATEST or TIMESTAMP" : malformed.message())
                     .build());
             return;
         }
@@ -80,11 +82,16 @@ final class OffsetsMapper {
     }
 
     private static ListOffsetsResult.Builder result(String topic, int partition) {
-        return ListOffsetsResult.newBuilder().setTopic(topic).setPartition(partition).setOffset(-1).setLeaderEpoch(-1);
+        return ListOffsetsResult.newBuilder()
+                .setTopic(topic)
+                .setPartition(partition)
+                .setOffset(-1)
+                .setLeaderEpoch(-1);
     }
 
     private static ListOffsetsResult toWire(OffsetQuery query, OffsetLookup lookup) {
-        ListOffsetsResult.Builder result = result(query.partition().topic(), query.partition().partition());
+        ListOffsetsResult.Builder result =
+                result(query.partition().topic(), query.partition().partition());
         if (lookup instanceof OffsetLookup.Found found) {
             return result.setOffset(found.offset())
                     .setLeaderEpoch(found.leaderEpoch())
@@ -101,9 +108,9 @@ final class OffsetsMapper {
     private static String message(OffsetQuery query, ErrorCode error) {
         return switch (error) {
             case INVALID_REQUEST -> query.problem().orElse("");
-            case THROTTLED -> "too many searches by time are under way; try again";
+            case THROTTLED -> "too many searches by time are in progress; retry";
             case REQUEST_TIMED_OUT -> "the search by time took too long";
-            case CORRUPT_MESSAGE -> "the search by time met a damaged batch";
+            case CORRUPT_MESSAGE -> "the search by time found a corrupt batch";
             case INCONSISTENT_TOPIC_ID -> TopicIdCheck.MISMATCH;
             default -> "";
         };

@@ -7,8 +7,8 @@ import io.tidemark.model.Acks;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
-import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.api.mapping.TopicIdField;
+import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.wire.v1.PartitionStart;
 import io.tidemark.wire.v1.PlainHeader;
 import io.tidemark.wire.v1.PublishRequest;
@@ -93,7 +93,7 @@ final class PlainMapper {
                 require(wire.getTimestampMs() >= 0, "timestamp_ms must not be negative");
                 yield new Plain.Place.Timestamp(wire.getTimestampMs());
             }
-            case PLACE_NOT_SET -> throw malformed("a place to begin needs an offset, an edge or a timestamp");
+            case PLACE_NOT_SET -> throw malformed("a start position needs an offset, an edge or a timestamp");
         };
     }
 
