@@ -19,41 +19,42 @@ public enum AnomalyKind {
     NONMONOTONIC_POLL(
             "nonmonotonic-poll", Origin.KAFKA, Allowed.WITH_SUBSCRIBE, "a consumer went back between two polls"),
     NONMONOTONIC_SEND(
-            "nonmonotonic-send", Origin.KAFKA, Allowed.NEVER, "a producer's record lies before its record before"),
+            "nonmonotonic-send",
+            Origin.KAFKA,
+            Allowed.NEVER,
+            "a producer's record precedes the one that it sent before"),
     INT_NONMONOTONIC_SEND(
-            "int-nonmonotonic-send", Origin.KAFKA, Allowed.NEVER, "an operation's sends lie out of order"),
+            "int-nonmonotonic-send", Origin.KAFKA, Allowed.NEVER, "an operation's sends are out of order in the log"),
     INT_SEND_SKIP(
             "int-send-skip", Origin.KAFKA, Allowed.ALWAYS, "another record lies between the sends of one operation"),
-    UNKNOWN_VALUE("unknown-value", Origin.KAFKA, Allowed.NEVER, "a poll returned what nobody sent"),
+    UNKNOWN_VALUE("unknown-value", Origin.KAFKA, Allowed.NEVER, "a poll returned a value that was never sent"),
     G0("G0", Origin.KAFKA, Allowed.ALWAYS, "operations each wrote before the other"),
-    G0_REALTIME("G0-realtime", Origin.KAFKA, Allowed.ALWAYS, "the log's order of writes contradicts that of time"),
-    G1C("G1c", Origin.KAFKA, Allowed.WITH_WRITE_ORDER, "operations each read what the other wrote"),
+    G0_REALTIME("G0-realtime", Origin.KAFKA, Allowed.ALWAYS, "the log's write order contradicts real-time order"),
+    G1C("G1c", Origin.KAFKA, Allowed.WITH_WRITE_ORDER, "operations read each other's writes"),
     G1C_REALTIME(
             "G1c-realtime",
             Origin.KAFKA,
             Allowed.WITH_WRITE_ORDER,
-            "the flow of records contradicts the order of time"),
+            "the dependencies between operations contradict real-time order"),
     ACKED_RECORD_LOST(
             "acked-record-lost", Origin.TIDEMARK, Allowed.NEVER, "the final read lacks an acknowledged record"),
     READ_RECORD_LOST(
             "read-record-lost", Origin.TIDEMARK, Allowed.NEVER, "the final read lacks a record that was read before"),
-    READ_BEFORE_SEND(
-            "read-before-send", Origin.TIDEMARK, Allowed.NEVER, "a record was read before anybody began to send it"),
+    READ_BEFORE_SEND("read-before-send", Origin.TIDEMARK, Allowed.NEVER, "a record was read before its send began"),
     PRODUCER_REORDER(
-            "producer-reorder", Origin.TIDEMARK, Allowed.NEVER, "a producer's record lies before an earlier one of it"),
-    CONSUMER_SKIP(
-            "consumer-skip", Origin.TIDEMARK, Allowed.WITH_SUBSCRIBE, "a consumer was not given a committed record"),
-    CONSUMER_REWIND("consumer-rewind", Origin.TIDEMARK, Allowed.WITH_SUBSCRIBE, "a consumer was given an offset again"),
+            "producer-reorder", Origin.TIDEMARK, Allowed.NEVER, "a producer's records are out of order in the log"),
+    CONSUMER_SKIP("consumer-skip", Origin.TIDEMARK, Allowed.WITH_SUBSCRIBE, "a consumer missed a committed record"),
+    CONSUMER_REWIND("consumer-rewind", Origin.TIDEMARK, Allowed.WITH_SUBSCRIBE, "a consumer received an offset again"),
     ORDER_DIFFERS(
             "order-differs",
             Origin.TIDEMARK,
             Allowed.WITH_SUBSCRIBE,
-            "what consumers met, one behind the other, fits no one order"),
+            "the orders that consumers observed fit no single order"),
     TRUNCATION_SEEN(
-            "truncation-seen", Origin.TIDEMARK, Allowed.NEVER, "a consumer saw that a committed record was cut off"),
+            "truncation-seen", Origin.TIDEMARK, Allowed.NEVER, "a consumer saw that a committed record was truncated"),
     NEVER_SUCCEEDED(
             "never-succeeded", Origin.TIDEMARK, Allowed.NEVER, "no operation of a kind succeeded: nothing was tested"),
-    HISTORY_CUT("history-cut", Origin.TIDEMARK, Allowed.NEVER, "the recorder was full: the end is not known");
+    HISTORY_CUT("history-cut", Origin.TIDEMARK, Allowed.NEVER, "the recorder was full: the history is incomplete");
 
     private final String label;
     private final Origin origin;

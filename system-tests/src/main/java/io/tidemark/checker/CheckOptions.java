@@ -17,7 +17,7 @@ public record CheckOptions(Rules rules, Via subVia, WriteOrder writeOrder, int m
 
     public CheckOptions {
         if (maxCases <= 0) {
-            throw new IllegalArgumentException("maxCases is positive: " + maxCases);
+            throw new IllegalArgumentException("maxCases must be positive: " + maxCases);
         }
     }
 

@@ -43,7 +43,7 @@ final class Digraph {
 
         Builder(int nodeCount) {
             if (nodeCount > NODE_MASK) {
-                throw new IllegalArgumentException("more nodes than an edge can name: " + nodeCount);
+                throw new IllegalArgumentException("too many nodes for the edge encoding: " + nodeCount);
             }
             this.nodeCount = nodeCount;
         }

@@ -25,7 +25,7 @@ public final class VerdictText {
                         coverage.faults()));
         if (coverage.finalReads() == 0) {
             lines.add(
-                    "No consumer read everything at the end: whether records were lost after they were read is not known.");
+                    "No consumer read everything at the end, so the loss of records after they were read cannot be detected.");
         }
         if (verdict.found().isEmpty()) {
             return lines;

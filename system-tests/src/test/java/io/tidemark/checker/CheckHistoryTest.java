@@ -32,7 +32,7 @@ final class CheckHistoryTest {
         assertThat(exit).isEqualTo(CheckHistory.INVALID);
         assertThat(text(out)).isEqualTo("""
                         INVALID: 25 operations (24 ok, 0 failed, 1 unknown), 11 values sent, 9 read, 2 faults
-                        No consumer read everything at the end: whether records were lost after they were read is not known.
+                        No consumer read everything at the end, so the loss of records after they were read cannot be detected.
 
                         KIND                   STANDING       CASES  MEANING
                         inconsistent-offsets   bad                2  one offset held two values

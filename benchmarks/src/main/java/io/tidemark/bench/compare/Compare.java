@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
-            "  benchmarks/compare --dir /tmp/compare --quick              does it work? (its figures mean nothing)",
+            "  benchmarks/compare --dir /tmp/compare --quick              smoke test (figures are not meaningful)",
             "  benchmarks/compare --dir /tmp/compare --reps 3             the table of docs/performance.md",
             "  benchmarks/compare --dir /tmp/compare --rows failover --reps 1 --kills 10 --zookeepers 3"
         })
@@ -42,19 +42,19 @@ public final class Compare implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--dir", required = true, description = "directory for data and results; the results stay")
+    @Option(names = "--dir", required = true, description = "directory for data and results; the results are kept")
     private Path directory = Path.of(".");
 
-    @Option(names = "--rows", split = ",", description = "rows, or beginnings of their names; default: all (${ROWS})")
+    @Option(names = "--rows", split = ",", description = "row names or prefixes; default: all (${ROWS})")
     private List<String> rows = Arrays.stream(Row.values()).map(Row::key).toList();
 
     @Option(names = "--reps", defaultValue = "3", description = "repetitions, each a session per system; default 3")
     private int repetitions;
 
-    @Option(names = "--systems", split = ",", description = "which to run; default: kafka,tidemark")
+    @Option(names = "--systems", split = ",", description = "systems to run; default: kafka,tidemark")
     private List<String> systems = List.of("kafka", "tidemark");
 
-    @Option(names = "--quick", description = "tiny sizes and one repetition: does it work?")
+    @Option(names = "--quick", description = "smoke test: tiny sizes and one repetition")
     private boolean quick;
 
     @Option(names = "--keep", description = "keep the clusters' data and logs")
@@ -69,13 +69,13 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--quiet-percent",
             defaultValue = "12",
-            description = "begin a run when others use at most so much of all cores; default 12")
+            description = "start a run once other processes use at most this percentage of all cores; default 12")
     private double quietPercent;
 
     @Option(
             names = "--quiet-wait",
             defaultValue = "40",
-            description = "begin it all the same after so many seconds; default 40")
+            description = "start it anyway after this many seconds; default 40")
     private int quietWaitSeconds;
 
     @Option(
@@ -138,7 +138,7 @@ public final class Compare implements Callable<Integer> {
                 results.resolve(name + ".json"), JsonReport.of(describe(settings, began), summaries, samples));
         System.out.print(table.text());
         if (quick) {
-            System.out.println("--quick: these figures mean nothing");
+            System.out.println("--quick: these figures are not meaningful");
         }
         System.err.println("compare: results in " + results.resolve(name) + ".{txt,md,json}");
         return samples.stream().anyMatch(sample -> sample.failure() != null) ? 1 : 0;
@@ -158,7 +158,7 @@ public final class Compare implements Callable<Integer> {
                 || systems.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--reps, --zookeepers and --kills are at least 1, and --systems are of kafka,tidemark");
+                    "--reps, --zookeepers and --kills must be at least 1, and --systems accepts only kafka and tidemark");
         }
         Path absolute = Files.createDirectories(directory).toRealPath();
         requireFresh(absolute);
@@ -187,7 +187,7 @@ public final class Compare implements Callable<Integer> {
                 throw new ParameterException(
                         spec.commandLine(),
                         absolute + " holds clusters of an earlier run (" + system
-                                + "-1): see that none of their processes runs, and remove them");
+                                + "-1): make sure that their processes have exited, and remove them");
             }
         }
     }

@@ -204,7 +204,7 @@ final class JobRunner {
         Map<Metric, Double> values = new EnumMap<>(Metric.class);
         values.put(
                 Metric.BROKER_RSS_MIB,
-                peakRssMib(contender.brokerPids().values()).orElseThrow(() -> new JobFailure("no broker runs")));
+                peakRssMib(contender.brokerPids().values()).orElseThrow(() -> new JobFailure("no broker is running")));
         peakRssMib(contender.coordinationPids())
                 .ifPresent(mebibytes -> values.put(Metric.COORDINATION_RSS_MIB, mebibytes));
         return new Sample(contender.name(), repetition, job, values, 0, 0, null);
@@ -260,7 +260,7 @@ final class JobRunner {
         try {
             tool.run("delete", contender.probeCommand("delete", Map.of("topic", topic)), ADMIN_LIMIT);
         } catch (JobFailure failure) {
-            System.err.println("compare: topic " + topic + " stays: " + failure.getMessage());
+            System.err.println("compare: could not delete topic " + topic + ": " + failure.getMessage());
         }
     }
 }

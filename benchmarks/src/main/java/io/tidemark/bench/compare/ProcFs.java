@@ -36,7 +36,7 @@ final class ProcFs {
                 return busy;
             }
         }
-        throw new IOException("no line cpu in " + root.resolve("stat"));
+        throw new IOException("no cpu line in " + root.resolve("stat"));
     }
 
     /** Ticks that a process has worked; empty if it is gone. */

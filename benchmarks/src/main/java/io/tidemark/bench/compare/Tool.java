@@ -59,7 +59,7 @@ final class Tool {
         }
         requireOpen();
         if (process.exitValue() != 0) {
-            throw new JobFailure(name + " ended with status " + process.exitValue() + lastLines(err));
+            throw new JobFailure(name + " exited with status " + process.exitValue() + lastLines(err));
         }
         return Files.readAllLines(out, StandardCharsets.UTF_8);
     }
@@ -76,7 +76,7 @@ final class Tool {
 
     private void requireOpen() throws InterruptedException {
         if (closed) {
-            throw new InterruptedException("the comparison was ended");
+            throw new InterruptedException("the comparison was cancelled");
         }
     }
 
@@ -85,7 +85,7 @@ final class Tool {
         while (!process.waitFor(SLICE.toMillis(), TimeUnit.MILLISECONDS)) {
             meanwhile.run();
             if (clock.monotonicNs() - startNs > limit.toNanos()) {
-                throw new JobFailure(name + " did not end within " + limit.toSeconds() + " s and was killed");
+                throw new JobFailure(name + " did not finish within " + limit.toSeconds() + " s and was killed");
             }
         }
     }

@@ -79,7 +79,7 @@ public final class DiskLogs implements AutoCloseable {
     public void requireSound() {
         Throwable cause = failure.get();
         if (cause != null) {
-            throw new IllegalStateException("a task in the background failed", cause);
+            throw new IllegalStateException("a background task failed", cause);
         }
     }
 

@@ -103,7 +103,7 @@ public final class KafkaParts {
             try {
                 return new SkimpyOffsetMap((int) CleanerConfig.LOG_CLEANER_DEDUPE_BUFFER_SIZE);
             } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java platform has MD5", e);
+                throw new IllegalStateException("MD5 is not available", e);
             }
         }
     }

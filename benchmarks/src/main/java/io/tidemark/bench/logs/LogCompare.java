@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
-            "  benchmarks/log-compare --dir /tmp/logs --quick            does it work? (its figures mean nothing)",
+            "  benchmarks/log-compare --dir /tmp/logs --quick            smoke test (figures are not meaningful)",
             "  benchmarks/log-compare --dir /tmp/logs --rounds 5         the table of docs/performance.md",
             "  benchmarks/log-compare --dir /tmp/logs --rows append,cleaner"
         })
@@ -45,10 +45,13 @@ public final class LogCompare implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--dir", required = true, description = "directory whose disk is used; what is written there goes")
+    @Option(
+            names = "--dir",
+            required = true,
+            description = "directory on the disk to measure; files written there are deleted")
     private Path directory = Path.of(".");
 
-    @Option(names = "--rows", split = ",", description = "rows, or beginnings of their names; default: all (${ROWS})")
+    @Option(names = "--rows", split = ",", description = "row names or prefixes; default: all (${ROWS})")
     private List<String> rows = LogRow.keys();
 
     @Option(names = "--rounds", defaultValue = "3", description = "processes for each row and system; default 3")
@@ -57,7 +60,7 @@ public final class LogCompare implements Callable<Integer> {
     @Option(names = "--heap", defaultValue = "1g", description = "heap of each process; default 1g")
     private String heap = "";
 
-    @Option(names = "--quick", description = "small logs, one round, hardly warmed up: does it work?")
+    @Option(names = "--quick", description = "smoke test: small logs, one round, little warm-up")
     private boolean quick;
 
     /** Runs the command. */
@@ -82,14 +85,14 @@ public final class LogCompare implements Callable<Integer> {
         System.out.println();
         System.out.print(table.columns().markdown());
         if (quick) {
-            System.out.println("--quick: these figures mean nothing");
+            System.out.println("--quick: these figures are not meaningful");
         }
         return samples.stream().anyMatch(sample -> sample.figure() == null) ? 1 : 0;
     }
 
     private List<LogRow> selected() {
         if (rounds < 1) {
-            throw new ParameterException(spec.commandLine(), "--rounds is at least 1");
+            throw new ParameterException(spec.commandLine(), "--rounds must be at least 1");
         }
         try {
             return LogRow.select(rows);
@@ -132,7 +135,7 @@ public final class LogCompare implements Callable<Integer> {
         try {
             return Files.readString(output);
         } catch (IOException e) {
-            return "what it said cannot be read: " + e;
+            return "cannot parse its output: " + e;
         }
     }
 

@@ -73,7 +73,7 @@ public class RecoveryRace {
     @TearDown(Level.Invocation)
     public void abandon() {
         if (log.endOffset() != endOffset) {
-            throw new IllegalStateException("of " + endOffset + " records " + log.endOffset() + " were recovered");
+            throw new IllegalStateException("expected " + endOffset + " records, but recovered " + log.endOffset());
         }
         log.abandon();
     }

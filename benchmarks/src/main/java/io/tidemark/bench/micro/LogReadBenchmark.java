@@ -90,7 +90,7 @@ public class LogReadBenchmark {
         ReadResult result = scratch.log()
                 .read(new ReadRequest(offset, maxBytes, ReadRequest.TO_END, ReadRequest.Minimum.ONE_BATCH));
         if (!(result instanceof ReadResult.Data data) || !data.batches().hasRemaining()) {
-            throw new IllegalStateException("nothing is found at " + offset + ": " + result);
+            throw new IllegalStateException("nothing found at " + offset + ": " + result);
         }
         return data.batches();
     }

@@ -70,7 +70,7 @@ public class PurgatoryBenchmark {
 
     private static boolean requireCompleted(Wait wait) {
         if (!wait.isCompleted()) {
-            throw new IllegalStateException("the operation still waits");
+            throw new IllegalStateException("the operation is still waiting");
         }
         return true;
     }

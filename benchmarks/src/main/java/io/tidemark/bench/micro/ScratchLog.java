@@ -62,7 +62,7 @@ final class ScratchLog implements AutoCloseable {
         try {
             // A task that has begun may still write a file.
             if (!scheduler.awaitStopped(Duration.ofMinutes(1))) {
-                throw new IOException("the tasks of " + directory + " do not end");
+                throw new IOException("the tasks of " + directory + " did not finish");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -23,13 +23,13 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         usageHelpWidth = 120,
         description = {
-            "Makes many logs of three segments each, and has a fresh process open them: after a clean stop,",
+            "Creates many logs of three segments each, and opens them in a fresh process: after a clean stop,",
             "and after a kill with different amounts of data beyond the recovery points."
         },
         footer = {
             "",
             "Examples:",
-            "  benchmarks/log-open --dir /tmp/open --quick          does it work? (its figures mean nothing)",
+            "  benchmarks/log-open --dir /tmp/open --quick          smoke test (figures are not meaningful)",
             "  benchmarks/log-open --dir /tmp/open                  the table of docs/performance.md"
         })
 public final class LogOpen implements Callable<Integer> {
@@ -43,13 +43,16 @@ public final class LogOpen implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--dir", required = true, description = "directory whose disk is used; what is written there goes")
+    @Option(
+            names = "--dir",
+            required = true,
+            description = "directory on the disk to measure; files written there are deleted")
     private Path directory = Path.of(".");
 
-    @Option(names = "--rounds", defaultValue = "3", description = "how often each is measured; default 3")
+    @Option(names = "--rounds", defaultValue = "3", description = "rounds per measurement; default 3")
     private int rounds;
 
-    @Option(names = "--partitions", defaultValue = "2000", description = "how many logs; default 2000")
+    @Option(names = "--partitions", defaultValue = "2000", description = "number of logs; default 2000")
     private int partitions;
 
     @Option(names = "--segment-kib", defaultValue = "512", description = "size of a segment; default 512")
@@ -58,19 +61,19 @@ public final class LogOpen implements Callable<Integer> {
     @Option(
             names = "--beyond-kib",
             split = ",",
-            description = "two amounts beyond each recovery point, the smaller first; default 48,384")
+            description = "two amounts of data beyond each recovery point, the smaller first; default 48,384")
     private int[] beyondKibibytes = {48, 384};
 
     @Option(
             names = "--threads",
             defaultValue = "1",
-            description = "num.recovery.threads.per.data.dir; default 1, as a broker's")
+            description = "num.recovery.threads.per.data.dir; default 1, as in a broker")
     private int threads;
 
     @Option(names = "--heap", defaultValue = "1g", description = "heap of each process; default 1g")
     private String heap = "";
 
-    @Option(names = "--quick", description = "100 small logs, one round: does it work?")
+    @Option(names = "--quick", description = "smoke test: 100 small logs, one round")
     private boolean quick;
 
     /** Runs the command. */
@@ -96,7 +99,7 @@ public final class LogOpen implements Callable<Integer> {
             System.out.print(table.columns().markdown());
         }
         if (quick) {
-            System.out.println("--quick: these figures mean nothing");
+            System.out.println("--quick: these figures are not meaningful");
         }
         return 0;
     }
@@ -108,8 +111,7 @@ public final class LogOpen implements Callable<Integer> {
         if (!areAmounts || rounds < 1 || partitions < 1 || segmentBytes() < Partitions.BATCH_BYTES) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--beyond-kib is two amounts, the smaller first and at least 16; --segment-kib is at least 16, "
-                            + "--rounds and --partitions at least 1");
+                    "--beyond-kib takes two amounts, the smaller first and at least 16; --segment-kib must be at least 16, --rounds and --partitions at least 1");
         }
     }
 
@@ -177,7 +179,7 @@ public final class LogOpen implements Callable<Integer> {
         try {
             // A line at most, so that it does not wait for a reader.
             if (!process.waitFor(STEP_LIMIT_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
-                throw new IOException("the step " + name + " failed, or did not end in time");
+                throw new IOException("step " + name + " failed or timed out");
             }
             return new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
         } catch (InterruptedException e) {

@@ -48,7 +48,7 @@ final class OpenTable {
                 NOTHING,
                 isFast() ? "under 5 s" : "not under " + CLEAN_LIMIT_SECONDS + " s"));
         lines.add(line(small, NOTHING));
-        lines.add(line(large, followsBytes() ? "follows the bytes" : "grows faster than the bytes"));
+        lines.add(line(large, followsBytes() ? "grows with the bytes" : "grows faster than the bytes"));
         return new Columns(HEADER, lines);
     }
 

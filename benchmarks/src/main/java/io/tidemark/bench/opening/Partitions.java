@@ -110,7 +110,7 @@ final class Partitions {
                 .filter(log -> log.end().offset() == batchesEach * records())
                 .count();
         if (whole != count) {
-            throw new IllegalStateException("of " + count + " logs " + whole + " are whole");
+            throw new IllegalStateException("expected " + count + " intact logs, found " + whole);
         }
     }
 

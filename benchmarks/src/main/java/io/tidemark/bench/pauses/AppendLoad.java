@@ -48,7 +48,7 @@ final class AppendLoad {
         BooleanSupplier inTime = until(limit);
         Latencies latencies = stretch(disturbance.log(), () -> !over.isDone() && inTime.getAsBoolean());
         if (!over.isDone()) {
-            throw new IllegalStateException("not over within " + limit.toSeconds() + " s: " + disturbance.what());
+            throw new IllegalStateException("did not finish within " + limit.toSeconds() + " s: " + disturbance.what());
         }
         over.join();
         return latencies;

@@ -50,7 +50,7 @@ final class AppendedLog {
     void awaitUnlinked() throws IOException {
         for (int looks = 0; holdsDeleted(); looks++) {
             if (looks == MOST_LOOKS) {
-                throw new IllegalStateException("deleted files stay in " + log.directory());
+                throw new IllegalStateException("deleted files remain in " + log.directory());
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
         }

@@ -13,7 +13,7 @@ final class Cleaning implements Disturbance {
 
     @Override
     public String what() {
-        return "the cleaner goes through " + (bytes >> 20) + " MiB";
+        return "the cleaner processes " + (bytes >> 20) + " MiB";
     }
 
     @Override

@@ -61,7 +61,7 @@ final class KafkaLogs implements BrokerLogs {
             log.closeHandlers();
         }
         if (logs.stream().anyMatch(log -> log.logDirFailureChannel().hasOfflineLogDir(log.parentDir()))) {
-            throw new IllegalStateException("a task in the background failed");
+            throw new IllegalStateException("a background task failed");
         }
     }
 

@@ -26,15 +26,15 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         usageHelpWidth = 120,
         description = {
-            "Appends to a log at a fixed rate: while nothing else happens to it, while segments of it are deleted,",
+            "Appends to a log at a fixed rate: while it is otherwise idle, while its segments are deleted,",
             "and while it is compacted; in turn, round after round."
         },
         footer = {
             "",
             "Examples:",
-            "  benchmarks/log-pauses --dir /tmp/pauses --quick          does it work? (its figures mean nothing)",
+            "  benchmarks/log-pauses --dir /tmp/pauses --quick          smoke test (figures are not meaningful)",
             "  benchmarks/log-pauses --dir /tmp/pauses                  the table of docs/performance.md",
-            "  benchmarks/log-pauses --dir /tmp/pauses --kafka          the same of Kafka's log"
+            "  benchmarks/log-pauses --dir /tmp/pauses --kafka          the same for Kafka's log"
         })
 public final class LogPauses implements Callable<Integer> {
     private static final int MEBIBYTE = 1 << 20;
@@ -51,37 +51,39 @@ public final class LogPauses implements Callable<Integer> {
 
     private final Clock clock = new SystemClock();
 
-    @Option(names = "--dir", required = true, description = "directory whose disk is used; what is written there goes")
+    @Option(
+            names = "--dir",
+            required = true,
+            description = "directory on the disk to measure; files written there are deleted")
     private Path directory = Path.of(".");
 
-    @Option(names = "--rounds", defaultValue = "5", description = "how often each is measured; default 5")
+    @Option(names = "--rounds", defaultValue = "5", description = "rounds per measurement; default 5")
     private int rounds;
 
     @Option(names = "--rate", defaultValue = "2000", description = "appends of 16 KiB per second; default 2000")
     private int perSecond;
 
-    @Option(names = "--delete-mib", defaultValue = "2048", description = "what is deleted in a round; default 2048")
+    @Option(names = "--delete-mib", defaultValue = "2048", description = "MiB deleted per round; default 2048")
     private int deleteMebibytes;
 
-    @Option(names = "--clean-mib", defaultValue = "1024", description = "what is cleaned in a round; default 1024")
+    @Option(names = "--clean-mib", defaultValue = "1024", description = "MiB cleaned per round; default 1024")
     private int cleanMebibytes;
 
     @Option(names = "--segment-mib", defaultValue = "256", description = "size of a segment; default 256")
     private int segmentMebibytes;
 
-    @Option(
-            names = "--idle-seconds",
-            defaultValue = "8",
-            description = "of each round without anything, at least; default 8")
+    @Option(names = "--idle-seconds", defaultValue = "8", description = "minimum idle seconds per round; default 8")
     private int idleSeconds;
 
-    @Option(names = "--control", description = "a further row: beside a thread that only computes, and touches no log")
+    @Option(
+            names = "--control",
+            description = "add a control row: appends beside a CPU-bound thread that touches no log")
     private boolean control;
 
-    @Option(names = "--kafka", description = "the log of Kafka 3.9.1 instead of Tidemark's")
+    @Option(names = "--kafka", description = "measure the log of Kafka 3.9.1 instead of Tidemark's")
     private boolean kafka;
 
-    @Option(names = "--quick", description = "one round with small logs: does it work?")
+    @Option(names = "--quick", description = "smoke test: one round with small logs")
     private boolean quick;
 
     /** Runs the command. */
@@ -108,7 +110,7 @@ public final class LogPauses implements Callable<Integer> {
         System.out.println();
         System.out.print(table.columns().markdown());
         if (quick) {
-            System.out.println("--quick: these figures mean nothing");
+            System.out.println("--quick: these figures are not meaningful");
         }
         return 0;
     }

@@ -99,7 +99,7 @@ final class FixedRate {
             });
         }
         if (!answers.await(ANSWER_PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException(answers.getCount() + " of " + records + " records were never answered");
+            throw new IllegalStateException(answers.getCount() + " of " + records + " records were never acknowledged");
         }
         double seconds = (clock.monotonicNs() - startNs) / NANOS_PER_SECOND;
         long[] acknowledged =

@@ -150,7 +150,7 @@ public final class Probe {
                 .map(ProcessHandle::destroyForcibly)
                 .orElse(false);
         if (!killed) {
-            throw new IllegalStateException("cannot kill broker " + broker + ": it does not run");
+            throw new IllegalStateException("cannot kill broker " + broker + ": it is not running");
         }
     }
 

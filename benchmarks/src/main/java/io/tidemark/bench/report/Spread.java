@@ -11,7 +11,7 @@ public record Spread(double median, double min, double max) {
      */
     public static Spread of(double... figures) {
         if (figures.length == 0) {
-            throw new IllegalArgumentException("there is no figure");
+            throw new IllegalArgumentException("there are no measurements");
         }
         double[] sorted = figures.clone();
         Arrays.sort(sorted);

@@ -26,7 +26,7 @@ final class OpenTableTest {
                 .isCloseTo(10, within(1e-9));
         assertThat(table.followsBytes()).isTrue();
         assertThat(table.isFast()).isTrue();
-        assertThat(table.columns().text()).contains("under 5 s", "100 MiB", "800 MiB", "10.00", "follows the bytes");
+        assertThat(table.columns().text()).contains("under 5 s", "100 MiB", "800 MiB", "10.00", "grows with the bytes");
     }
 
     @Test

@@ -68,7 +68,7 @@ public final class BrokerEpochFile {
                 return mode;
             }
         }
-        throw new DamagedContentException("its " + FLUSH_MODE + " is none: " + written.get());
+        throw new DamagedContentException("its " + FLUSH_MODE + " is invalid: " + written.get());
     }
 
     private static String nameOf(FlushMode mode) {

@@ -68,7 +68,7 @@ public final class ContinuityProof {
             OptionalLong end = logEnd.apply(committed.getKey());
             if (committed.getValue() > end.orElse(0)) {
                 LOG.warn(
-                        "{} was committed up to {} and ends at {} now: these logs are not what they were",
+                        "{} was committed up to {} but now ends at {}: the logs have lost data since the last run",
                         committed.getKey(),
                         committed.getValue(),
                         end.orElse(0));

@@ -14,8 +14,8 @@ import java.util.Optional;
 public record MetaProperties(String clusterId, int brokerId, String directoryId) {
     public MetaProperties {
         if (clusterId.isEmpty() || brokerId < 0 || directoryId.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "a log directory names its cluster, broker and itself: " + clusterId + ", " + brokerId);
+            throw new IllegalArgumentException("a log directory needs a cluster id, a broker id and a directory id: "
+                    + clusterId + ", " + brokerId);
         }
     }
 

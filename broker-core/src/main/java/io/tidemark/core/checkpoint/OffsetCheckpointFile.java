@@ -64,7 +64,7 @@ public final class OffsetCheckpointFile {
             return found;
         }
         Path movedTo = file.moveAside();
-        LOG.error("{} is damaged and now called {}: {}", file.path(), movedTo.getFileName(), damaged.reason());
+        LOG.error("{} is damaged and was renamed to {}: {}", file.path(), movedTo.getFileName(), damaged.reason());
         return new StoredValue.Damaged<>(damaged.file(), damaged.reason(), Optional.of(movedTo));
     }
 

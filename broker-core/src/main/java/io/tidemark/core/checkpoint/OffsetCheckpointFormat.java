@@ -60,14 +60,14 @@ final class OffsetCheckpointFormat {
 
     private static void requireOffset(TopicPartition partition, long offset) {
         if (offset < 0) {
-            throw new IllegalArgumentException("no offset to keep for " + partition + ": " + offset);
+            throw new IllegalArgumentException("invalid checkpoint offset for " + partition + ": " + offset);
         }
     }
 
     static SortedMap<TopicPartition, Long> decode(byte[] content, Trailer trailer) throws DamagedContentException {
         int bodyBytes = trailer == Trailer.CRC32C ? checkedBodyBytes(content) : content.length;
         if (bodyBytes < COUNT_BYTES) {
-            throw new DamagedContentException("it has " + content.length + " bytes, less than an entry count");
+            throw new DamagedContentException("it has " + content.length + " bytes, too few for an entry count");
         }
         int count = ByteBuffer.wrap(content).getInt();
         if (count < 0 || count > (bodyBytes - COUNT_BYTES) / MIN_ENTRY_BYTES) {
@@ -84,13 +84,13 @@ final class OffsetCheckpointFormat {
     private static int checkedBodyBytes(byte[] content) throws DamagedContentException {
         int bodyBytes = content.length - CRC_BYTES;
         if (bodyBytes < 0) {
-            throw new DamagedContentException("it has " + content.length + " bytes, less than a checksum");
+            throw new DamagedContentException("it has " + content.length + " bytes, too few for a checksum");
         }
         int stored = ByteBuffer.wrap(content).getInt(bodyBytes);
         int computed = crc(ByteBuffer.wrap(content, 0, bodyBytes));
         if (stored != computed) {
             throw new DamagedContentException(
-                    String.format("its checksum is %08x and its content has %08x", stored, computed));
+                    String.format("its stored checksum is %08x, but the computed one is %08x", stored, computed));
         }
         return bodyBytes;
     }
@@ -106,7 +106,7 @@ final class OffsetCheckpointFormat {
                     throw new DamagedContentException("the offset of " + partition + " is " + offset);
                 }
                 if (offsets.put(partition, offset) != null) {
-                    throw new DamagedContentException("it names " + partition + " twice");
+                    throw new DamagedContentException("it lists " + partition + " twice");
                 }
             } catch (IOException | IllegalArgumentException e) {
                 throw new DamagedContentException("entry " + (i + 1) + " of " + count + " is unreadable: " + e);

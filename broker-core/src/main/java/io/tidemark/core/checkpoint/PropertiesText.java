@@ -21,7 +21,7 @@ final class PropertiesText {
     /** Adds a line; the value is of printable ASCII without blanks and backslashes. */
     PropertiesText with(String key, String value) {
         if (!value.matches("[!-\\[\\]-~]*")) {
-            throw new IllegalArgumentException("not a plain value of " + key + ": \"" + value + "\"");
+            throw new IllegalArgumentException("invalid value for " + key + ": \"" + value + "\"");
         }
         values.put(key, value);
         return this;
@@ -39,13 +39,13 @@ final class PropertiesText {
         try {
             properties.load(new StringReader(new String(content, StandardCharsets.ISO_8859_1)));
         } catch (IOException | IllegalArgumentException e) {
-            throw new DamagedContentException("it is not lines of key=value: " + e.getMessage());
+            throw new DamagedContentException("it is not in key=value format: " + e.getMessage());
         }
         PropertiesText text = new PropertiesText();
         properties.stringPropertyNames().forEach(key -> text.values.put(key, properties.getProperty(key)));
         String version = text.required(VERSION_KEY);
         if (!version.equals(VERSION)) {
-            throw new DamagedContentException("its version is " + version + ", this program knows " + VERSION);
+            throw new DamagedContentException("its version is " + version + ", but this program supports " + VERSION);
         }
         return text;
     }
@@ -63,7 +63,7 @@ final class PropertiesText {
         try {
             return Long.parseLong(value);
         } catch (NumberFormatException e) {
-            throw new DamagedContentException(key + " is no number: " + value);
+            throw new DamagedContentException(key + " is not a number: " + value);
         }
     }
 }

@@ -49,7 +49,7 @@ final class DescriptorWait {
                 if (waited.isZero()) {
                     // Looked up here, so that the offline tools start without loading the logging.
                     LoggerFactory.getLogger(DescriptorWait.class)
-                            .warn("no file descriptor is left to open {}: waiting for one", file);
+                            .warn("out of file descriptors while opening {}: waiting for one", file);
                 }
                 pause.accept(PAUSE);
             }

@@ -148,7 +148,7 @@ final class DiskHandle implements FileHandle {
         try {
             channel.force(false);
         } catch (IOException e) {
-            throw named("force", e);
+            throw named("fsync", e);
         }
     }
 

@@ -38,7 +38,7 @@ public record FaultRule(
     public FaultRule {
         operations = Set.copyOf(operations);
         if (operations.isEmpty() || afterCalls < 0 || times < 1) {
-            throw new IllegalArgumentException("a fault has operations, after >= 0 and times >= 1");
+            throw new IllegalArgumentException("a fault rule needs operations, after >= 0 and times >= 1");
         }
     }
 

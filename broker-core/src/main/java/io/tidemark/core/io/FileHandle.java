@@ -39,8 +39,8 @@ public interface FileHandle extends Closeable {
     default void readFully(ByteBuffer target, long position) throws IOException {
         int count = read(target, position);
         if (target.hasRemaining()) {
-            throw new EOFException("the file ends at " + (position + count) + ", " + target.remaining()
-                    + " bytes before the end of what was to be read");
+            throw new EOFException("unexpected end of file at " + (position + count) + ", " + target.remaining()
+                    + " bytes short of the requested range");
         }
     }
 

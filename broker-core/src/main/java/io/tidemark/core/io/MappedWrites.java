@@ -58,7 +58,7 @@ final class MappedWrites implements Closeable {
             copy(source.duplicate(), mapped.slice((int) position, source.remaining()));
             return true;
         } catch (IOException e) {
-            LOG.warn("cannot write to {} through a mapping; plain writes from now on", path, e);
+            LOG.warn("cannot write to {} through a memory mapping; falling back to plain writes", path, e);
             close();
             return false;
         }
@@ -79,7 +79,7 @@ final class MappedWrites implements Closeable {
         pipe = through;
         if (through.sink().write(source) != target.remaining()
                 || through.source().read(target) != target.limit()) {
-            throw new IOException("a pipe passed on a part of " + target.limit() + " bytes");
+            throw new IOException("a pipe transferred only part of " + target.limit() + " bytes");
         }
     }
 

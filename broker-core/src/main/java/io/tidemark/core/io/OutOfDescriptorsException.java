@@ -11,7 +11,7 @@ public final class OutOfDescriptorsException extends IOException {
     private static final int MAX_CAUSES = 10;
 
     public OutOfDescriptorsException(Path file, IOException cause) {
-        super("no file descriptor is left to open " + file + "; raise LimitNOFILE (ulimit -n)", cause);
+        super("out of file descriptors while opening " + file + "; raise LimitNOFILE (ulimit -n)", cause);
     }
 
     /** Whether {@code failure} is one, or was caused by one. */

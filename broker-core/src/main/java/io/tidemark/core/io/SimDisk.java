@@ -139,7 +139,8 @@ public final class SimDisk implements Files {
 
     private static void refuseUnlike(SimNode node, SimNode replaced, Path to) throws IOException {
         if (node instanceof SimDirectory != replaced instanceof SimDirectory) {
-            throw new FileSystemException(to.toString(), null, "a file and a directory do not replace each other");
+            throw new FileSystemException(
+                    to.toString(), null, "cannot replace a file with a directory, or a directory with a file");
         }
         if (replaced instanceof SimDirectory directory && !directory.isEmpty()) {
             throw new DirectoryNotEmptyException(to.toString());

@@ -78,7 +78,7 @@ final class DelayedDeletion {
             try {
                 io.deleteIfThere(file);
             } catch (IOException e) {
-                LOG.warn("cannot delete {}; the next start will", file, e);
+                LOG.warn("cannot delete {}; it will be deleted at the next start", file, e);
             }
         }
     }

@@ -71,7 +71,7 @@ final class DoomedSegment {
             batches.truncate(sizeBytes);
             return true;
         } catch (IOException e) {
-            LOG.warn("cannot shrink {}; it is unlinked as it is", files.get(0), e);
+            LOG.warn("cannot shrink {}; deleting it in one step", files.get(0), e);
             return false;
         }
     }
@@ -97,7 +97,7 @@ final class DoomedSegment {
             state.space.io().forceDirectory(state.space.directory());
         } catch (IOException e) {
             close();
-            RuntimeException failure = state.fenceUnlocked("force", e);
+            RuntimeException failure = state.fenceUnlocked("fsync", e);
             if (!(failure instanceof LogClosedException)) {
                 throw failure;
             }

@@ -72,7 +72,7 @@ final class EpochWriter {
         try {
             writeLatest();
         } catch (KafkaStorageException e) {
-            throw state.fenceUnlocked("write the epochs of", e);
+            throw state.fenceUnlocked("write the leader epochs of", e);
         }
     }
 

@@ -81,8 +81,7 @@ public final class LeaderEpochCheckpoint {
         }
         int count = Integer.parseInt(lines.get(1).strip());
         if (count != lines.size() - HEADER_LINES) {
-            throw new IllegalArgumentException(
-                    count + " entries are announced, found " + (lines.size() - HEADER_LINES));
+            throw new IllegalArgumentException(count + " entries are declared, found " + (lines.size() - HEADER_LINES));
         }
         List<EpochStart> entries = new ArrayList<>();
         for (String line : lines.subList(HEADER_LINES, lines.size())) {
@@ -94,7 +93,7 @@ public final class LeaderEpochCheckpoint {
     private static EpochStart parseEntry(String line) {
         int space = line.indexOf(' ');
         if (space < 0) {
-            throw new IllegalArgumentException("not an entry: " + line);
+            throw new IllegalArgumentException("malformed entry: " + line);
         }
         int epoch = Integer.parseInt(line.substring(0, space));
         long startOffset = Long.parseLong(line.substring(space + 1).strip());

@@ -24,7 +24,7 @@ public record LogDamage(
         Path directory = file.getParent();
         Path partition = directory == null ? null : directory.getFileName();
         Path name = file.getFileName();
-        return "damaged from offset " + firstBadOffset + " to below " + behindOffset + ": "
+        return "damaged from offset " + firstBadOffset + " up to, but excluding, " + behindOffset + ": "
                 + (partition == null ? "" : partition + "/") + name + " at position " + position + ": " + what;
     }
 }

@@ -517,7 +517,7 @@ public final class LogDirectories implements LogRegistry {
         Path stray = directory.rename(log.partition().toString(), name);
         setAside.add(directory, stray);
         directory.forget(List.of(log.partition()));
-        LOG.warn("a stray log was set aside, because a new replica needs its name: {}", stray);
+        LOG.warn("moved a stray log aside because a new replica needs its directory name: {}", stray);
     }
 
     private void drop(SegmentedLog log) {

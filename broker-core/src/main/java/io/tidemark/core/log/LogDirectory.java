@@ -87,7 +87,7 @@ final class LogDirectory implements RecoveryPoints {
             io.createDurableDirectory(path);
             return new Claim(io, path, io.lock(path.resolve(LOCK_NAME)));
         } catch (IOException e) {
-            throw new KafkaStorageException("take the log directory", path, e);
+            throw new KafkaStorageException("open the log directory", path, e);
         }
     }
 
@@ -116,7 +116,7 @@ final class LogDirectory implements RecoveryPoints {
     void accountForMissingLogs() {
         try {
             for (EndWitness missing : ends.map(LogEnds::claimRest).orElse(List.of())) {
-                LOG.warn("{} had records of {}, which is gone", path, missing);
+                LOG.warn("{} held records of {}, but that log is missing", path, missing);
                 new BrokerEpochFile(io, path).remove();
                 missing.forget();
             }
@@ -142,7 +142,10 @@ final class LogDirectory implements RecoveryPoints {
         lowerPointsTo(partition, endOffset);
         if (cleanerCheckpoint.offsetOf(partition).orElse(0) > endOffset) {
             // Now, for the log may have grown past it again when the cleaner first looks.
-            LOG.warn("{} ends at {}, in front of its cleaner checkpoint: all of it is dirty", partition, endOffset);
+            LOG.warn(
+                    "{} ends at {}, before its cleaner checkpoint: treating the whole log as dirty",
+                    partition,
+                    endOffset);
             cleanerCheckpoint.lowerTo(partition, 0);
         }
     }
@@ -233,7 +236,7 @@ final class LogDirectory implements RecoveryPoints {
     /** Its disk failed: the next process must not claim that its logs are what they were. Never throws. */
     void provesNothing() {
         if (!new BrokerEpochFile(io, path).removeAfterFailure()) {
-            LOG.error("{} may still claim, at the next start, that nothing of it was lost", path);
+            LOG.error("{} could not be marked as failed: the next start may wrongly assume that it lost no data", path);
         }
     }
 
@@ -308,7 +311,7 @@ final class LogDirectory implements RecoveryPoints {
         try {
             io.forceDirectory(path);
         } catch (IOException e) {
-            throw new KafkaStorageException("force", path, e);
+            throw new KafkaStorageException("fsync", path, e);
         }
     }
 
@@ -322,7 +325,7 @@ final class LogDirectory implements RecoveryPoints {
         } catch (NoSuchFileException e) {
             LOG.debug("already gone: {}", directory);
         } catch (IOException e) {
-            LOG.warn("cannot delete {}; the next start will", directory, e);
+            LOG.warn("cannot delete {}; it will be deleted at the next start", directory, e);
         }
     }
 }

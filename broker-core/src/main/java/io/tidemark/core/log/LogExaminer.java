@@ -58,7 +58,7 @@ final class LogExaminer {
             if (state.truncations() != truncations) {
                 return null;
             }
-            throw new IOException("a read of " + segment + " came short of what is there", e);
+            throw new IOException("a read of " + segment + " returned fewer bytes than the segment holds", e);
         }
     }
 

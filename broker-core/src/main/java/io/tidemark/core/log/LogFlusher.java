@@ -117,7 +117,7 @@ final class LogFlusher {
             return;
         } catch (RuntimeException e) {
             // A force that broke off half-way fences its log, whatever broke it off.
-            outcomes.onFailure(new KafkaStorageException("force", next.log.logDirectory(), e));
+            outcomes.onFailure(new KafkaStorageException("fsync", next.log.logDirectory(), e));
             return;
         }
         outcomes.onForced(next.log);

@@ -159,7 +159,7 @@ final class LogForcer {
         try {
             force(scope);
         } catch (LogClosedException e) {
-            LOG.debug("{} was closed before it was forced", state.partition);
+            LOG.debug("{} was closed before it was flushed", state.partition);
         }
     }
 
@@ -170,7 +170,7 @@ final class LogForcer {
             execute(plan);
             return finish(plan);
         } catch (IOException | RuntimeException e) {
-            throw state.fenceUnlocked("force", e);
+            throw state.fenceUnlocked("fsync", e);
         } finally {
             forcing.unlock();
         }

@@ -85,10 +85,10 @@ public final class LogHousekeeping implements AutoCloseable {
         } catch (KafkaStorageException | InvariantBrokenException e) {
             throw e;
         } catch (LogClosedException e) {
-            LOG.debug("{} was closed meanwhile", log.partition());
+            LOG.debug("{} was closed concurrently", log.partition());
         } catch (RuntimeException e) {
             metrics.failed();
-            LOG.error("retention and expiry of {} failed; the next pass tries again", log.partition(), e);
+            LOG.error("retention and producer expiry failed for {}; retrying in the next pass", log.partition(), e);
         }
     }
 
@@ -101,7 +101,7 @@ public final class LogHousekeeping implements AutoCloseable {
             RetentionResult.Removed removed = result.removed(reason);
             metrics.removed(reason.label(), removed.segments(), removed.sizeBytes());
         }
-        LOG.info("{} begins at {} now: {}", log.partition(), log.startOffset(), result);
+        LOG.info("log start offset of {} is now {}: {}", log.partition(), log.startOffset(), result);
         startMoved.accept(log.partition());
     }
 }

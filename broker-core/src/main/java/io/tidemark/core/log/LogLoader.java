@@ -83,7 +83,7 @@ final class LogLoader {
         } catch (IOException e) {
             throw new KafkaStorageException("load", space.directory(), e);
         } catch (InvalidBatchException e) {
-            throw new KafkaStorageException("make sense of", space.directory(), e);
+            throw new KafkaStorageException("load", space.directory(), e);
         }
     }
 
@@ -98,7 +98,7 @@ final class LogLoader {
         LogSegments found = open(checked.bases());
         OptionalLong doubted = doubtedOffset(found, checked.epochs());
         if (doubted.isPresent()) {
-            LOG.warn("{} does not end as was recorded, and is recovered", space.directory());
+            LOG.warn("{} does not match its recorded end; recovering it", space.directory());
             found.all().forEach(Segment::release);
             found = open(
                     recovered(checked.bases(), written, doubted.getAsLong()).bases());
@@ -218,7 +218,7 @@ final class LogLoader {
     private void removeBelowStart(NavigableSet<Long> bases) throws IOException {
         while (bases.size() > 1 && isBelowStart(bases)) {
             SegmentFiles files = new SegmentFiles(space.directory(), Objects.requireNonNull(bases.pollFirst()));
-            LOG.info("{} lies below the start of its log, {}, and goes", files.log(), start.startOffset());
+            LOG.info("{} is below the log start offset {}; deleting it", files.log(), start.startOffset());
             io.delete(files.log());
         }
     }
@@ -290,7 +290,7 @@ final class LogLoader {
         LeaderEpochHistory epochs = view.epochs().truncatedFromEnd(endOffset);
         boolean isTrue = lastEpoch == LeaderEpochHistory.NO_EPOCH || epochs.epochAt(endOffset - 1) == lastEpoch;
         if (!isTrue) {
-            LOG.warn("the epochs of {} do not match the log and are rebuilt: {}", space.directory(), epochs);
+            LOG.warn("the leader epochs of {} do not match the log; rebuilding them: {}", space.directory(), epochs);
             epochs = EpochRebuild.of(view.segments());
         } else if (epochs.beginsAbove(view.startOffset())) {
             // The file followed a start that had risen, but was not recorded yet.

@@ -155,7 +155,11 @@ final class LogRecovery {
         Checked before = null;
         for (long base : bases.tailSet(checkedFrom, true)) {
             if (before != null && isHole(before, base)) {
-                LOG.warn("{}: a hole between {} and segment {}; the log is cut", directory, before.endOffset(), base);
+                LOG.warn(
+                        "{}: offsets are missing between {} and segment {}; truncating the log",
+                        directory,
+                        before.endOffset(),
+                        base);
                 onCut();
                 remove(left.tailSet(base, true));
                 break;
@@ -197,7 +201,7 @@ final class LogRecovery {
             if (end < file.size()) {
                 keepIfNewer(files, file, end, later);
                 LOG.warn(
-                        "{} is cut from {} to {} bytes, at offset {}: {}",
+                        "{} is truncated from {} to {} bytes, at offset {}: {}",
                         files.log(),
                         file.size(),
                         end,
@@ -255,13 +259,13 @@ final class LogRecovery {
     private @Nullable String faultOf(BatchScan scan, long base) throws IOException {
         RecordBatch batch = scan.header();
         if (batch.baseOffset() < base || batch.lastOffset() - base > Integer.MAX_VALUE) {
-            return batch + " does not belong into segment " + base;
+            return batch + " does not belong in segment " + base;
         }
         if (batch.baseOffset() > Math.max(behind, evidence.denseFrom())) {
-            return batch + " does not begin at " + behind + ", where the log is dense";
+            return batch + " does not begin at " + behind + ", and the log allows no offset gap there";
         }
         if (evidence.witnessedOtherEpochOf(batch) || evidence.recordedOtherEpochOf(batch)) {
-            return batch + " is not of the recorded epoch";
+            return batch + " does not have the recorded leader epoch";
         }
         if (batch.baseOffset() >= distrustedFrom) {
             return batch + " has an epoch or offsets that the next batch contradicts";
@@ -272,7 +276,7 @@ final class LogRecovery {
             }
             return batch + " falls below epoch " + lastEpoch;
         }
-        return scan.isCrcValid() ? null : "wrong CRC of " + batch;
+        return scan.isCrcValid() ? null : "CRC mismatch in " + batch;
     }
 
     /** Whether the batch would fit but for the one before it, which began an epoch. No CRC covers epochs: either may be wrong. */
@@ -320,7 +324,7 @@ final class LogRecovery {
     private void remove(NavigableSet<Long> bases) throws IOException {
         for (long base : List.copyOf(bases.descendingSet())) {
             SegmentFiles files = new SegmentFiles(directory, base);
-            LOG.warn("{} is deleted: it lies behind the cut", files.log());
+            LOG.warn("deleting {}: it follows the truncation point", files.log());
             io.delete(files.log());
             deleteIndexes(files);
             bases.remove(base);

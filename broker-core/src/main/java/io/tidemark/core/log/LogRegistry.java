@@ -68,7 +68,7 @@ public interface LogRegistry {
 
     /** Sets the partition's log aside for good, so that an empty one of the same topic can take its place. */
     default void supersede(TopicPartition partition) {
-        throw new UnsupportedOperationException("this registry cannot set logs aside");
+        throw new UnsupportedOperationException("this registry cannot move logs aside");
     }
 
     /** Forces every log and writes recovery points; the clean-shutdown marker is written last. Idempotent. */

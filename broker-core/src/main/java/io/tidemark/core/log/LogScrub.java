@@ -56,7 +56,7 @@ final class LogScrub {
         } catch (IOException | InvalidBatchException e) {
             boolean isUnreadable = state.truncations() == truncations;
             if (isUnreadable) {
-                LOG.error("{} cannot be read and is not checked", segment, e);
+                LOG.error("{} cannot be read; skipping its check", segment, e);
             }
             return behind(segment, isUnreadable);
         }

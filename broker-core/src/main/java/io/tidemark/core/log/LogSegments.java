@@ -123,7 +123,7 @@ final class LogSegments {
 
     private void passAround(Segment segment) throws IOException {
         if (segment.bad().isEmpty()) {
-            throw new KafkaStorageException(segment + " reads differently each time");
+            throw new KafkaStorageException(segment + " returns different data on each read");
         }
         endsInDamage = hasBadEnd(segment);
         segment.scanSound(0, this::passRun);

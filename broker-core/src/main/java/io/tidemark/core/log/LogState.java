@@ -88,7 +88,7 @@ final class LogState {
     }
 
     void requireLocked() {
-        Invariant.check(lock.isHeldByCurrentThread(), "the log's lock is held");
+        Invariant.check(lock.isHeldByCurrentThread(), "the log's lock must be held");
     }
 
     /** The published view of a log that works. */
@@ -177,7 +177,7 @@ final class LogState {
     void requireUsable() {
         KafkaStorageException fence = failure;
         if (fence != null) {
-            throw new KafkaStorageException("log " + partition + " is fenced since: " + fence.getMessage());
+            throw new KafkaStorageException("log " + partition + " is fenced after a failure: " + fence.getMessage());
         }
         if (closed) {
             throw new LogClosedException(partition);
@@ -196,7 +196,7 @@ final class LogState {
             return late;
         }
         if (closed && (cause instanceof IOException || cause instanceof KafkaStorageException)) {
-            LOG.debug("{} was closed meanwhile: {}", partition, action, cause);
+            LOG.debug("{} was closed concurrently: {}", partition, action, cause);
             return new LogClosedException(partition);
         }
         KafkaStorageException storageFailure = cause instanceof KafkaStorageException known

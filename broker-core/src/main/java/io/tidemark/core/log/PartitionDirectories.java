@@ -63,7 +63,7 @@ final class PartitionDirectories {
         } else if (PartitionDirectoryName.parseStray(name).isPresent()) {
             setAside.add(path);
         } else {
-            LOG.warn("{} is not a partition's directory and is left alone", path);
+            LOG.warn("ignoring {}: it is not a partition directory", path);
         }
     }
 
@@ -78,12 +78,12 @@ final class PartitionDirectories {
                     metadata.get().denseFrom()));
         } else if (partition.topic().startsWith(".") && !io.exists(path.resolve(PartitionMetadataFile.FILE_NAME))) {
             // A topic may be called so, but so may what desktops and file systems leave at the root of a disk.
-            LOG.warn("{} does not say that it is a partition's directory and is left alone", path);
+            LOG.warn("ignoring {}: it has no partition metadata", path);
         } else if (holdsAnything(path)) {
             new BrokerEpochFile(io, directory.path()).remove();
             Path stray = directory.rename(partition.toString(), PartitionDirectoryName.unidentified(partition));
             setAside.add(stray);
-            LOG.error("{} does not say to which topic it belongs and was set aside as {}", path, stray);
+            LOG.error("{} has no readable topic id and was moved aside to {}", path, stray);
         } else {
             obsolete.add(directory.rename(partition.toString(), PartitionDirectoryName.unfinished(partition)));
         }

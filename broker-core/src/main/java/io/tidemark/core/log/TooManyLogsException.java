@@ -9,7 +9,7 @@ public final class TooManyLogsException extends RuntimeException {
     /** Without a stack trace, since one topic may cause a thousand. */
     TooManyLogsException(TopicPartition partition, int maxLogs) {
         super(
-                "cannot create the log of " + partition + ": this broker has its limit of " + maxLogs
+                "cannot create the log of " + partition + ": this broker has reached its limit of " + maxLogs
                         + " logs; delete or move partitions, or give it more heap",
                 null,
                 false,

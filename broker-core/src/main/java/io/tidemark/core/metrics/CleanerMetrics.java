@@ -29,16 +29,16 @@ public final class CleanerMetrics {
         gauge(
                 registry,
                 "uncleanable.partitions",
-                "logs that could not be cleaned and are set aside",
+                "logs that the cleaner skips because cleaning them failed",
                 sources.uncleanablePartitions());
-        gauge(registry, "uncleanable.bytes", "bytes of the logs that are set aside", sources.uncleanableBytes());
-        gauge(registry, "max.dirty.ratio", "largest dirty part among the compacted logs", sources.maxDirtyRatio());
+        gauge(registry, "uncleanable.bytes", "bytes in the logs that the cleaner skips", sources.uncleanableBytes());
+        gauge(registry, "max.dirty.ratio", "highest dirty ratio among the compacted logs", sources.maxDirtyRatio());
         gauge(
                 registry,
                 "seconds.since.last.run",
                 "time since the cleaner last looked for work",
                 sources.secondsSinceLastRun());
-        gauge(registry, "dead.threads", "threads of the cleaner that clean no more", sources.deadThreads());
+        gauge(registry, "dead.threads", "cleaner threads that have died", sources.deadThreads());
     }
 
     private static void gauge(MeterRegistry registry, String name, String description, Supplier<Number> source) {

@@ -22,19 +22,19 @@ public final class HousekeepingMetrics {
                     reason,
                     new Taken(
                             Counter.builder("tidemark.log.retention.deleted.segments")
-                                    .description("segments that retention took away")
+                                    .description("segments deleted by retention")
                                     .tag("reason", reason)
                                     .register(registry),
                             Counter.builder("tidemark.log.retention.deleted.bytes")
-                                    .description("bytes of batches that retention took away")
+                                    .description("bytes of batches deleted by retention")
                                     .tag("reason", reason)
                                     .register(registry)));
         }
         expiredProducers = Counter.builder("tidemark.log.producers.expired")
-                .description("states of idempotent producers that were forgotten for their silence")
+                .description("idempotent producer states that expired after inactivity")
                 .register(registry);
         failures = Counter.builder("tidemark.log.housekeeping.failures")
-                .description("logs that a pass of retention and expiry could not tend")
+                .description("logs for which a retention and expiry pass failed")
                 .register(registry);
     }
 
@@ -42,7 +42,7 @@ public final class HousekeepingMetrics {
     public void removed(String reason, int segments, long sizeBytes) {
         Taken taken = byReason.get(reason);
         if (taken == null) {
-            throw new IllegalArgumentException("a reason that was not announced: " + reason);
+            throw new IllegalArgumentException("unregistered reason: " + reason);
         }
         taken.segments().increment(segments);
         taken.bytes().increment((double) sizeBytes);

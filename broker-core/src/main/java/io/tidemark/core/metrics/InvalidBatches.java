@@ -11,7 +11,7 @@ public final class InvalidBatches {
     /** @param origin where the batches came from: produce, replica or disk */
     public static Counter counter(MeterRegistry registry, String origin, ErrorCode reason) {
         return Counter.builder("tidemark.log.invalid.batches")
-                .description("times that batches failed their checks")
+                .description("batch validation failures")
                 .tag("origin", origin)
                 .tag("reason", reason.name())
                 .register(registry);

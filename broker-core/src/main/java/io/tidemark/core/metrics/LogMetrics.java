@@ -26,8 +26,8 @@ public final class LogMetrics {
         appendedBytes = Counter.builder("tidemark.log.appended.bytes")
                 .description("bytes appended, as leader or follower")
                 .register(registry);
-        appends = timer(registry, "tidemark.log.append", "time to hand an append to the file system");
-        flushes = timer(registry, "tidemark.log.flush", "time to force a segment to disk");
+        appends = timer(registry, "tidemark.log.append", "time to write an append to the file system");
+        flushes = timer(registry, "tidemark.log.flush", "time to fsync a segment");
     }
 
     private static Timer timer(MeterRegistry registry, String name, String description) {

@@ -20,7 +20,7 @@ public final class LoopMetrics {
         queued.computeIfAbsent(
                 loop,
                 name -> Gauge.builder("tidemark.executor.queue.size", queuedTasks::getAsInt)
-                        .description("tasks that wait for a thread")
+                        .description("tasks waiting for a thread")
                         .tag("pool", name)
                         .register(registry));
     }

@@ -26,14 +26,14 @@ public final class PurgatoryMetrics {
         this.cancelled = ending("cancelled");
         this.failed = ending("failed");
         this.expiredTotal = Counter.builder("tidemark.purgatory.expired")
-                .description("operations that ran out of time")
+                .description("delayed operations that timed out")
                 .tag("op", purgatory)
                 .register(registry);
     }
 
     private Counter ending(String ending) {
         return Counter.builder("tidemark.purgatory.completed")
-                .description("operations that waited or were satisfied at once, by how it ended")
+                .description("operations that completed, at once or after waiting, by outcome")
                 .tag("op", purgatory)
                 .tag("ending", ending)
                 .register(registry);
@@ -42,11 +42,11 @@ public final class PurgatoryMetrics {
     /** Both sizes are asked at every scrape. */
     public void watch(IntSupplier watched, IntSupplier delayed) {
         Gauge.builder("tidemark.purgatory.watched", watched::getAsInt)
-                .description("entries in watch lists: operations times the keys that they watch")
+                .description("watch list entries: one per operation and watched key")
                 .tag("op", purgatory)
                 .register(registry);
         Gauge.builder("tidemark.purgatory.size", delayed::getAsInt)
-                .description("operations that wait")
+                .description("delayed operations that are waiting")
                 .tag("op", purgatory)
                 .register(registry);
     }

@@ -28,7 +28,8 @@ public record Completion(Ending ending, ErrorCode error) {
 
     public Completion {
         if ((ending == Ending.FAILED) == (error == ErrorCode.NONE)) {
-            throw new IllegalArgumentException("an error goes with a failure and with nothing else: " + ending);
+            throw new IllegalArgumentException(
+                    "an error is required for a failure, and not allowed otherwise: " + ending);
         }
     }
 

@@ -55,7 +55,7 @@ public final class Purgatory<K, O extends DelayedOperation> {
      * @return whether it was completed before this returned, by this call or by somebody else
      */
     public boolean checkAndMaybeWatch(O operation, Collection<? extends K> keys) {
-        Invariant.check(operation.watches().isEmpty(), "an operation waits once");
+        Invariant.check(operation.watches().isEmpty(), "an operation can be submitted only once");
         List<K> distinct = List.copyOf(new LinkedHashSet<>(keys));
         List<WatchList.Watch> watches = new ArrayList<>(distinct.size());
         distinct.forEach(key -> watches.add(new WatchList.Watch(operation, () -> drop(key))));

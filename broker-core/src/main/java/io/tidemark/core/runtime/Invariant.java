@@ -23,7 +23,7 @@ public final class Invariant {
 
     /** Checks that the calling code runs on {@code loop}, whose state it is about to touch. */
     public static void onLoop(EventLoop loop) {
-        check(loop.inLoop(), () -> "not on its loop " + loop + ": " + Thread.currentThread());
+        check(loop.inLoop(), () -> "called outside its event loop " + loop + ": " + Thread.currentThread());
     }
 
     /** A rule of the design does not hold. */

@@ -32,7 +32,7 @@ public final class Lifecycle {
 
     /** Adds a step at the end; {@code name} completes the sentence "starting ...". */
     public Lifecycle step(String name, Action start, Action stop) {
-        Invariant.check(!running, "steps are added before the start");
+        Invariant.check(!running, "steps must be added before the start");
         steps.add(new Step(name, start, stop));
         return this;
     }

@@ -103,7 +103,7 @@ final class SystemEventLoop implements Loop {
     @Override
     public Cancellable scheduleEvery(Duration period, Runnable task) {
         if (period.isZero() || period.isNegative()) {
-            throw new IllegalArgumentException("a period is positive: " + period);
+            throw new IllegalArgumentException("the period must be positive: " + period);
         }
         return add(new Timer(task, period.toNanos()), period.toNanos());
     }

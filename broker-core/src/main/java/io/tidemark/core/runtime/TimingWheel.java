@@ -34,7 +34,7 @@ public final class TimingWheel<T> {
      */
     @SuppressWarnings({"unchecked", "rawtypes"}) // arrays of generic types cannot be made otherwise
     public TimingWheel(long tickNs, long startNs) {
-        Invariant.check(tickNs > 0, "a tick is positive");
+        Invariant.check(tickNs > 0, "the tick must be positive");
         this.tickNs = tickNs;
         this.startNs = startNs;
         this.wheels = new Slots[WHEELS];

@@ -47,7 +47,7 @@ public final class ManualScheduler implements Scheduler {
     @Override
     public Cancellable scheduleEvery(Duration period, Runnable task) {
         if (period.isZero() || period.isNegative()) {
-            throw new IllegalArgumentException("a period is positive: " + period);
+            throw new IllegalArgumentException("the period must be positive: " + period);
         }
         return add(period.toNanos(), period.toNanos(), task);
     }

@@ -35,7 +35,7 @@ public final class SeededRandomness implements Randomness {
     @Override
     public int nextInt(int boundExclusive) {
         if (boundExclusive <= 0) {
-            throw new IllegalArgumentException("a bound is positive: " + boundExclusive);
+            throw new IllegalArgumentException("the bound must be positive: " + boundExclusive);
         }
         // Numbers from the incomplete last interval are drawn again, or small results would be favoured.
         long bits = nextLong() >>> 1;

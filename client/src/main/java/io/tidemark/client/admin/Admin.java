@@ -280,7 +280,7 @@ public final class Admin implements AutoCloseable {
     public CompletableFuture<ReassignmentStatus> describeReassignment(String id) {
         return id.isEmpty()
                 ? CompletableFuture.failedFuture(
-                        new TidemarkException(ErrorCode.INVALID_REQUEST, "a reassignment's id is needed"))
+                        new TidemarkException(ErrorCode.INVALID_REQUEST, "a reassignment id is required"))
                 : ask(AdminRequests.describeReassignment(id));
     }
 
@@ -388,7 +388,7 @@ public final class Admin implements AutoCloseable {
                                                 && told.value().brokers().isEmpty()
                                         ? Reply.failed(
                                                 ErrorCode.BROKER_NOT_AVAILABLE,
-                                                "the broker does not know the cluster yet")
+                                                "the broker has no cluster metadata yet")
                                         : reply)));
     }
 

@@ -18,7 +18,9 @@ final class CapacityProblems {
             int replicas = assigned.getOrDefault(id, 0);
             if (capacity.diskLow()) {
                 problems.add(problem(
-                        ClusterHealth.Kind.DISK_LOW, id, "is below its floor of free disk space and refuses produces"));
+                        ClusterHealth.Kind.DISK_LOW,
+                        id,
+                        "is below its free disk space floor and rejects produce requests"));
             }
             if (replicas > capacity.maxReplicas()) {
                 problems.add(problem(

@@ -76,7 +76,9 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         all.add(
                 0,
                 new Problem(
-                        Kind.NO_CONTROLLER, "", "no controller answers, so no leader can be elected; check ZooKeeper"));
+                        Kind.NO_CONTROLLER,
+                        "",
+                        "no controller responds, so no leader can be elected; check ZooKeeper"));
         return new ClusterHealth(members, all);
     }
 
@@ -108,16 +110,16 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
             SortedMap<Integer, Metadata.Broker> brokers, SortedMap<Integer, Statement> statements) {
         SortedMap<Integer, Member> members = new TreeMap<>();
         brokers.forEach((id, broker) ->
-                members.put(id, member(broker, statements.getOrDefault(id, new Statement.Silent("was not asked")))));
+                members.put(id, member(broker, statements.getOrDefault(id, new Statement.Silent("was not queried")))));
         List<Problem> problems = new ArrayList<>();
         Optional<Metadata> newest = newest(members);
         newest.ifPresentOrElse(
                 metadata -> judge(metadata, brokers.keySet(), problems),
-                () -> problems.add(new Problem(Kind.NO_CONTROLLER, "", "no broker says who is the controller")));
+                () -> problems.add(new Problem(Kind.NO_CONTROLLER, "", "no broker reports a controller")));
         newest.ifPresent(metadata -> problems.addAll(RefusedLeaders.of(metadata, members)));
         for (Member member : members.values()) {
             if (member.statement() instanceof Statement.Silent silent) {
-                problems.add(brokerProblem(Kind.BROKER_SILENT, member, "does not answer: " + silent.reason()));
+                problems.add(brokerProblem(Kind.BROKER_SILENT, member, "does not respond: " + silent.reason()));
             } else if (member.statement() instanceof Statement.Said said && newest.isPresent()) {
                 differences(said.metadata(), newest.get())
                         .ifPresent(text -> problems.add(brokerProblem(Kind.DISAGREEMENT, member, text)));
@@ -171,7 +173,7 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
         problems.addAll(CapacityProblems.of(metadata));
         missing.removeAll(live);
         missing.forEach(id -> problems.add(new Problem(
-                Kind.BROKER_MISSING, Integer.toString(id), "broker " + id + " has replicas and is not here")));
+                Kind.BROKER_MISSING, Integer.toString(id), "broker " + id + " has replicas but is not live")));
     }
 
     private static void judge(String name, Metadata.Partition partition, List<Problem> problems) {
@@ -197,19 +199,19 @@ public record ClusterHealth(SortedMap<Integer, Member> members, List<Problem> pr
     /** In what a broker knows less than the one that has heard most, or something else. */
     private static Optional<String> differences(Metadata said, Metadata newest) {
         if (said.controllerEpoch() != newest.controllerEpoch() || said.controllerId() != newest.controllerId()) {
-            return Optional.of("takes broker " + said.controllerId() + " (epoch " + said.controllerEpoch()
-                    + ") for the controller, not broker " + newest.controllerId() + " (epoch "
-                    + newest.controllerEpoch() + ")");
+            return Optional.of("reports broker " + said.controllerId() + " (epoch " + said.controllerEpoch()
+                    + ") as the controller, not broker " + newest.controllerId() + " (epoch " + newest.controllerEpoch()
+                    + ")");
         }
         if (!said.brokers().keySet().equals(newest.brokers().keySet())) {
-            return Optional.of("takes brokers " + said.brokers().keySet() + " for alive, not "
+            return Optional.of("reports brokers " + said.brokers().keySet() + " as live, not "
                     + newest.brokers().keySet());
         }
         long stale = newest.topics().values().stream()
                 .flatMap(topic ->
                         topic.partitions().values().stream().filter(partition -> !knows(said, topic, partition)))
                 .count();
-        return stale == 0 ? Optional.empty() : Optional.of("has not heard the latest of " + stale + " partitions");
+        return stale == 0 ? Optional.empty() : Optional.of("has stale metadata for " + stale + " partitions");
     }
 
     private static boolean knows(Metadata said, Metadata.Topic topic, Metadata.Partition partition) {

@@ -22,7 +22,7 @@ final class RefusedLeaders {
                     problems.add(new ClusterHealth.Problem(
                             ClusterHealth.Kind.OFFLINE,
                             name,
-                            name + " takes no writes: broker " + partition.leader()
+                            name + " accepts no writes: broker " + partition.leader()
                                     + " cannot lead it; see that broker's log"));
                 }
             }

@@ -250,7 +250,7 @@ public final class Consumer implements AutoCloseable {
         } catch (java.util.concurrent.ExecutionException e) {
             throw e.getCause() instanceof TidemarkException known ? known : new IllegalStateException(e.getCause());
         } catch (java.util.concurrent.TimeoutException e) {
-            throw new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, "no broker told the end of " + partition);
+            throw new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, "timed out looking up the offset of " + partition);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, "interrupted");

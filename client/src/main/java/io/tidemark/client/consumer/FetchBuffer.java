@@ -329,7 +329,7 @@ final class FetchBuffer {
             }
             RecordBatch batch = chunk.batches.next();
             if (!batch.isCrcValid()) {
-                throw new InvalidBatchException("the CRC of " + batch + " does not match its bytes");
+                throw new InvalidBatchException("CRC mismatch in " + batch);
             }
             chunk.epoch = batch.partitionLeaderEpoch();
             records = batch.isControl() ? null : batch.records().iterator();

@@ -204,7 +204,7 @@ final class Fetcher {
         Cancellable timeout = cluster.loop()
                 .schedule(
                         settings.maxWait().plus(settings.request()),
-                        () -> onReply(leader, id, positions, Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no answer")));
+                        () -> onReply(leader, id, positions, Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no response")));
         open.put(leader, new Open(id, timeout, limits.answerMaxBytes()));
         lane(leader, connection)
                 .fetch(

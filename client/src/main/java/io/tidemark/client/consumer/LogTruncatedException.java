@@ -11,7 +11,7 @@ public final class LogTruncatedException extends RuntimeException {
 
     public LogTruncatedException(TopicPartition partition, long firstDivergingOffset) {
         super("the log of " + partition + " was truncated to offset " + firstDivergingOffset
-                + ", below what was read already");
+                + ", below records that were already consumed");
         this.partition = partition;
         this.firstDivergingOffset = firstDivergingOffset;
     }

@@ -159,7 +159,7 @@ final class OffsetFinder implements AutoCloseable {
         again(
                 question,
                 missing ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.LEADER_NOT_AVAILABLE,
-                missing ? "there is no topic " + question.partition.topic() : "no leader of it is known");
+                missing ? "there is no topic " + question.partition.topic() : "the partition has no known leader");
     }
 
     private void onReply(List<Question> questions, Reply<List<Wire.OffsetResult>> reply) {
@@ -172,7 +172,7 @@ final class OffsetFinder implements AutoCloseable {
             Question question = questions.get(i);
             Wire.OffsetResult result = results == null || i >= results.size() ? null : results.get(i);
             if (result == null || !result.partition().equals(question.partition)) {
-                again(question, ErrorCode.UNKNOWN_SERVER_ERROR, "the leader left it out of its answer");
+                again(question, ErrorCode.UNKNOWN_SERVER_ERROR, "the leader's response omits the partition");
             } else {
                 judge(question, result.error(), result.message(), result.offset());
             }
@@ -201,7 +201,8 @@ final class OffsetFinder implements AutoCloseable {
             return;
         }
         if (question.deadlineNs - cluster.clock().monotonicNs() <= 0) {
-            answered(question, Reply.failed(error, "no offset of " + question.partition + ": " + why));
+            answered(
+                    question, Reply.failed(error, "could not look up an offset of " + question.partition + ": " + why));
             return;
         }
         question.attempts++;

@@ -24,7 +24,7 @@ public record AdminRequest<Q, A extends Message, T>(MethodDescriptor<Q, A> metho
         } catch (IllegalArgumentException e) {
             return Reply.failed(
                     ErrorCode.UNKNOWN_SERVER_ERROR,
-                    "the answer of broker " + broker + " is not understood: " + e.getMessage());
+                    "cannot decode the response of broker " + broker + ": " + e.getMessage());
         }
     }
 }

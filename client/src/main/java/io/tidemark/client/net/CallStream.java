@@ -131,7 +131,7 @@ final class CallStream<Q extends MessageLite, R> {
 
     /** The stream broke. */
     private void failAll(List<Open<R>> failed, Throwable failure) {
-        String message = "the stream to " + broker + " broke: " + StatusMapper.message(failure);
+        String message = "the stream to " + broker + " failed: " + StatusMapper.message(failure);
         for (Open<R> each : failed) {
             each.answer().accept(Reply.failed(meaning(failure, each, failed), message));
         }

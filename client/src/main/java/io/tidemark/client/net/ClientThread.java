@@ -70,7 +70,7 @@ public final class ClientThread implements EventLoop, AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("a task of the client failed", e);
+                LOG.error("a client task failed", e);
             }
         };
     }

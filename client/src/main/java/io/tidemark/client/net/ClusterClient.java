@@ -283,7 +283,7 @@ public final class ClusterClient {
             }
             lastProblem = reply instanceof Reply.Failure<Metadata> failure
                     ? failure.error() + ": " + failure.message()
-                    : "the broker does not know the cluster yet";
+                    : "the broker has no cluster metadata yet";
             LOG.debug("no metadata: {}", lastProblem);
             refreshWanted = true;
         }

@@ -114,7 +114,7 @@ final class GrpcBrokerConnection implements BrokerConnection {
                                         each.getErrorMessage(),
                                         each.getOffset()))
                                 .toList())));
-        return () -> call.cancel("nobody waits for the offsets any more", null);
+        return () -> call.cancel("the offset lookup was cancelled", null);
     }
 
     @Override
@@ -215,7 +215,7 @@ final class GrpcBrokerConnection implements BrokerConnection {
             R received = response;
             answer.accept(
                     received == null
-                            ? Reply.failed(ErrorCode.UNKNOWN_SERVER_ERROR, "broker " + broker + " answered nothing")
+                            ? Reply.failed(ErrorCode.UNKNOWN_SERVER_ERROR, "broker " + broker + " sent no response")
                             : mapping.apply(received));
         }
     }

@@ -134,6 +134,6 @@ public final class TopicLookup {
         return waitedNs < PATIENCE.toNanos()
                 ? null
                 : new Found.Missing(
-                        ErrorCode.BROKER_NOT_AVAILABLE, "nobody tells about topic " + topic + "; " + problem);
+                        ErrorCode.BROKER_NOT_AVAILABLE, "could not get metadata for topic " + topic + "; " + problem);
     }
 }

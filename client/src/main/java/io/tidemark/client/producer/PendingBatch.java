@@ -152,7 +152,7 @@ final class PendingBatch {
     List<PendingBatch> halves() {
         ByteBuffer bytes = built;
         if (bytes == null || callbacks.size() < 2) {
-            throw new IllegalStateException("only a batch of several records that was sent has halves");
+            throw new IllegalStateException("only a sent batch of several records can be split");
         }
         RecordBatch whole = RecordBatch.at(bytes, 0);
         List<LogRecord> records = new ArrayList<>(callbacks.size());
@@ -177,7 +177,7 @@ final class PendingBatch {
             RecordBatchBuilder.Outcome outcome =
                     part.builder.tryAppend(record.timestampMs(), record.key(), record.value(), record.headers());
             if (outcome != RecordBatchBuilder.Outcome.APPENDED) {
-                throw new IllegalStateException("half of a batch is larger than the whole: " + outcome);
+                throw new IllegalStateException("half of a split batch is larger than the original: " + outcome);
             }
             part.add(callbacks.get(from + i));
         }
@@ -218,7 +218,7 @@ final class PendingBatch {
         try {
             callback.done(partition, offset, failure);
         } catch (RuntimeException e) {
-            LOG.warn("a callback of a record for {} failed", partition, e);
+            LOG.warn("a send callback for {} failed", partition, e);
         }
     }
 }

@@ -266,8 +266,8 @@ public final class Producer implements AutoCloseable {
         if (!delivery.abandon()) {
             return;
         }
-        TidemarkException why = new TidemarkException(
-                ErrorCode.REQUEST_TIMED_OUT, ErrorCode.Outcome.FAILED, "its caller has called it off");
+        TidemarkException why =
+                new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, ErrorCode.Outcome.FAILED, "cancelled by the caller");
         boolean unparked = false;
         PendingBatch dropped = null;
         lock.lock();
@@ -320,7 +320,7 @@ public final class Producer implements AutoCloseable {
                     delivery.countedIn(unanswered.add());
                     return appended;
                 }
-                await(deadlineNs, "no room in the buffer of " + config.limits().bufferBytes() + " bytes");
+                await(deadlineNs, "the buffer of " + config.limits().bufferBytes() + " bytes is full");
             }
         } finally {
             lock.unlock();
@@ -338,7 +338,7 @@ public final class Producer implements AutoCloseable {
         if (appended == Appended.TOO_LARGE) {
             throw new TidemarkException(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "the record does not fit a batch of " + accumulator.maxBatchBytes(record.topic()) + " bytes");
+                    "the record does not fit in a batch of " + accumulator.maxBatchBytes(record.topic()) + " bytes");
         }
         if (appended == Appended.WAKE_SENDER && record.key() == null) {
             partitioner.batchOpened(record.topic(), partitions);
@@ -360,8 +360,7 @@ public final class Producer implements AutoCloseable {
 
     private TidemarkException noRoom() {
         return new TidemarkException(
-                ErrorCode.THROTTLED,
-                "no room in the buffer of " + config.limits().bufferBytes() + " bytes");
+                ErrorCode.THROTTLED, "the buffer of " + config.limits().bufferBytes() + " bytes is full");
     }
 
     /**
@@ -371,7 +370,7 @@ public final class Producer implements AutoCloseable {
      * @throws TidemarkException if the thread is interrupted, or is the producer's own
      */
     public void flush() {
-        requireOtherThread("flush would wait for itself");
+        requireOtherThread("flush would deadlock");
         lock.lock();
         try {
             long before = unanswered.beginFlush();
@@ -536,13 +535,13 @@ public final class Producer implements AutoCloseable {
     }
 
     private void await(long deadlineNs, String why) {
-        requireOtherThread("nothing may wait: " + why);
+        requireOtherThread("send cannot block: " + why);
         long leftNs = deadlineNs - cluster.clock().monotonicNs();
         if (leftNs <= 0 || !awaitChange(leftNs)) {
             throw new TidemarkException(
                     ErrorCode.REQUEST_TIMED_OUT,
                     ErrorCode.Outcome.FAILED,
-                    "not taken within " + config.times().maxBlock().toMillis() + " ms: " + why);
+                    "record not accepted within " + config.times().maxBlock().toMillis() + " ms: " + why);
         }
     }
 

@@ -24,7 +24,7 @@ final class RetryWarnings {
         if (waitedNs >= PATIENCE_NS && nowNs - lastWarningNs >= PATIENCE_NS) {
             lastWarningNs = nowNs;
             LOG.warn(
-                    "records for {} have waited {} s and are sent again: {}: {}",
+                    "records for {} have waited {} s and are being retried: {}: {}",
                     batch.partition(),
                     Duration.ofNanos(waitedNs).toSeconds(),
                     result.error(),

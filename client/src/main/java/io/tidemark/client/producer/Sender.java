@@ -34,7 +34,7 @@ final class Sender {
     private static final long SLOW_ANSWER_NS = Duration.ofMillis(500).toNanos();
     private static final long MAX_REQUEST_BYTES = 32 << 20;
     private static final String GIVEN_UP =
-            "an earlier batch of the partition was given up, or the topic was deleted and created again";
+            "an earlier batch of the partition failed, or the topic was deleted and created again";
 
     private final ProducerConfig config;
     private final ClusterClient cluster;
@@ -225,7 +225,7 @@ final class Sender {
             onReply(
                     byPartition,
                     numbers,
-                    Reply.failed(ErrorCode.BROKER_NOT_AVAILABLE, "broker " + leader + " is gone"));
+                    Reply.failed(ErrorCode.BROKER_NOT_AVAILABLE, "broker " + leader + " is no longer live"));
             return;
         }
         connection.produce(call, reply -> cluster.loop().execute(() -> onReply(byPartition, numbers, reply)));
@@ -246,7 +246,7 @@ final class Sender {
         }
         String why = reply instanceof Reply.Failure<List<Wire.ProduceResult>> failure
                 ? failure.error() + ": " + failure.message()
-                : "the broker left the partition out of its answer";
+                : "the broker's response omits the partition";
         ErrorCode error = reply instanceof Reply.Failure<List<Wire.ProduceResult>> failure
                 ? wholeRequest(failure.error(), batches.values())
                 : ErrorCode.REQUEST_TIMED_OUT;
@@ -368,7 +368,7 @@ final class Sender {
                     new Wire.ProduceResult(
                             batch.partition(),
                             ErrorCode.NOT_LEADER_OR_FOLLOWER,
-                            "the partition has another leader now",
+                            "the partition's leader has changed",
                             -1,
                             -1,
                             -1)));
@@ -404,7 +404,7 @@ final class Sender {
                         batch,
                         batch.attempts(),
                         new Wire.ProduceResult(
-                                batch.partition(), ErrorCode.REQUEST_TIMED_OUT, "no answer", -1, -1, -1));
+                                batch.partition(), ErrorCode.REQUEST_TIMED_OUT, "no response", -1, -1, -1));
             }
         }
         if (slow) {

@@ -77,15 +77,15 @@ public record PlacementRules(int diskLimitPercent, Set<Waiver> waivers) {
             return Optional.of("broker " + id + " is down or unknown");
         }
         if (broker.diskLow()) {
-            return Optional.of("broker " + id + " is below its floor of free disk space");
+            return Optional.of("broker " + id + " is below its free disk space floor");
         }
         if (incoming.replicas() > broker.freeReplicas()) {
-            return Optional.of("broker " + id + " would pass its limit of replicas: it has room for "
+            return Optional.of("broker " + id + " would exceed its replica limit: it has room for "
                     + broker.freeReplicas() + " more");
         }
         return switch (broker.availability()) {
             case DRAINED -> Optional.of("broker " + id + " is drained");
-            case SILENT -> Optional.of("broker " + id + " does not answer");
+            case SILENT -> Optional.of("broker " + id + " does not respond");
             case READY ->
                 broker.percentWith(bytes) <= diskLimitPercent
                         ? Optional.empty()

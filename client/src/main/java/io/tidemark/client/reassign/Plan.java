@@ -67,8 +67,7 @@ public record Plan(String clusterId, List<Move> moves, List<Problem> unsatisfiab
         int later = deferred;
         for (Move move : moves) {
             if (move.copyBytes() > maxBytes) {
-                problems.add(
-                        new Problem(move.move().partition(), "it alone copies more than the plan's limit of bytes"));
+                problems.add(new Problem(move.move().partition(), "this move alone exceeds the plan's byte limit"));
             } else if (kept.size() < maxMoves && move.copyBytes() <= roomBytes) {
                 kept.add(move);
                 roomBytes -= move.copyBytes();

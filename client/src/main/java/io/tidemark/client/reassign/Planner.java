@@ -118,7 +118,7 @@ public final class Planner {
     public Plan setReplicationFactors(Map<String, Integer> factors) {
         factors.forEach((topic, factor) -> {
             require(isSelected(new TopicPartition(topic, 0)), "there is no topic " + topic + ", or it is excluded");
-            require(factor >= 1, "a replication factor is at least 1, not " + factor);
+            require(factor >= 1, "the replication factor must be at least 1, not " + factor);
         });
         Draft draft = draft();
         for (Entry entry : draft.entries()) {

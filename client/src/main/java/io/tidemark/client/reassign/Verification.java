@@ -33,7 +33,7 @@ public final class Verification {
         if (state.isOffline()) {
             findings.add("it has no leader");
         } else if (state.isNotPreferred() && layout.isReady(state.replicas().get(0))) {
-            findings.add("broker " + state.leader() + " leads it, not the preferred "
+            findings.add("its leader is broker " + state.leader() + ", not the preferred "
                     + state.replicas().get(0));
         }
         partition.copies().forEach((broker, copy) -> {
@@ -47,7 +47,7 @@ public final class Verification {
         for (ClusterLayout.Broker broker : layout.brokers().values()) {
             boolean concerned = move.from().contains(broker.id()) || move.to().contains(broker.id());
             if (concerned && broker.availability() == ClusterLayout.Availability.SILENT) {
-                findings.add("broker " + broker.id() + " does not answer");
+                findings.add("broker " + broker.id() + " does not respond");
             }
         }
         return findings;

@@ -60,7 +60,7 @@ final class Pem {
                 return key;
             }
         } catch (GeneralSecurityException e) {
-            throw new IOException(file + " holds no EC or RSA key that fits the certificate");
+            throw new IOException(file + " holds no EC or RSA key that matches the certificate");
         }
         throw new IOException("the key in " + file + " belongs to another certificate");
     }
@@ -71,7 +71,7 @@ final class Pem {
         for (int i = 1; i < parts.length; i++) {
             int end = parts[i].indexOf("-----END " + label + "-----");
             if (end < 0) {
-                throw new IOException(file + " is cut short");
+                throw new IOException(file + " is truncated");
             }
             try {
                 blocks.add(Base64.getMimeDecoder().decode(parts[i].substring(0, end)));

@@ -63,6 +63,6 @@ public final class TrialHandshake {
                 return refusal;
             }
         }
-        return new CertificateException("a TLS handshake fails: " + failure, failure);
+        return new CertificateException("a test TLS handshake failed: " + failure, failure);
     }
 }

@@ -72,7 +72,7 @@ final class ClusterHealthTest {
         // then
         assertThat(health.problems())
                 .containsExactly(
-                        new Problem(Kind.BROKER_MISSING, "3", "broker 3 has replicas and is not here"),
+                        new Problem(Kind.BROKER_MISSING, "3", "broker 3 has replicas but is not live"),
                         new Problem(Kind.UNDER_REPLICATED, "orders/0", "orders/0: [1, 2] of [1, 2, 3] in sync"));
     }
 
@@ -116,7 +116,7 @@ final class ClusterHealthTest {
         // then
         assertThat(health.problems())
                 .containsExactly(new Problem(
-                        Kind.BROKER_SILENT, "2", "broker 2 at b2:9092 does not answer: no answer within 3000 ms"));
+                        Kind.BROKER_SILENT, "2", "broker 2 at b2:9092 does not respond: no answer within 3000 ms"));
     }
 
     @Test

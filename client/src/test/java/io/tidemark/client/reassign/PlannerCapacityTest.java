@@ -74,7 +74,7 @@ final class PlannerCapacityTest {
         assertThat(plan.moves()).hasSize(4);
         assertThat(plan.unsatisfiable())
                 .hasSize(2)
-                .allMatch(problem -> problem.toString().contains("broker 2 would pass its limit of replicas"));
+                .allMatch(problem -> problem.toString().contains("broker 2 would exceed its replica limit"));
     }
 
     @Test

@@ -137,7 +137,7 @@ final class PlannerTest {
         Plan plan = whole.limitedTo(2, 5 * GB);
 
         assertThat(lines(plan))
-                .containsExactly("t-1 [2]", "t-3 [2]", "t-0: it alone copies more than the plan's limit of bytes");
+                .containsExactly("t-1 [2]", "t-3 [2]", "t-0: this move alone exceeds the plan's byte limit");
         assertThat(plan.deferred()).isEqualTo(2);
     }
 

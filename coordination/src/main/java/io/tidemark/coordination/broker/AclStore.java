@@ -90,7 +90,9 @@ public final class AclStore {
         StoredAcls stored = acls.toOptional().orElse(StoredAcls.NONE);
         List<String> skipped = acls.isOk() ? stored.unreadable() : List.of(acls.problem());
         if (!skipped.isEmpty() && !skipped.equals(unreadable)) {
-            LOG.error("this version cannot read these ACLs; they allow nothing and deny all they could: {}", skipped);
+            LOG.error(
+                    "this version cannot read these ACLs; they grant nothing and deny everything they might cover: {}",
+                    skipped);
         }
         unreadable = skipped;
         listener.accept(stored.inForce());
@@ -132,8 +134,8 @@ public final class AclStore {
         } else if (after.size() > AclChange.MAX_ACLS) {
             answer.accept(new Outcome.Refused(
                     ErrorCode.POLICY_VIOLATION,
-                    "a cluster has at most " + AclChange.MAX_ACLS + " ACLs, and this would make them " + after.size()
-                            + "; use prefixes"));
+                    "a cluster can have at most " + AclChange.MAX_ACLS + " ACLs, and this change would result in "
+                            + after.size() + "; use prefixes"));
         } else if (validateOnly) {
             answer.accept(done);
         } else {
@@ -160,12 +162,12 @@ public final class AclStore {
             case BAD_VERSION, NODE_EXISTS, NO_NODE -> contended();
             default ->
                 new Outcome.Refused(
-                        ErrorCode.REQUEST_TIMED_OUT, "ZooKeeper did not confirm the change (" + kind + "); repeat it");
+                        ErrorCode.REQUEST_TIMED_OUT, "ZooKeeper did not confirm the change (" + kind + "); retry");
         };
     }
 
     private static Outcome contended() {
-        return new Outcome.Refused(ErrorCode.THROTTLED, "somebody else is changing the ACLs");
+        return new Outcome.Refused(ErrorCode.THROTTLED, "the ACLs are being changed concurrently");
     }
 
     private static boolean isAnswer(ZkResult<?> result) {

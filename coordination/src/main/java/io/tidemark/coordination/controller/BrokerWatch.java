@@ -138,7 +138,7 @@ final class BrokerWatch<T> {
     private static Optional<BrokerRegistration> registration(int id, ZkNode node) {
         Decoded<BrokerRegistration> registration = ZkCodec.decodeBroker(id, node);
         if (!registration.isOk()) {
-            LOG.error("broker {} counts as not registered: {}", id, registration.problem());
+            LOG.error("broker {} is treated as not registered: {}", id, registration.problem());
         }
         return Optional.ofNullable(registration.value());
     }

@@ -54,7 +54,7 @@ final class CommandRunner {
         } else if (command instanceof Command.Reply reply) {
             term.reply(reply.token(), reply.answer());
         } else {
-            throw new IllegalStateException("no way to carry out " + command);
+            throw new IllegalStateException("unsupported command " + command);
         }
     }
 

@@ -193,7 +193,7 @@ final class ControllerElection {
             if (epoch.isOk()) {
                 readController(new EpochNode(epoch, node.stat().version()));
             } else {
-                LOG.error("nobody can be elected controller: {}", epoch.problem());
+                LOG.error("cannot elect a controller: {}", epoch.problem());
                 readAfterPause();
             }
         } else if (answer.kind() == ZkResult.Kind.NO_NODE) {

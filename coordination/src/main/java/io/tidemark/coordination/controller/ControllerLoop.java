@@ -124,7 +124,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     void replaceControllerIf(IntPredicate unfit) {
         Controller other = election.watched();
         if (other != null && unfit.test(other.brokerId())) {
-            LOG.warn("the controller, broker {}, is unresponsive or cut off: taking over", other.brokerId());
+            LOG.warn("the controller, broker {}, is unresponsive or unreachable: taking over", other.brokerId());
             election.takeOver(other);
         }
     }
@@ -162,7 +162,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
                 answer.accept(NOT_CONTROLLER);
             } else if (current.openRequests() >= MAX_OPEN_REQUESTS) {
                 answer.accept(new Answer.Refused(
-                        ErrorCode.THROTTLED, "the controller has " + MAX_OPEN_REQUESTS + " requests to answer"));
+                        ErrorCode.THROTTLED, "the controller already has " + MAX_OPEN_REQUESTS + " pending requests"));
             } else {
                 ClusterEvent.Request event = request.apply(++lastToken);
                 unreadable.refusal(event).ifPresentOrElse(answer, () -> current.request(event, answer));

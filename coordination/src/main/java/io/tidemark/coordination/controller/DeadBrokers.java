@@ -92,7 +92,7 @@ final class DeadBrokers {
             bury(broker);
         } else {
             LOG.warn(
-                    "broker {} is dead for the second time within {} s: its session has to end",
+                    "broker {} was found dead for the second time within {} s: waiting for its session to expire",
                     broker.id(),
                     ProbePace.BETWEEN_DEATHS.toSeconds());
             ports.loop().schedule(ProbePace.BETWEEN_DEATHS, () -> lookAgain(broker));
@@ -109,7 +109,7 @@ final class DeadBrokers {
     }
 
     private void bury(BrokerRegistration broker) {
-        LOG.warn("broker {}: nobody listens at {} any more: deleting its node", broker.id(), broker.peer());
+        LOG.warn("broker {} refuses connections at {}: deleting its registration node", broker.id(), broker.peer());
         ports.session().get(ZkPaths.broker(broker.id()), ZkWatch.NONE, answer -> onNode(broker, answer));
     }
 
@@ -139,7 +139,7 @@ final class DeadBrokers {
             isDead(broker);
         } else {
             // Deposed, or the node went by itself, or nobody knows: in each case somebody else's news decides.
-            LOG.warn("the node of broker {} was not deleted: {}", broker.id(), deleted.kind());
+            LOG.warn("could not delete the registration node of broker {}: {}", broker.id(), deleted.kind());
             clear(broker);
         }
     }

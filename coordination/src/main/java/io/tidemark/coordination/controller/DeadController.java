@@ -91,7 +91,7 @@ final class DeadController {
     private void takeOver(Controller suspect, long nowNs) {
         if (pace.mayDie(suspect.brokerId(), nowNs)) {
             LOG.warn(
-                    "the controller, broker {}, is dead: nobody listens at {} any more",
+                    "the controller, broker {}, is dead: it refuses connections at {}",
                     suspect.brokerId(),
                     suspect.peer());
             proven = inQuestion;

@@ -78,7 +78,7 @@ final class FailureProbe {
             return outcome == Outcome.REFUSED ? askNext() : done(Verdict.NOT_PROVEN);
         }
         if (phase != Phase.CHECKING_OTHER) {
-            throw new IllegalStateException("no check is awaited, but " + phase);
+            throw new IllegalStateException("unexpected check result in step " + phase);
         }
         others.remove();
         silentOther |= outcome != Outcome.REFUSED;
@@ -88,7 +88,7 @@ final class FailureProbe {
     /** The opinion that the last step asked for; null for silence. */
     Step onOpinion(@Nullable Outcome opinion) {
         if (phase != Phase.ASKING) {
-            throw new IllegalStateException("no opinion is awaited, but " + phase);
+            throw new IllegalStateException("unexpected peer confirmation in step " + phase);
         }
         if (opinion == null) {
             phase = Phase.CHECKING_OTHER;

@@ -186,7 +186,7 @@ public final class HealthMonitor {
         if (!own.findings().isEmpty()) {
             operations.add(new ZkOp.Create(path, own.encode(), CreateMode.EPHEMERAL));
         }
-        LOG.info("broker {} reports on unresponsive brokers: {}", ports.brokerId(), own.findings());
+        LOG.info("broker {} reports these brokers as unresponsive: {}", ports.brokerId(), own.findings());
         writing = true;
         session.multi(operations, result -> writing = false);
     }

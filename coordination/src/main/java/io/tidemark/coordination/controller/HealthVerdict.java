@@ -111,7 +111,7 @@ final class HealthVerdict {
             case STALLED -> "is stalled: a thread or a log directory makes no progress";
             case PEER_UNREACHABLE -> "does not respond to other brokers at its peer address " + broker.peer();
             case CLIENT_UNREACHABLE -> "does not respond at its client address " + broker.client();
-            case RECOVERING -> "was unresponsive recently and is in its hold-down";
+            case RECOVERING -> "was unresponsive recently and is in its hold-down period";
         };
         Level failing =
                 failingRounds.getOrDefault(broker.id(), 0) > CONFIRMING_ROUNDS ? Level.UNRESPONSIVE : Level.SUSPECT;

@@ -32,7 +32,7 @@ final class Rehearsal {
                     if (loaded instanceof StateLoader.Loaded.State found) {
                         play(machine, found.state());
                     } else {
-                        LOG.debug("nothing to rehearse with: {}", loaded);
+                        LOG.debug("skipping the controller warm-up: {}", loaded);
                     }
                 })
                 .start();

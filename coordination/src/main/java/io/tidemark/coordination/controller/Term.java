@@ -125,7 +125,9 @@ final class Term implements UpdateSource, Pushes.Outcome {
                 pending.clear();
                 decided = committed;
             } else if (!over) {
-                LOG.warn("a write of controller epoch {} was refused or lost: resigning", mandate.controllerEpoch());
+                LOG.warn(
+                        "a ZooKeeper write in controller epoch {} was rejected or lost: resigning",
+                        mandate.controllerEpoch());
                 onOver.run();
             }
         });
@@ -155,7 +157,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
     }
 
     void resign() {
-        LOG.info("an operator ends the term of controller epoch {}", mandate.controllerEpoch());
+        LOG.info("resigning from controller epoch {} at an operator's request", mandate.controllerEpoch());
         onOver.run();
     }
 
@@ -212,7 +214,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
 
     @Override
     public void deposed(int brokerId) {
-        LOG.warn("broker {} has seen a controller after epoch {}: resigning", brokerId, mandate.controllerEpoch());
+        LOG.warn("broker {} has seen a controller epoch newer than {}: resigning", brokerId, mandate.controllerEpoch());
         onOver.run();
     }
 }

@@ -147,7 +147,7 @@ final class UnreadableNodes {
     }
 
     private String describe(String item) {
-        return "the controller leaves " + item + " alone: " + problems.get(item)
+        return "the controller ignores " + item + ": " + problems.get(item)
                 + "; upgrade the brokers or repair the node, then run tidemark cluster controller resign";
     }
 

@@ -75,8 +75,8 @@ final class HistoryCheck {
             findings.add(partlyAcknowledged(promised).allowedIf(mayLose));
         }
         findings.add(noted(Recording.STUCK, "the final read could not reach the end of a partition"));
-        findings.add(noted(Recording.CLIENT_ERROR, "a client threw an exception that its interface does not name"));
-        findings.add(noted(Recording.EXPECTATION_FAILED, "the scenario did not see what it expects"));
+        findings.add(noted(Recording.CLIENT_ERROR, "a client threw an exception that its interface does not declare"));
+        findings.add(noted(Recording.EXPECTATION_FAILED, "the scenario's expectation was not met"));
         return findings;
     }
 

@@ -33,10 +33,10 @@ final class ProcessCheck {
     /** The line that follows an entry and names its exception. */
     private static final Pattern EXCEPTION = Pattern.compile("^[\\w.$]+(Exception|Error)\\b");
 
-    private static final Pattern OF_FAILING_DISK =
-            Pattern.compile("storage failure|KafkaStorageException|IOException|FileSystemException|may still claim");
-    private static final Pattern OF_DAMAGE =
-            Pattern.compile("damaged|was cut below|cannot be cleaned|does not say to which topic it belongs");
+    private static final Pattern OF_FAILING_DISK = Pattern.compile(
+            "storage failure|KafkaStorageException|IOException|FileSystemException|may still claim|could not be marked as failed");
+    private static final Pattern OF_DAMAGE = Pattern.compile(
+            "damaged|was cut below|cannot be cleaned|does not say to which topic it belongs|has no readable topic id");
     private static final Pattern START = Pattern.compile(Recording.PROCESS_START + "(\\d{1,18})");
 
     /** The highest number of a log's rolled parts, which is the oldest. */
@@ -65,7 +65,9 @@ final class ProcessCheck {
                         .allowedIf(isExplained(exit)))
                 .toList();
         return Finding.of(
-                "process-exit", "a process ended that the harness had not stopped, or failed while it stopped", exits);
+                "process-exit",
+                "a process exited without being stopped by the harness, or failed during shutdown",
+                exits);
     }
 
     Finding logErrors(List<Host> brokers) {
@@ -78,7 +80,7 @@ final class ProcessCheck {
     Finding committedCuts(List<Host> brokers) {
         return Finding.of(
                 "committed-records-cut",
-                "a broker cut a log below its high watermark",
+                "a broker truncated a log below its high watermark",
                 brokers.stream().flatMap(host -> entries(host, CUT).stream()).toList());
     }
 

@@ -92,7 +92,8 @@ final class ReplicaCheck {
         long end = 0;
         for (BatchMark mark : marks) {
             if (end < highWatermark && mark.baseOffset() != end) {
-                return Optional.of("has a batch at offset " + mark.baseOffset() + " where one at " + end + " is due");
+                return Optional.of(
+                        "has a batch at offset " + mark.baseOffset() + " where offset " + end + " was expected");
             }
             end = mark.lastOffset() + 1;
         }

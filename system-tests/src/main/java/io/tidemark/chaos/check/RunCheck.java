@@ -69,8 +69,8 @@ public final class RunCheck {
         findings.add(samples.leaders());
         checkProcesses();
         history.notes(Recording.LEFT_OUT)
-                .forEach(note -> shortfalls.add(
-                        "a fault of the script did not strike: " + ((Action.Note) note.action()).value()));
+                .forEach(note ->
+                        shortfalls.add("a scripted fault was not injected: " + ((Action.Note) note.action()).value()));
         long comparedBatches = 0;
         long recoveryMs = Outage.NEVER;
         if (history.isFinished() && history.healedNanos().isPresent()) {
@@ -155,7 +155,7 @@ public final class RunCheck {
         }
         ClusterView view = samples.lastView();
         if (!view.isLevelSince(0)) {
-            shortfalls.add("some replicas were behind at the end and were compared only in part");
+            shortfalls.add("some replicas lagged at the end and were only partly compared");
         }
         ReplicaCheck.Result result = ReplicaCheck.compare(folder, run.workload().partitions(), view);
         findings.addAll(result.findings());

@@ -41,7 +41,7 @@ record SampleCheck(WorkloadPlan plan, List<Sample> samples) {
                 }
             }
         }
-        return Finding.of("high-watermark-fell", "a replica's high watermark fell within one process", falls);
+        return Finding.of("high-watermark-fell", "a replica's high watermark decreased without a restart", falls);
     }
 
     /** All brokers, at all times, name the same leader for a leader epoch. */

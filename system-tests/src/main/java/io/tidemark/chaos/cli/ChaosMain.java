@@ -27,7 +27,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The {@code tidemark-chaos} command line. Results go to standard output, progress to standard error. */
 @Command(
         name = "tidemark-chaos",
-        description = "Breaks a cluster of real processes under load, and checks what its clients saw.",
+        description = "Injects faults into a cluster of real processes under load, and checks what its clients saw.",
         mixinStandardHelpOptions = true,
         version = "built from this repository",
         scope = CommandLine.ScopeType.INHERIT,
@@ -39,8 +39,8 @@ import picocli.CommandLine.TypeConversionException;
             "  tidemark-chaos run --scenario planted-acks-1 --out runs/acks",
             "  tidemark-chaos replay runs/1 --out runs/1-again",
             "",
-            "Exit codes: 0 passed, 1 anomalies, 2 inconclusive, 64 wrong usage,",
-            "70 the run could not be made."
+            "Exit codes: 0 passed, 1 anomalies, 2 inconclusive, 64 usage error,",
+            "70 the run could not be completed."
         })
 public final class ChaosMain {
     private static final int USAGE = 64;
@@ -66,17 +66,19 @@ public final class ChaosMain {
                 .setExecutionExceptionHandler((failure, command, parsed) -> fail(failure, command));
     }
 
-    @Command(name = "run", description = "Starts a cluster, strikes it under load, heals it, and judges the run.")
+    @Command(name = "run", description = "Starts a cluster, injects faults under load, heals them, and checks the run.")
     int run(@Mixin RunOptions options, @Mixin Places places) {
         return execute(options.schedule(), places);
     }
 
-    @Command(name = "replay", description = "Plays the schedule of an earlier run on a new cluster.")
-    int replay(@Parameters(paramLabel = "DIR", description = "A run's folder.") Path directory, @Mixin Places places) {
+    @Command(name = "replay", description = "Replays the schedule of an earlier run on a new cluster.")
+    int replay(
+            @Parameters(paramLabel = "DIR", description = "The run's directory.") Path directory,
+            @Mixin Places places) {
         return execute(RunFolder.read(new RunFolder(directory).schedule(), Schedule.class), places);
     }
 
-    @Command(name = "list", description = "Shows the scenarios and the nemeses.")
+    @Command(name = "list", description = "Lists the scenarios and the nemeses.")
     void list() {
         out().println("Scenarios:");
         Stream.of(Scenario.values()).forEach(each -> out().printf("  %-26s %s%n", each, each.description()));
@@ -84,16 +86,16 @@ public final class ChaosMain {
         Stream.of(Nemesis.values()).forEach(each -> out().printf("  %-26s %s%n", each, each.description()));
     }
 
-    @Command(name = "check", description = "Judges a run again from its folder, and writes verdict.json.")
-    int check(@Parameters(paramLabel = "DIR", description = "A run's folder.") Path directory) {
+    @Command(name = "check", description = "Checks a run again from its directory, and writes verdict.json.")
+    int check(@Parameters(paramLabel = "DIR", description = "The run's directory.") Path directory) {
         return announce(RunCheck.check(new RunFolder(directory)));
     }
 
     @Command(
             name = "report",
-            description = "Writes report.html of each run, and prints the unavailability per fault over all.")
+            description = "Writes report.html for each run, and prints the unavailability per fault across all runs.")
     void report(
-            @Parameters(paramLabel = "DIR", arity = "1..*", description = "Folders of runs.") List<Path> directories) {
+            @Parameters(paramLabel = "DIR", arity = "1..*", description = "Run directories.") List<Path> directories) {
         List<RunVerdict> verdicts = new ArrayList<>();
         for (Path directory : directories) {
             verdicts.add(checkAndReport(new RunFolder(directory)));
@@ -127,8 +129,7 @@ public final class ChaosMain {
         return Stream.of(values)
                 .filter(value -> value.toString().equals(name))
                 .findFirst()
-                .orElseThrow(() ->
-                        new TypeConversionException(name + " is not among those that 'tidemark-chaos list' shows"));
+                .orElseThrow(() -> new TypeConversionException(name + " is unknown; see 'tidemark-chaos list'"));
     }
 
     private static int fail(Exception failure, CommandLine command) {

@@ -14,7 +14,7 @@ final class Places {
             names = "--out",
             required = true,
             paramLabel = "DIR",
-            description = "The run's folder: new or empty. The brokers' data lies in it.")
+            description = "The run's directory, new or empty. It also holds the brokers' data.")
     private Path out = Path.of("");
 
     @Option(
@@ -27,7 +27,7 @@ final class Places {
         Path root = out.toAbsolutePath().normalize();
         if (!PLAIN_PATH.matcher(root.toString()).matches()) {
             throw new IllegalArgumentException(
-                    "the path of --out may have ASCII letters, digits, spaces and ._-+=@:~' only: " + root);
+                    "the path of --out may contain only ASCII letters, digits, spaces and ._-+=@:~': " + root);
         }
         return new RunFolder(root);
     }

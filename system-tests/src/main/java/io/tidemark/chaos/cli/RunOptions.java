@@ -22,7 +22,7 @@ final class RunOptions {
     private static final Duration MAX_DURATION = Duration.ofHours(6);
     private static final Pattern DURATION = Pattern.compile("[1-9]\\d{0,5}[smh]");
 
-    @Option(names = "--scenario", paramLabel = "NAME", description = "One of those that 'list' shows.")
+    @Option(names = "--scenario", paramLabel = "NAME", description = "The scenario to run; see 'list'.")
     private Scenario scenario = Scenario.RANDOM;
 
     @Option(names = "--random", description = "A random mix of all nemeses (the default).")
@@ -32,13 +32,16 @@ final class RunOptions {
             names = "--nemeses",
             split = ",",
             paramLabel = "NAME",
-            description = "Use only these, in a mix or in each-nemesis.")
+            description = "Use only these nemeses, in a random mix or in each-nemesis.")
     private List<Nemesis> nemeses = new ArrayList<>();
 
-    @Option(names = "--seed", paramLabel = "S", description = "Decides the schedule (default: drawn and printed).")
+    @Option(names = "--seed", paramLabel = "S", description = "Seed of the schedule (default: random, and printed).")
     private long seed = new SystemRandomness().nextInt(Integer.MAX_VALUE);
 
-    @Option(names = "--duration", paramLabel = "D", description = "Of a mix, such as 90s, 10m or 2h (default: 3m).")
+    @Option(
+            names = "--duration",
+            paramLabel = "D",
+            description = "Duration of a random mix, such as 90s, 10m or 2h (default: 3m).")
     private @Nullable String duration;
 
     @Option(names = "--brokers", paramLabel = "N", description = "3 to 9 (default: 3).")
@@ -56,19 +59,20 @@ final class RunOptions {
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
 
-    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting of all brokers; may be repeated.")
+    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting for all brokers; may be repeated.")
     private Map<String, String> configs = new TreeMap<>();
 
-    @Option(names = "--jvm-options", paramLabel = "FLAGS", description = "Of the brokers (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--jvm-options",
+            paramLabel = "FLAGS",
+            description = "JVM options of the brokers (default: ${DEFAULT-VALUE}).")
     private String jvmOptions = ClusterPlan.SMALL_JVM;
 
     /** Throws {@link IllegalArgumentException} for options that are out of range or contradict each other. */
     Schedule schedule() {
-        require(!random || scenario == Scenario.RANDOM, "--random and --scenario exclude each other");
-        require(duration == null || scenario.isMix(), scenario + " takes as long as its script: leave out --duration");
-        require(
-                nemeses.isEmpty() || !scenario.nemeses().isEmpty(),
-                scenario + " has its own faults: leave out --nemeses");
+        require(!random || scenario == Scenario.RANDOM, "--random and --scenario are mutually exclusive");
+        require(duration == null || scenario.isMix(), scenario + " has a fixed duration: omit --duration");
+        require(nemeses.isEmpty() || !scenario.nemeses().isEmpty(), scenario + " has its own faults: omit --nemeses");
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
         ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags);
@@ -83,7 +87,7 @@ final class RunOptions {
         Duration parsed = Duration.parse("PT" + text);
         require(
                 parsed.compareTo(MAX_DURATION) <= 0,
-                "--duration is at most " + MAX_DURATION.toHours() + "h: make several runs");
+                "--duration must be at most " + MAX_DURATION.toHours() + "h: use several runs");
         return parsed;
     }
 

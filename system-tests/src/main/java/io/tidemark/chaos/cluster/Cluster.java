@@ -162,7 +162,7 @@ public final class Cluster implements AutoCloseable {
     private void requireRunning(Host host) {
         if (server(host).pid().isEmpty()) {
             throw new IllegalStateException(
-                    host + " ended while it started: see " + testbed.folder().output(host));
+                    host + " exited during startup: see " + testbed.folder().output(host));
         }
     }
 

@@ -51,10 +51,10 @@ public record ClusterPlan(
     /** Throws {@link IllegalArgumentException} for a cluster that the harness does not run. */
     public ClusterPlan {
         if (brokers < 3 || brokers > 9) {
-            throw new IllegalArgumentException("a cluster has 3 to 9 brokers, not " + brokers);
+            throw new IllegalArgumentException("a cluster needs 3 to 9 brokers, not " + brokers);
         }
         if (!List.of(1, 3, 5).contains(zookeepers)) {
-            throw new IllegalArgumentException("an ensemble has 1, 3 or 5 ZooKeeper servers, not " + zookeepers);
+            throw new IllegalArgumentException("an ensemble needs 1, 3 or 5 ZooKeeper servers, not " + zookeepers);
         }
         brokerConfigs.forEach(ClusterPlan::requireSettable);
         Objects.requireNonNull(network, "network");

@@ -178,7 +178,7 @@ final class Deployment {
                     .getLocation()
                     .toURI());
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("cannot tell where the harness's classes are", e);
+            throw new IllegalStateException("cannot locate the harness's classes", e);
         }
     }
 

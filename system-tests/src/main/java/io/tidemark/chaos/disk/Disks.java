@@ -109,7 +109,7 @@ public final class Disks implements AutoCloseable {
                 }
                 forced.forget(file);
             }
-            return host + " lost " + lost + " unforced bytes";
+            return host + " lost " + lost + " unflushed bytes";
         });
     }
 

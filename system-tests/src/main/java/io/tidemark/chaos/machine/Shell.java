@@ -26,7 +26,7 @@ public final class Shell {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             int status = process.onExit().join().exitValue();
             if (status != 0) {
-                throw new IOException("`" + script.strip() + "` ended with status " + status + ": " + output);
+                throw new IOException("`" + script.strip() + "` exited with status " + status + ": " + output);
             }
             return output;
         } catch (IOException e) {

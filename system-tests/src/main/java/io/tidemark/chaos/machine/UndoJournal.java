@@ -55,7 +55,7 @@ public final class UndoJournal implements AutoCloseable {
                     .redirectError(directory.resolve(LOG).toFile())
                     .start();
             if (guardian.getInputStream().read() < 0) {
-                throw new IOException("its guardian did not start");
+                throw new IOException("its cleanup process did not start");
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot begin an undo journal in " + directory + ": " + e, e);
@@ -135,7 +135,7 @@ public final class UndoJournal implements AutoCloseable {
             Files.delete(directory.resolve(LOG));
             Files.delete(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException("not all is undone, the scripts in " + directory + " are left: " + e, e);
+            throw new UncheckedIOException("cleanup is incomplete; the scripts in " + directory + " remain: " + e, e);
         } catch (InterruptedException e) {
             // The guardian finishes alone.
             Thread.currentThread().interrupt();

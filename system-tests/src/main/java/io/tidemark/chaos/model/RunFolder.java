@@ -112,7 +112,7 @@ public record RunFolder(Path root) {
     /** Reads a file that holds one JSON value. */
     public static <T> T read(Path file, Class<T> type) {
         if (!Files.isRegularFile(file)) {
-            throw new IllegalArgumentException(file + " is missing: is this the folder of a run?");
+            throw new IllegalArgumentException(file + " is missing: is this a run directory?");
         }
         try {
             return parse(Files.readString(file), type, file.toString());

@@ -96,7 +96,7 @@ final class HostFaults {
             return "SIGKILL";
         }
         if (!server.stopOrKill(STOP_PATIENCE)) {
-            return "SIGKILL, for a clean stop was not possible";
+            return "SIGKILL, because a clean stop was not possible";
         }
         if (way == 1) {
             return "clean stop";

@@ -39,7 +39,7 @@ public record Strike(
     void expect(String what, BooleanSupplier condition) {
         Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
         if (!cluster.await(condition, limit)) {
-            recording.expectationFailed("not within " + limit.toSeconds() + " s: " + what);
+            recording.expectationFailed("timed out after " + limit.toSeconds() + " s waiting until: " + what);
         }
     }
 }

@@ -15,7 +15,8 @@ record Degradation(Duration delay, Duration jitter, double loss, long bytesPerSe
 
     Degradation {
         if (delay.isNegative() || jitter.isNegative() || !(loss >= 0 && loss <= 1) || bytesPerSecond < 0) {
-            throw new IllegalArgumentException("delay, jitter and rate must not be negative, and loss is from 0 to 1");
+            throw new IllegalArgumentException(
+                    "delay, jitter and rate must not be negative, and loss must be from 0 to 1");
         }
     }
 }

@@ -110,7 +110,7 @@ final class LinkProxy implements AutoCloseable {
                 try (afterwards) {
                     task.run();
                 } catch (IOException | InterruptedException e) {
-                    LOG.debug("a socket of the proxy at {} ended", address, e);
+                    LOG.debug("a proxy socket at {} closed", address, e);
                 }
             });
         } catch (RejectedExecutionException closing) {

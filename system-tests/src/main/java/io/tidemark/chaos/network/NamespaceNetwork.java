@@ -194,7 +194,7 @@ public final class NamespaceNetwork implements Network {
     private int number(Host host) {
         if (!hosts.contains(host)) {
             if (hosts.size() == MAX_HOSTS) {
-                throw new IllegalArgumentException("a network has " + MAX_HOSTS + " hosts at most");
+                throw new IllegalArgumentException("a network can have at most " + MAX_HOSTS + " hosts");
             }
             hosts.add(host);
             String own = namespace(host);

@@ -63,7 +63,7 @@ public final class ProxyNetwork implements Network {
     public InetSocketAddress route(Host from, InetSocketAddress listener) {
         Upstream upstream = upstreams.get(listener);
         if (upstream == null) {
-            throw new IllegalArgumentException(listener + " is no listen address of this network");
+            throw new IllegalArgumentException(listener + " is not a listen address of this network");
         }
         Host to = upstream.host();
         if (from.equals(to)) {

@@ -38,7 +38,7 @@ public final class Report {
         this.verdict = verdict;
         this.faults = folder.faults();
         if (faults.size() != verdict.outages().size()) {
-            throw new IllegalArgumentException("the verdict does not fit " + folder.root() + ": check it again");
+            throw new IllegalArgumentException("the verdict does not match " + folder.root() + ": check the run again");
         }
     }
 
@@ -78,9 +78,9 @@ public final class Report {
         add(
                 "p",
                 switch (verdict.outcome()) {
-                    case PASSED -> "The cluster kept every promise of this run.";
-                    case FAILED -> "A promise of this run was broken:";
-                    case INCONCLUSIVE -> "No promise was broken, but the run proves too little:";
+                    case PASSED -> "The cluster met every guarantee checked in this run.";
+                    case FAILED -> "A guarantee was violated in this run:";
+                    case INCONCLUSIVE -> "No guarantee was violated, but the run is inconclusive:";
                 });
         page.append("<ul>");
         verdict.findings().stream()
@@ -94,8 +94,8 @@ public final class Report {
     private void overview() {
         String promise = switch (run.promises().durability()) {
             case ACKS_ALL -> "No record may be lost that was acknowledged with acks=all or read.";
-            case ACKS_LEADER -> "This run demands more than Tidemark promises: acks=1 records must survive too.";
-            case MAY_LOSE -> "The faults of this run exceed what its settings survive, so records may be lost.";
+            case ACKS_LEADER -> "This run demands more than Tidemark guarantees: acks=1 records must survive too.";
+            case MAY_LOSE -> "The faults of this run exceed what its settings tolerate, so records may be lost.";
         };
         add(
                 "p",
@@ -164,8 +164,7 @@ public final class Report {
         add("h2", "Unavailability");
         add(
                 "p",
-                "Time from a fault until every partition had acknowledged a record sent after it. "
-                        + "Alone: no other fault was in force. Gap: time without an acknowledgement on one partition.");
+                "Time from a fault until every partition had acknowledged a record sent after it. Alone: no other fault was active. Gap: time without an acknowledgement on one partition.");
         page.append(Html.table(UnavailabilityTable.HEADER, UnavailabilityTable.rows(List.of(verdict))));
     }
 

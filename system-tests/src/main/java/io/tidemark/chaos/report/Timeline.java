@@ -55,7 +55,7 @@ final class Timeline {
     }
 
     private void faults(List<FaultSpan> faults, TimedHistory history) {
-        chart.heading("Faults, with the hosts struck (b: broker, z: ZooKeeper, c: clients)");
+        chart.heading("Faults, with the affected hosts (b: broker, z: ZooKeeper, c: clients)");
         SortedMap<String, Map<Integer, Cell>> rows = new TreeMap<>();
         for (FaultSpan fault : faults) {
             String hosts = fault.hosts().stream()
@@ -132,7 +132,7 @@ final class Timeline {
         for (int key = 0; key < Math.min(all.size(), MAX_PARTITIONS); key++) {
             rows.put(all.get(key).toString(), states(plan, key, samples));
         }
-        chart.heading("In-sync replicas (green: all, yellow: fewer, red: one; blank: no broker answered)");
+        chart.heading("In-sync replicas (green: all, yellow: fewer, red: one; blank: no broker responded)");
         rows.forEach((name, states) -> chart.band(name, cells(states, Timeline::isr)));
         chart.heading("Leader (a colour for each broker, red: none)");
         rows.forEach((name, states) -> chart.band(name, cells(states, Timeline::leader)));

@@ -47,8 +47,7 @@ public final class ChaosRun {
     public static void execute(Schedule schedule, Path home, RunFolder folder, Consumer<String> progress) {
         String[] present = folder.root().toFile().list();
         if (Files.exists(folder.root()) && (present == null || present.length > 0)) {
-            throw new IllegalArgumentException(
-                    folder.root() + " is not an empty directory: a run needs one of its own");
+            throw new IllegalArgumentException(folder.root() + " is not an empty directory: each run needs its own");
         }
         if (!Files.isRegularFile(home.resolve("bin/tidemark-server"))) {
             throw new IllegalArgumentException(
@@ -87,7 +86,7 @@ public final class ChaosRun {
                 Workload workload = Workload.start(recording, cluster.bootstrap(), new SystemRandomness())) {
             new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule);
             recording.healed();
-            say("all is healed; waiting for the replicas");
+            say("all faults are healed; waiting for the replicas");
             observer.awaitRecovered();
             say("reading every partition from its beginning");
             workload.drain();

@@ -77,19 +77,20 @@ final class Expectations {
         return unless(
                 HALT_AT_CUT.matcher(log).find(),
                 fault,
-                "did not halt at the cut of a log that diverges from its new leader");
+                "did not halt while truncating a log that diverges from its new leader");
     }
 
     /** A power loss that takes nothing is only a kill. */
     static Optional<String> takesBytes(FaultSpan fault) {
-        return unless(!fault.detail().contains(" lost 0 "), fault, "had nothing to lose");
+        return unless(!fault.detail().contains(" lost 0 "), fault, "had no unflushed data to lose");
     }
 
     /** The broker finds the damage and cuts it out: at its start, or later as a follower outside the ISR. */
     static Optional<String> isCutOut(FaultSpan fault, String log) {
-        Pattern cut = Pattern.compile("[ /]" + Pattern.quote(damaged(fault))
-                + "(/\\d+\\.log is cut|: a hole between| ends at| was committed up to| is fetched again from)");
-        return unless(cut.matcher(log).find(), fault, "never reported that it cut the damage out");
+        Pattern cut = Pattern.compile(
+                "[ /]" + Pattern.quote(damaged(fault))
+                        + "(/\\d+\\.log is (cut|truncated)|: (a hole|offsets are missing) between| ends at| was committed up to| is fetched again from)");
+        return unless(cut.matcher(log).find(), fault, "never reported that it truncated the damaged data");
     }
 
     /** The first leader after the damage is another broker: only from such a one can the copy be healed. */
@@ -102,7 +103,7 @@ final class Expectations {
                 .min(Comparator.comparingInt(Sample.Partition::leaderEpoch))
                 .filter(first -> first.leader() != fault.hosts().get(0).id())
                 .isPresent();
-        return unless(passedOver, fault, "was not passed over for a good copy after leader epoch " + epoch);
+        return unless(passedOver, fault, "was not skipped in favour of an intact replica after leader epoch " + epoch);
     }
 
     private static int damagedKey(FaultSpan fault, List<TopicPartition> partitions) {

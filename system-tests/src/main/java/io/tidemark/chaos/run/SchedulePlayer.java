@@ -143,7 +143,7 @@ final class SchedulePlayer {
         }
         String whom = strike.hosts().isEmpty() ? "" : " " + strike.hosts();
         progress.accept(
-                fault.nemesis() + whom + ": " + active.map(ActiveFault::detail).orElse("not possible now, left out"));
+                fault.nemesis() + whom + ": " + active.map(ActiveFault::detail).orElse("skipped: not possible now"));
         return active.map(effect -> new Struck(fault, strike.hosts(), effect, beganNanos));
     }
 

@@ -12,8 +12,8 @@ public enum Condition {
     ALL_COMMIT("every partition commits new records"),
     ISR_SHRUNK("a follower has left the ISR"),
     LEADER_APPENDS("the leader appends new records"),
-    LEADER_COPIES_NOTHING("the leader's copies of other brokers' partitions stand still"),
-    LEADER_IDLE("all logs of the leader stand still"),
+    LEADER_COPIES_NOTHING("the leader's replicas of other brokers' partitions stop growing"),
+    LEADER_IDLE("all logs of the leader stop growing"),
     LEADER_ALONE("no other broker leads or is in sync"),
     LEADER_EXITED("the leader's process has ended");
 

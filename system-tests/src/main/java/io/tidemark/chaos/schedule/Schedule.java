@@ -23,7 +23,7 @@ public record Schedule(
         Objects.requireNonNull(cluster, "cluster");
         if (scenario == Scenario.BAD_DISK_NEW_FOLLOWER && cluster.disks() == ClusterPlan.DiskKind.MOUNTED) {
             throw new IllegalArgumentException(scenario
-                    + " needs --disks injected: on a file system that is really full the cut of a log succeeds");
+                    + " needs --disks injected: truncating a log succeeds on a file system that is really full");
         }
         rounds = List.copyOf(rounds);
     }

@@ -126,7 +126,7 @@ public final class Workload implements AutoCloseable {
                     () -> following.stream().allMatch(consumer -> consumer.hasReadAfter(mark)));
         }
         onLoop(() -> timers.forEach(Cancellable::cancel));
-        expect("every send is answered", () -> producers.stream().allMatch(RecordingProducer::isIdle));
+        expect("every send has completed", () -> producers.stream().allMatch(RecordingProducer::isIdle));
         close();
     }
 

@@ -26,9 +26,9 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "faults",
         description = {
-            "Show that planted faults are found: each by three seeds of the ordinary mix.",
+            "Check that each planted fault is found by three seeds of the default mix.",
             "",
-            "It ends with 2 if one is not found within the runs and the time for it."
+            "Exits with 2 if a fault is not found within the run and time limits."
         })
 final class FaultsCommand implements Callable<Integer> {
     private static final int SEEDS_NEEDED = 3;
@@ -43,20 +43,20 @@ final class FaultsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--only", paramLabel = "NAME", description = "one planted fault; default: all")
+    @Option(names = "--only", paramLabel = "NAME", description = "check only this planted fault; default: all")
     private String only = "";
 
-    @Option(names = "--first-seed", paramLabel = "N", description = "where to begin; default: 1")
+    @Option(names = "--first-seed", paramLabel = "N", description = "first seed; default: 1")
     private long firstSeed = 1;
 
-    @Option(names = "--runs", paramLabel = "N", description = "most runs for each; default: 10000")
+    @Option(names = "--runs", paramLabel = "N", description = "maximum runs per fault; default: 10000")
     private int runs = 10_000;
 
     @Option(
             names = "--budget",
             paramLabel = "TIME",
             converter = TimeConverter.class,
-            description = "most time for each, such as 30s or 5m; default: 5m")
+            description = "maximum time per fault, such as 30s or 5m; default: 5m")
     private Duration budget = Duration.ofMinutes(5);
 
     @Option(names = "--threads", paramLabel = "N", description = "threads that run seeds; default: 2")
@@ -83,7 +83,7 @@ final class FaultsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (threads < 1 || runs < 1) {
-            throw new ParameterException(spec.commandLine(), "--threads and --runs are at least 1");
+            throw new ParameterException(spec.commandLine(), "--threads and --runs must be at least 1");
         }
         List<PlantedFault> asked = PlantedFault.all().stream()
                 .filter(fault -> only.isEmpty() || fault.name().equalsIgnoreCase(only))
@@ -91,7 +91,7 @@ final class FaultsCommand implements Callable<Integer> {
         if (asked.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "no planted fault has the name \"" + only + "\": "
+                    "unknown planted fault \"" + only + "\": "
                             + PlantedFault.all().stream()
                                     .map(PlantedFault::name)
                                     .collect(Collectors.joining(", ")));

@@ -27,7 +27,7 @@ final class MixOptions {
     @Option(
             names = "--steps",
             paramLabel = "N",
-            description = "moments at which something may go wrong, some tenths of a second apart; default: 6")
+            description = "number of points at which a fault may occur, a few tenths of a second apart; default: 6")
     private int steps = Mix.ORDINARY.steps();
 
     @Option(
@@ -35,14 +35,14 @@ final class MixOptions {
             paramLabel = "FAMILY",
             split = ",",
             description =
-                    "what goes wrong: network, process, disk, zookeeper, clock, operator, reassignment, damage, all or none; default: all but damage")
+                    "fault families: network, process, disk, zookeeper, clock, operator, reassignment, damage, all or none; default: all but damage")
     private List<String> families =
             Mix.ORDINARY.families().stream().map(FaultFamily::text).toList();
 
     @Option(
             names = "--without",
             paramLabel = "RULE",
-            description = "plant a fault: brokers do not keep this rule; may be repeated")
+            description = "plant a fault by disabling this safety rule; may be repeated")
     private List<SafetyRule> waived = List.of();
 
     @Option(
@@ -103,7 +103,7 @@ final class MixOptions {
                 return family;
             }
         }
-        throw new ParameterException(command.commandLine(), "--faults knows no \"" + name + "\"");
+        throw new ParameterException(command.commandLine(), "unknown value for --faults: \"" + name + "\"");
     }
 
     private TruncationMode truncation() {
@@ -112,7 +112,7 @@ final class MixOptions {
                 return mode;
             }
         }
-        throw new ParameterException(command.commandLine(), "--truncation knows no \"" + truncation + "\"");
+        throw new ParameterException(command.commandLine(), "unknown value for --truncation: \"" + truncation + "\"");
     }
 
     private static String word(TruncationMode mode) {

@@ -20,9 +20,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "replay",
         description = {
-            "Run one plan again, and show all that happens.",
+            "Replay one plan and print its trace.",
             "",
-            "The same plan gives the same lines, byte for byte. Times are simulated time."
+            "The same plan gives the same output, byte for byte. Times are simulated."
         })
 final class ReplayCommand implements Callable<Integer> {
     private static final long NS_PER_MS = 1_000_000;
@@ -36,13 +36,13 @@ final class ReplayCommand implements Callable<Integer> {
     @Mixin
     private MixOptions options = new MixOptions();
 
-    @Option(names = "--from", paramLabel = "MS", description = "leave out what happened before; default: 0")
+    @Option(names = "--from", paramLabel = "MS", description = "omit events before this time; default: 0")
     private long fromMs;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "text, or json: one object a line; default: text")
+            description = "text, or json with one object per line; default: text")
     private RunCommand.Format format = RunCommand.Format.text;
 
     @Override

@@ -24,27 +24,27 @@ final class ReportText {
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
                 Locale.ROOT,
-                "%d runs in %.1f s, %.1f runs/s; %d violated something",
+                "%d runs in %.1f s, %.1f runs/s; %d with violations",
                 report.runs(),
                 report.elapsed().toMillis() / MS_PER_S,
                 report.runsPerSecond(),
                 report.violations().size()));
         lines.add(String.format(
                 Locale.ROOT,
-                "means a run: %.0f events, %.1f records sent, %.1f acknowledged, %.2f excused",
+                "mean per run: %.0f events, %.1f records sent, %.1f acknowledged, %.2f excused",
                 report.mean(sum.events()),
                 report.mean(sum.sent()),
                 report.mean(sum.acknowledged()),
                 report.mean(sum.excused())));
         lines.add(String.format(
                 Locale.ROOT,
-                "             %.2f crashes, %.2f cuts, %.2f other faults, %.2f leader changes",
+                "              %.2f crashes, %.2f network cuts, %.2f other faults, %.2f leader changes",
                 report.mean(sum.crashes()),
                 report.mean(sum.cuts()),
                 report.mean(sum.otherFaults()),
                 report.mean(sum.leaderChanges())));
         lines.add((report.runs() - sum.unjudged())
-                + " histories judged; in other runs last copies were lost, and the invariants alone were checked");
+                + " histories checked; the other runs lost a last replica, so only their invariants were checked");
         missed.forEach(floor -> lines.add("too little: " + floor));
         return lines;
     }

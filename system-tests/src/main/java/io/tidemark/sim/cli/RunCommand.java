@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Run seeds, and look for violations.",
             "",
-            "Without options that change the mix it fails, too, if the runs show too little on average."
+            "With the default mix, it also fails if the runs have too little activity on average."
         })
 final class RunCommand implements Callable<Integer> {
     private static final int RUNS_BETWEEN_NOTES = 10_000;
@@ -40,7 +40,7 @@ final class RunCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--seeds", paramLabel = "A..B", required = true, description = "the seeds, both included")
+    @Option(names = "--seeds", paramLabel = "A..B", required = true, description = "seed range, inclusive")
     private String seeds = "";
 
     @Mixin
@@ -49,7 +49,7 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--threads", paramLabel = "N", description = "threads that run seeds; default: 2")
     private int threads = 2;
 
-    @Option(names = "--stop-after", paramLabel = "K", description = "violations after which it ends; default: 1")
+    @Option(names = "--stop-after", paramLabel = "K", description = "stop after this many violations; default: 1")
     private int stopAfter = 1;
 
     @Option(
@@ -61,7 +61,7 @@ final class RunCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (threads < 1 || stopAfter < 1) {
-            throw new ParameterException(spec.commandLine(), "--threads and --stop-after are at least 1");
+            throw new ParameterException(spec.commandLine(), "--threads and --stop-after must be at least 1");
         }
         Seeds range = Seeds.parse(seeds)
                 .orElseThrow(() -> new ParameterException(spec.commandLine(), "--seeds takes A..B, such as 1..1000"));

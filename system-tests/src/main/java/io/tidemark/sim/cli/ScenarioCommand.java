@@ -23,10 +23,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "scenario",
         description = {
-            "Play a scenario: one order of events in which a safety rule matters.",
+            "Run a scenario: a fixed sequence of events that depends on a safety rule.",
             "",
-            "One is shown with all that happens. All are played twice, under all rules and without the rule that each is about,",
-            "and told in a line; it ends with 1 if one is not safe, or does not lose what it says it does."
+            "With a NAME, prints the full trace. With --all, runs each scenario with all rules and again without its own rule,",
+            "and prints one line each; exits with 1 if a scenario is unsafe, or does not fail as declared without its rule."
         })
 final class ScenarioCommand implements Callable<Integer> {
     @Spec
@@ -41,13 +41,13 @@ final class ScenarioCommand implements Callable<Integer> {
     @Option(
             names = "--without",
             paramLabel = "RULE",
-            description = "brokers do not keep this rule (a safety rule, or replica.truncation); may be repeated")
+            description = "disable this rule (a safety rule, or replica.truncation); may be repeated")
     private List<String> waived = List.of();
 
     @Option(
             names = "--directory",
             paramLabel = "DIR",
-            description = "where the scenarios are; default: those of this repository",
+            description = "scenario directory; default: the one in this repository",
             defaultValue = "${sys:tidemark.sim.scenarios:-system-tests/src/test/resources/scenarios}")
     private Path directory = Path.of(".");
 
@@ -55,12 +55,12 @@ final class ScenarioCommand implements Callable<Integer> {
     public Integer call() {
         String only = name;
         if ((only == null) != all) {
-            throw bad("takes a NAME, or --all");
+            throw bad("specify a NAME or --all");
         }
         if (all && !waived.isEmpty()) {
-            throw bad("--all waives the rule of each scenario: --without needs a NAME");
+            throw bad("--all disables each scenario's own rule: --without needs a NAME");
         }
-        Waiver waiver = Waiver.of(waived).orElseThrow(() -> bad("--without knows no such rule: " + waived));
+        Waiver waiver = Waiver.of(waived).orElseThrow(() -> bad("unknown rule for --without: " + waived));
         return only == null ? playAll() : play(read(only), waiver);
     }
 

@@ -26,9 +26,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "shrink",
         description = {
-            "Find a smaller plan that goes wrong in the same way.",
+            "Find a smaller plan that fails in the same way.",
             "",
-            "The plan is text, which keeps its meaning when seeds come to mean something else."
+            "The plan is saved as text, so it stays valid when the meaning of seeds changes."
         })
 final class ShrinkCommand implements Callable<Integer> {
     private static final int MOST_PROBES = 2_000;
@@ -51,7 +51,7 @@ final class ShrinkCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         Optional<String> violated = run(plan).violated();
         if (violated.isEmpty()) {
-            err.println("nothing is violated: there is nothing to shrink");
+            err.println("the plan has no violation: nothing to shrink");
             err.flush();
             return SimMain.CLEAN;
         }

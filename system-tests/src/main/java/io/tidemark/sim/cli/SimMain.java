@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 /** The {@code tidemark-sim} command line. */
 @Command(
         name = SimMain.NAME,
-        description = "Whole clusters in simulated time, with faults that a seed decides.",
+        description = "Runs whole clusters in simulated time, with faults chosen by a seed.",
         mixinStandardHelpOptions = true,
         version = "built from this repository",
         scope = CommandLine.ScopeType.INHERIT,
@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
             "  tidemark-sim scenario I7 --without JOIN_FROM_EPOCH_START",
             "  tidemark-sim faults --only truncation -o markdown",
             "",
-            "Exit codes: 0 nothing was violated, 1 something was, 2 the runs showed too little,",
+            "Exit codes: 0 no violation, 1 violation found, 2 too little coverage,",
             "64 wrong usage."
         },
         subcommands = {

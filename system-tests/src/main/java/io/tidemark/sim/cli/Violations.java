@@ -18,7 +18,7 @@ final class Violations {
         if (new SimRun(plan, Trace.lastLines(LAST_LINES)).run() instanceof RunResult.Violated violated) {
             return violated;
         }
-        throw new IllegalStateException("seed " + plan.seed() + " goes wrong without a trace, and not with one");
+        throw new IllegalStateException("seed " + plan.seed() + " fails without tracing, but not with it");
     }
 
     /**

@@ -375,7 +375,7 @@ final class RunCheckTest {
 
         assertThat(illegal(run.finish(), "replica-damaged"))
                 .hasSize(2)
-                .allMatch(text -> text.endsWith("where one at " + offset + " is due"));
+                .allMatch(text -> text.endsWith("where offset " + offset + " was expected"));
     }
 
     // Fails if: a directory that was set aside counts as the replica, or its report is not excused.
@@ -387,7 +387,7 @@ final class RunCheckTest {
                 Files.createDirectory(run.folder.data(ONE).resolve(name)).resolve("0.log"), "torn");
         process(
                 "ERROR chaos-events-0/partition.metadata is damaged",
-                "ERROR chaos-events-0 does not say to which topic it belongs and was set aside as " + name);
+                "ERROR chaos-events-0 has no readable topic id and was moved aside to " + name);
 
         assertThat(run.finish().exitCode()).isZero();
     }

@@ -18,10 +18,10 @@ final class ChaosMainTest {
 
     @ParameterizedTest
     @CsvSource({
-        "run --scenario nope, nope is not among",
-        "run --random --scenario smoke, exclude each other",
-        "run --scenario blackout-async --duration 1m, leave out --duration",
-        "run --scenario blackout-async --nemeses kill, leave out --nemeses",
+        "run --scenario nope, nope is unknown",
+        "run --random --scenario smoke, mutually exclusive",
+        "run --scenario blackout-async --duration 1m, omit --duration",
+        "run --scenario blackout-async --nemeses kill, omit --nemeses",
         "run --duration 10, such as 90s",
         "run --duration 7h, at most 6h",
         "run --config log.dirs=/data, sets log.dirs itself",

@@ -32,7 +32,7 @@ final class UndoJournalIT {
         early.run();
         early.run();
 
-        assertThatThrownBy(journal::close).hasMessageContaining("not all is undone");
+        assertThatThrownBy(journal::close).hasMessageContaining("cleanup is incomplete");
         assertThat(notes).hasContent("early\nhalf-made\nfirst");
         assertThat(directory.resolve("undo/change-00000003.sh")).hasContent("false");
         assertThatThrownBy(() -> journal.apply("true", "true")).isInstanceOf(IllegalStateException.class);

@@ -55,6 +55,8 @@ final class ExpectationsTest {
     @Test
     void shouldWantTheDamagedLogToBeCut() {
         assertThat(Expectations.isCutOut(FAULT, "WARN " + SEGMENT + " is cut")).isEmpty();
+        assertThat(Expectations.isCutOut(FAULT, "WARN " + SEGMENT + " is truncated"))
+                .isEmpty();
         assertThat(Expectations.isCutOut(FAULT, "WARN t-0 is fetched again from offset 7"))
                 .isEmpty();
         assertThat(Expectations.isCutOut(
@@ -75,7 +77,7 @@ final class ExpectationsTest {
         run.recording.close();
 
         assertThat(Expectations.unmet(Scenario.DAMAGED_REPLICA, run.folder))
-                .anyMatch(complaint -> complaint.contains("was not passed over"));
+                .anyMatch(complaint -> complaint.contains("was not skipped"));
     }
 
     @Test

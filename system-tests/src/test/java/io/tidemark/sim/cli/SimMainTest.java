@@ -53,7 +53,9 @@ final class SimMainTest {
 
         // then
         assertThat(code).as(err.toString()).isZero();
-        assertThat(out.toString()).contains("2 runs", "0.00 crashes, 0.00 cuts").doesNotContain("too little");
+        assertThat(out.toString())
+                .contains("2 runs", "0.00 crashes, 0.00 network cuts")
+                .doesNotContain("too little");
     }
 
     // Fails if: RunCommand.Reporter tells no commands, or leaves out the options
@@ -68,7 +70,7 @@ final class SimMainTest {
                 .containsPattern("VIOLATED \\w+ by \\d+ --truncation high-watermark")
                 .containsPattern("\\./tidemark-sim replay \\d+ --truncation high-watermark")
                 .containsPattern("\\./tidemark-sim shrink \\d+ --truncation high-watermark");
-        assertThat(out.toString()).contains("1 violated something");
+        assertThat(out.toString()).contains("1 with violations");
     }
 
     // Fails if: ReplayCommand.Printer prints what was before --from

@@ -123,7 +123,7 @@ final class ChunkReader {
             chunk = buffer.slice(0, wholeBytes);
             requireUndamaged(segment);
         } catch (InvalidBatchException e) {
-            throw new InvalidBatchException(e.getMessage() + ", behind position " + position + " of " + segment, e);
+            throw new InvalidBatchException(e.getMessage() + ", after position " + position + " of " + segment, e);
         }
         position += chunk.remaining();
         return true;
@@ -150,12 +150,12 @@ final class ChunkReader {
 
     private void requireUndamaged(Segment segment) {
         if (batches().wholeBytes() != chunk.remaining()) {
-            throw new InvalidBatchException("the file is shorter than it was");
+            throw new InvalidBatchException("the file has shrunk");
         }
         long upperOffset = index + 1 < segments.size() ? segments.get(index + 1).base() : endBase;
         for (RecordBatch batch : batches()) {
             if (!batch.isCrcValid()) {
-                throw new InvalidBatchException("wrong CRC of " + batch);
+                throw new InvalidBatchException("CRC mismatch in " + batch);
             }
             if (!batch.hasOnlyKnownAttributes()) {
                 // Its keys may not replace others, as those of an aborted transaction would not.
@@ -165,7 +165,7 @@ final class ChunkReader {
             boolean rises = batch.baseOffset() > lastOffset && batch.lastOffset() >= batch.baseOffset();
             if (!rises || batch.baseOffset() < segment.base() || batch.lastOffset() >= upperOffset) {
                 throw new InvalidBatchException(
-                        "behind offset " + lastOffset + " and below " + upperOffset + " is no place for " + batch);
+                        "expected offsets above " + lastOffset + " and below " + upperOffset + ", found " + batch);
             }
             lastOffset = batch.lastOffset();
         }

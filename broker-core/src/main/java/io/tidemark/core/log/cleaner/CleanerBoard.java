@@ -196,7 +196,7 @@ final class CleanerBoard {
                 return null;
             }
             throw new KafkaStorageException(
-                    "look for what to clean in", log.space().directory(), e);
+                    "look for cleanable data in", log.space().directory(), e);
         } catch (RuntimeException e) {
             if (log.truncations() == truncations) {
                 setAside(log, truncations, e);
@@ -216,10 +216,13 @@ final class CleanerBoard {
             resets++;
         }
         if (target.log().config().compaction().policy().deletes()) {
-            LOG.debug("{}: the start has passed the cleaner checkpoint, which is {} now", plan.partition(), offset);
+            LOG.debug(
+                    "{}: the log start offset has passed the cleaner checkpoint; reset it to {}",
+                    plan.partition(),
+                    offset);
         } else {
             LOG.warn(
-                    "{}: cleaner checkpoint {} is not in the log; it is {} now",
+                    "{}: cleaner checkpoint {} is outside the log; reset it to {}",
                     plan.partition(),
                     before.isPresent() ? before.getAsLong() : "none",
                     offset);
@@ -233,8 +236,7 @@ final class CleanerBoard {
                 .mapToLong(segment -> segment.sizeBytes())
                 .sum();
         LOG.error(
-                "{} cannot be cleaned and is set aside with {} bytes until it is cut, loses its first segment, or"
-                        + " the broker starts again; tidemark log verify on its directory says more",
+                "{} cannot be cleaned; skipping its {} bytes until it is truncated, loses its first segment, or the broker restarts; run tidemark log verify on its directory for details",
                 log.partition(),
                 sizeBytes,
                 cause);

@@ -74,7 +74,7 @@ final class CleanerPlanner {
      */
     static List<SegmentFigures> segments(List<SegmentFigures> segments, long from, long to) {
         if (to < from) {
-            throw new IllegalArgumentException("no range: from " + from + " to " + to);
+            throw new IllegalArgumentException("invalid range: from " + from + " to " + to);
         }
         List<SegmentFigures> found = new ArrayList<>();
         if (from == to) {

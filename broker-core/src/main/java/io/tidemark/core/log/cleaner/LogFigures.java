@@ -27,7 +27,7 @@ record LogFigures(
     LogFigures {
         segments = List.copyOf(segments);
         if (segments.isEmpty()) {
-            throw new IllegalArgumentException("a log has a segment: " + partition);
+            throw new IllegalArgumentException("a log needs at least one segment: " + partition);
         }
     }
 }

@@ -50,7 +50,7 @@ final class OffsetMap {
         try {
             this.digest = MessageDigest.getInstance("MD5");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has MD5", e);
+            throw new IllegalStateException("MD5 is not available", e);
         }
     }
 
@@ -157,7 +157,7 @@ final class OffsetMap {
         try {
             digest.digest(hash.array(), 0, HASH_BYTES);
         } catch (DigestException e) {
-            throw new IllegalStateException("a digest fits its own length", e);
+            throw new IllegalStateException("the digest does not fit its buffer", e);
         }
     }
 

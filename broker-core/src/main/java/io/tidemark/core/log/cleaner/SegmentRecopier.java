@@ -190,7 +190,7 @@ final class SegmentRecopier {
         }
         Segment target = destination();
         if ((long) target.sizeBytes() + batches.remaining() > Integer.MAX_VALUE) {
-            throw new IllegalStateException("rewritten batches do not fit one segment any more: " + target);
+            throw new IllegalStateException("the rewritten batches no longer fit in one segment: " + target);
         }
         target.append(batches, config);
         stats.written(batches.remaining());

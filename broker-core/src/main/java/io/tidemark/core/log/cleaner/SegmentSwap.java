@@ -65,7 +65,7 @@ public final class SegmentSwap {
         try {
             io.deleteIfThere(file);
         } catch (IOException e) {
-            LOG.warn("cannot delete {}; the next start will", file, e);
+            LOG.warn("cannot delete {}; it will be deleted at the next start", file, e);
         }
     }
 
@@ -104,7 +104,7 @@ public final class SegmentSwap {
     }
 
     private static void finish(Files io, Path directory, long base, long endBase) throws IOException {
-        LOG.info("finishing the cleaning of segments {} to below {} of {}", base, endBase, directory);
+        LOG.info("completing the interrupted cleaning of offsets {} to {} (exclusive) of {}", base, endBase, directory);
         // The process may have been killed before the force of step 2.
         io.forceDirectory(directory);
         NavigableSet<Long> bases = SegmentFiles.offsetsIn(io.list(directory), SegmentFiles.LOG_SUFFIX);

@@ -8,8 +8,7 @@ import java.util.Optional;
 /** Compares the epoch file of a partition with the headers of its batches (decision 0007). */
 final class EpochCheck implements CrossCheck {
     private static final String NEXT =
-            "at the end of a log the file may lag, and a running broker or the next start brings it up to date; further in"
-                    + " front a batch is damaged: compare with another replica";
+            "at the end of a log the file may lag, and a running broker or the next start updates it; earlier in the log this means a damaged batch: compare with another replica";
     private static final int NONE = -1;
 
     private final FewFindings findings;
@@ -40,7 +39,7 @@ final class EpochCheck implements CrossCheck {
                 findings.add(
                         Finding.UNKNOWN,
                         entry.startOffset(),
-                        "epoch " + entry.epoch() + " from offset " + entry.startOffset() + " does not rise above epoch "
+                        "epoch " + entry.epoch() + " from offset " + entry.startOffset() + " is not greater than epoch "
                                 + before.epoch() + " from offset " + before.startOffset());
             }
         }
@@ -76,7 +75,7 @@ final class EpochCheck implements CrossCheck {
                 findings.add(
                         Finding.UNKNOWN,
                         entry.startOffset(),
-                        "epoch " + entry.epoch() + " starts behind the end of the log, which is " + endOffset);
+                        "epoch " + entry.epoch() + " starts after the log end offset, which is " + endOffset);
             }
         }
         findings.end();

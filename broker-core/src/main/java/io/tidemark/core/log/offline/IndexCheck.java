@@ -12,7 +12,7 @@ final class IndexCheck implements CrossCheck {
             new IndexEntry(-1, -1),
             (entry, before) -> entry.position() > before.position() && entry.lastOffset() > before.lastOffset(),
             IndexEntry::lastOffset,
-            entry -> "the entry of offset " + entry.lastOffset() + " at position " + entry.position());
+            entry -> "the entry for offset " + entry.lastOffset() + " at position " + entry.position());
 
     private final IndexCursor<IndexEntry> entries;
 

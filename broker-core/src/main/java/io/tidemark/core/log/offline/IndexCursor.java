@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexCursor<E> {
     private static final String NEXT =
-            "no record is lost, for a broker checks what an index says; to have it rebuilt delete the file"
-                    + " while the broker is stopped";
+            "no record is lost, because a broker validates index entries; to rebuild the index, delete the file while the broker is stopped";
 
     private final FewFindings findings;
     private final Form<E> form;
@@ -59,14 +58,14 @@ final class IndexCursor<E> {
         long sizeBytes = run.io().size(file);
         if (sizeBytes > IndexFile.MAX_BYTES) {
             cursor.findings.add(
-                    Finding.UNKNOWN, Finding.UNKNOWN, sizeBytes + " bytes are more than any index has; not read");
+                    Finding.UNKNOWN, Finding.UNKNOWN, sizeBytes + " bytes exceed the maximum index size; not read");
             return cursor;
         }
         cursor.take(form.source().read(run.io(), file));
         long oddBytes = sizeBytes % form.entryBytes();
         if (oddBytes != 0) {
             cursor.findings.add(
-                    sizeBytes - oddBytes, Finding.UNKNOWN, oddBytes + " bytes at the end are no whole entry");
+                    sizeBytes - oddBytes, Finding.UNKNOWN, oddBytes + " trailing bytes are not a complete entry");
         }
         return cursor;
     }
@@ -83,7 +82,7 @@ final class IndexCursor<E> {
                 String what = before.equals(form.floor())
                         ? "the beginning"
                         : form.text().apply(before);
-                tell(slot, entry, " does not rise above " + what);
+                tell(slot, entry, " is not greater than " + what);
             }
         }
     }
@@ -108,7 +107,7 @@ final class IndexCursor<E> {
     /** There are no more batches: tells what is left. */
     void end() {
         while (next < entries.size()) {
-            wrong(": that is behind the last good batch of the log");
+            wrong(": it points past the last valid batch of the log");
         }
         findings.end();
     }

@@ -27,7 +27,7 @@ public final class IndexFile {
     public static List<IndexEntry> read(Files io, Path indexFile) throws IOException {
         OptionalLong base = SegmentFiles.offsetIn(OfflineTarget.nameOf(indexFile), SegmentFiles.INDEX_SUFFIX);
         if (base.isEmpty()) {
-            throw new IOException("not the name of an offset index, which its entries are relative to: " + indexFile);
+            throw new IOException("not an offset index file name, so the base offset is unknown: " + indexFile);
         }
         List<IndexEntry> entries = new ArrayList<>();
         ByteBuffer bytes = content(io, indexFile);
@@ -41,8 +41,8 @@ public final class IndexFile {
         try (FileHandle handle = io.openForRead(file)) {
             long sizeBytes = handle.size();
             if (sizeBytes > MAX_BYTES) {
-                throw new IOException(file + " has " + sizeBytes + " bytes, more than any index has (" + MAX_BYTES
-                        + "); it is not read");
+                throw new IOException(file + " has " + sizeBytes + " bytes, more than the maximum index size ("
+                        + MAX_BYTES + "); not read");
             }
             ByteBuffer bytes = ByteBuffer.allocate((int) sizeBytes);
             handle.read(bytes, 0);

@@ -55,9 +55,9 @@ final class LogDirectoryCheck {
             run.found(Finding.ofFile(
                     file,
                     damaged.reason(),
-                    "the broker does not start with it: restore it from a copy of the directory"));
+                    "the broker will not start with this file: restore it from a copy of the directory"));
         } else if (meta instanceof StoredValue.Absent<MetaProperties>) {
-            run.cannotKnow("whose directory it is: there is no " + file);
+            run.cannotKnow("which broker owns the directory: there is no " + file);
         } else {
             run.countFile();
         }
@@ -75,7 +75,7 @@ final class LogDirectoryCheck {
                                 entry.getValue(),
                                 "offset " + entry.getValue() + " is for " + entry.getKey()
                                         + ", which has no directory here",
-                                "if the disk is the right one the partition's data is gone: see whether another replica has it"));
+                                "if this is the right disk, the partition's data is lost here: check whether another replica has it"));
             } else if (entry.getValue() > range.end()) {
                 run.found(new Finding(
                         file,
@@ -103,14 +103,12 @@ final class LogDirectoryCheck {
     private static String nextOf(OffsetCheckpointFile.Kind kind) {
         return switch (kind) {
             case HIGH_WATERMARK ->
-                "records that were committed are missing here: verify the partition on its other replicas"
-                        + " before this broker leads";
+                "committed records are missing here: verify the partition on its other replicas before this broker becomes leader";
             case RECOVERY_POINT ->
-                "natural if the log was cut inside a gap, else bytes that were forced are missing: verify the"
-                        + " partition on another replica";
+                "expected if the log was truncated inside an offset gap; otherwise flushed data is missing: verify the partition on another replica";
             case LOG_START ->
-                "natural if records below the start were lost with the power: the log then begins there, empty";
-            case CLEANER -> "the cleaner begins at the log's start instead";
+                "expected if a power failure lost records below the log start offset: the log then starts there, empty";
+            case CLEANER -> "the cleaner starts from the log start offset instead";
         };
     }
 }

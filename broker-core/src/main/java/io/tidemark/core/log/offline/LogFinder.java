@@ -16,7 +16,7 @@ import java.util.Optional;
  * only those from the segment on that may hold it. Not thread-safe.
  */
 public final class LogFinder {
-    private static final String NEXT = "tidemark log verify says more; what was looked for may have been in there";
+    private static final String NEXT = "run tidemark log verify for details; the damaged part may contain a match";
 
     private final Files io;
     private final LogVerifier.Listener listener;
@@ -63,8 +63,8 @@ public final class LogFinder {
                 next = reader.next();
             }
             reader.fault()
-                    .ifPresent(fault -> listener.found(new Finding(
-                            log, reader.end(), Finding.UNKNOWN, fault + "; what follows was not read", NEXT)));
+                    .ifPresent(fault -> listener.found(
+                            new Finding(log, reader.end(), Finding.UNKNOWN, fault + "; the rest was not read", NEXT)));
             return Optional.empty();
         }
     }
@@ -87,7 +87,7 @@ public final class LogFinder {
         try {
             record = first(reader.records(batch), sought);
         } catch (InvalidBatchException e) {
-            damaged(log, batch, "the records do not decode: " + e.getMessage());
+            damaged(log, batch, "the records cannot be decoded: " + e.getMessage());
         }
         return isAnswer || record.isPresent() ? Optional.of(new FoundRecord(log, batch, record)) : Optional.empty();
     }

@@ -88,7 +88,7 @@ public final class LogVerifier {
             case CHECKPOINT -> new LogDirectoryCheck(run).checkpointFile(path);
             case PARTITION -> new PartitionCheck(run).directory(path);
             case LOG_DIRECTORY -> new LogDirectoryCheck(run).directory(path);
-            case OTHER -> throw new IOException("neither a partition, a log directory nor a file of one: " + path);
+            case OTHER -> throw new IOException("not a partition directory, a log directory or a file in one: " + path);
         }
     }
 

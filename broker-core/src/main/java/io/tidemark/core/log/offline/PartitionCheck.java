@@ -44,7 +44,7 @@ final class PartitionCheck {
             if (base < extent.nextOffset()) {
                 run.found(Finding.ofFile(
                         files.log(),
-                        "the segment overlaps the one before, which holds offsets up to " + (extent.nextOffset() - 1),
+                        "the segment overlaps the previous one, which holds offsets up to " + (extent.nextOffset() - 1),
                         "the broker refuses to start with it: one of the two is stale; compare both with another replica"
                                 + " and move the stale one out of the directory"));
             } else if (base > extent.nextOffset() && base != bases.first()) {
@@ -63,10 +63,10 @@ final class PartitionCheck {
     void logFile(Path log) throws IOException {
         OptionalLong base = SegmentFiles.offsetIn(OfflineTarget.nameOf(log), SegmentFiles.LOG_SUFFIX);
         if (base.isEmpty()) {
-            run.cannotKnow("whether the offsets belong into this segment: the name of " + log + " is not that of one");
+            run.cannotKnow("whether the offsets belong in this segment: " + log + " is not a segment file name");
         }
-        run.cannotKnow("whether the file agrees with the partition's epochs and other segments: it was looked at alone;"
-                + " verify the directory for that");
+        run.cannotKnow(
+                "whether the file agrees with the partition's epochs and other segments: it was checked alone; verify the directory for that");
         long first = base.orElse(0);
         segment(log, base, new Place(first, first, NO_EPOCH, true, Long.MAX_VALUE), List.of());
     }
@@ -81,8 +81,8 @@ final class PartitionCheck {
         if (behind.base() > denseFrom) {
             run.found(Finding.ofFile(behind.log(), SegmentCheck.missing(from, behind.base()), SegmentCheck.DAMAGED));
         } else {
-            run.cannotKnow("whether a gap between two segments is a natural one: " + behind.log() + " begins "
-                    + (behind.base() - from) + " offsets behind the segment before");
+            run.cannotKnow("whether a gap between two segments is legitimate: " + behind.log() + " begins "
+                    + (behind.base() - from) + " offsets after the previous segment");
         }
     }
 
@@ -104,7 +104,7 @@ final class PartitionCheck {
         if (run.io().exists(files.index())) {
             checks.add(IndexCheck.of(run, files.index()));
         } else {
-            run.cannotKnow("what the offset index says: there is no " + files.index() + " (a start rebuilds it)");
+            run.cannotKnow("the offset index: there is no " + files.index() + " (the next start rebuilds it)");
         }
     }
 
@@ -112,7 +112,7 @@ final class PartitionCheck {
         if (run.io().exists(files.timeIndex())) {
             checks.add(TimeIndexCheck.of(run, files.timeIndex()));
         } else {
-            run.cannotKnow("what the time index says: there is no " + files.timeIndex() + " (a start rebuilds it)");
+            run.cannotKnow("the time index: there is no " + files.timeIndex() + " (the next start rebuilds it)");
         }
     }
 

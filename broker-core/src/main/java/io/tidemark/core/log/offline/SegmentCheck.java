@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentCheck {
     static final String DAMAGED =
-            "verify the same partition on another replica; if that is whole, stop this broker, move"
-                    + " the partition's directory aside and start it: the partition is copied again";
+            "verify the same partition on another replica; if that one is intact, stop this broker, move the partition's directory aside and start the broker: the partition is re-replicated";
     private static final String TORN =
-            "of a running broker this may be an append under way; after a crash the next start cuts" + " the log here";
+            "on a running broker this may be an append in progress; after a crash the next start truncates the log here";
 
     private final VerifyRun run;
     private final Path log;
@@ -96,21 +95,21 @@ final class SegmentCheck {
             return "the last offset " + batch.lastOffset() + " is too far from the segment's base " + place.base();
         }
         if (batch.baseOffset() < nextOffset) {
-            return "the batch begins at or below offset " + (nextOffset - 1) + ", which the log has already";
+            return "the batch begins at or below offset " + (nextOffset - 1) + ", which the log already contains";
         }
         if (batch.baseOffset() > Math.max(nextOffset, place.denseFrom())) {
             return missing(nextOffset, batch.baseOffset());
         }
         if (batch.leaderEpoch() < lastEpoch) {
-            return "the leader epoch falls from " + lastEpoch + " to " + batch.leaderEpoch();
+            return "the leader epoch decreases from " + lastEpoch + " to " + batch.leaderEpoch();
         }
         long offsets = batch.lastOffset() - batch.baseOffset() + 1;
         boolean isCountPossible = batch.recordCount() >= 0 && batch.recordCount() <= offsets;
-        return isCountPossible ? null : batch.recordCount() + " records are said to be in " + offsets + " offsets";
+        return isCountPossible ? null : batch.recordCount() + " records are declared for " + offsets + " offsets";
     }
 
     static String missing(long from, long until) {
-        return "offsets " + from + " to " + (until - 1) + " are missing in front of it, and the log has no gap there";
+        return "offsets " + from + " to " + (until - 1) + " are missing before it, and the log allows no gap there";
     }
 
     private void decode(LogFileReader reader, StoredBatch batch) throws IOException {
@@ -118,17 +117,20 @@ final class SegmentCheck {
             List<LogRecord> records = reader.records(batch);
             run.countRecords(records.size());
             if (records.size() != batch.recordCount()) {
-                found(batch, batch.recordCount() + " records are announced, " + records.size() + " are there", DAMAGED);
+                found(batch, batch.recordCount() + " records are declared, " + records.size() + " were found", DAMAGED);
             }
             long before = batch.baseOffset() - 1;
             for (LogRecord record : records) {
                 if (record.offset() <= before || record.offset() > batch.lastOffset()) {
-                    found(batch, "offset " + record.offset() + " of a record does not fit behind " + before, DAMAGED);
+                    found(
+                            batch,
+                            "record offset " + record.offset() + " is out of order or out of range after " + before,
+                            DAMAGED);
                 }
                 before = record.offset();
             }
         } catch (InvalidBatchException e) {
-            found(batch, "the records do not decode: " + e.getMessage(), DAMAGED);
+            found(batch, "the records cannot be decoded: " + e.getMessage(), DAMAGED);
         }
     }
 

@@ -15,7 +15,7 @@ final class TimeIndexCheck implements CrossCheck {
             new TimeIndexEntry(Long.MIN_VALUE, -1),
             (entry, before) -> entry.timestampMs() > before.timestampMs() && entry.lastOffset() > before.lastOffset(),
             TimeIndexEntry::lastOffset,
-            entry -> "the entry of timestamp " + entry.timestampMs() + " and offset " + entry.lastOffset());
+            entry -> "the entry for timestamp " + entry.timestampMs() + " and offset " + entry.lastOffset());
 
     private final IndexCursor<TimeIndexEntry> entries;
     private long largestMs = Long.MIN_VALUE;

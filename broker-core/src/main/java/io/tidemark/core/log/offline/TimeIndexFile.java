@@ -23,7 +23,7 @@ public final class TimeIndexFile {
     public static List<TimeIndexEntry> read(Files io, Path timeIndexFile) throws IOException {
         OptionalLong base = SegmentFiles.offsetIn(OfflineTarget.nameOf(timeIndexFile), SegmentFiles.TIME_INDEX_SUFFIX);
         if (base.isEmpty()) {
-            throw new IOException("not the name of a time index, which its entries are relative to: " + timeIndexFile);
+            throw new IOException("not a time index file name, so the base offset is unknown: " + timeIndexFile);
         }
         List<TimeIndexEntry> entries = new ArrayList<>();
         ByteBuffer bytes = IndexFile.content(io, timeIndexFile);

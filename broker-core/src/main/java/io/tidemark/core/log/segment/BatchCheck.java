@@ -34,10 +34,10 @@ final class BatchCheck {
     @Nullable
     String headerFault(RecordBatch batch, long before) {
         if (batch.baseOffset() < 0 || batch.baseOffset() <= before) {
-            return "offsets do not rise: behind " + before + " comes " + batch;
+            return "offsets do not increase: " + before + " is followed by " + batch;
         }
         if (before != UNKNOWN && batch.baseOffset() > Math.max(before + 1, expected.denseFrom())) {
-            return "offsets are missing where the log is dense: behind " + before + " comes " + batch;
+            return "offsets are missing where the log allows no gap: " + before + " is followed by " + batch;
         }
         if (batch.lastOffsetDelta() < 0
                 || batch.recordCount() < 0
@@ -52,7 +52,7 @@ final class BatchCheck {
     String epochFault(RecordBatch batch) {
         int epoch = expected.epochAt(batch.lastOffset());
         boolean isRight = epoch == BatchExpectation.UNKNOWN_EPOCH || epoch == batch.partitionLeaderEpoch();
-        return isRight ? null : "the epoch there is " + epoch + ": " + batch;
+        return isRight ? null : "expected leader epoch " + epoch + ": " + batch;
     }
 
     /** What is wrong with a header, in itself or where it stands, or null. */
@@ -63,7 +63,7 @@ final class BatchCheck {
             fault = epochFault(batch);
         }
         if (fault == null && isSuspectGap(batch, before)) {
-            fault = "offsets are missing: behind " + before + " comes " + batch;
+            fault = "offsets are missing: " + before + " is followed by " + batch;
         }
         return fault;
     }

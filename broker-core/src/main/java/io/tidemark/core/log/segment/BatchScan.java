@@ -152,7 +152,7 @@ public final class BatchScan {
                 return "torn batch of " + candidate.sizeBytes() + " bytes";
             }
             if (candidate.baseOffset() <= lastOffset || candidate.lastOffsetDelta() < 0) {
-                return "offsets do not rise: " + candidate + " behind " + lastOffset;
+                return "offsets do not increase: " + candidate + " follows " + lastOffset;
             }
             return null;
         } catch (InvalidBatchException e) {

@@ -147,7 +147,7 @@ final class EntryFile {
     void distrust() {
         if (heap == null && !distrusted) {
             distrusted = true;
-            LOG.warn("index {} does not match its log; it is ignored until it is rebuilt", file);
+            LOG.warn("index {} does not match its log; ignoring it until it is rebuilt", file);
         }
     }
 

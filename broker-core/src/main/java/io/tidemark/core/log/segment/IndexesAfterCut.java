@@ -27,7 +27,7 @@ final class IndexesAfterCut {
         resumeFrom(indexed);
         OffsetIndex.Hint last = indexes.lookup(endOffset);
         if (last != null && !new StoredIndexCheck(segment, indexes).isPassed(last)) {
-            LOG.warn("the indexes of {} do not match what a truncation has left, and are emptied", segment);
+            LOG.warn("the indexes of {} do not match the truncated segment; clearing them", segment);
             indexes.clear();
             resumeFrom(TimeIndex.Entry.NONE);
         }

@@ -33,7 +33,7 @@ public final class LogClock {
         boolean isAhead = wallMs > steadyMs;
         if (isAhead && !wasAhead) {
             LOG.warn(
-                    "the wall clock has stepped {} ms ahead; retention and compaction ignore that until the next restart",
+                    "the wall clock jumped {} ms ahead; retention and compaction ignore the jump until the next restart",
                     wallMs - steadyMs);
         }
         wasAhead = isAhead;

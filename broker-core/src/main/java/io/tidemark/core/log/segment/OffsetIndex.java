@@ -125,10 +125,11 @@ public final class OffsetIndex {
         }
         long relative = lastOffset - base;
         Invariant.check(
-                relative >= 0 && relative <= Integer.MAX_VALUE && position >= 0, () -> "not an entry: " + lastOffset);
+                relative >= 0 && relative <= Integer.MAX_VALUE && position >= 0,
+                () -> "invalid index entry: " + lastOffset);
         Invariant.check(
                 active.count() == 0 || active.intAt(active.count() - 1, 0) < relative,
-                () -> "index entry for " + lastOffset + " does not rise in " + entries);
+                () -> "index entry for " + lastOffset + " is out of order in " + entries);
         entries.add(ByteBuffer.allocate(ENTRY_BYTES)
                 .putInt((int) relative)
                 .putInt(position)

@@ -76,8 +76,8 @@ final class PiecewiseRead implements AutoCloseable {
             target.limit(Math.min(bytes.limit(), Math.max(neededBytes, have + pieceBytes)));
             file.read(target, start + have);
             if (target.hasRemaining()) {
-                throw new InvalidBatchException("the file ends at " + (start + target.position()) + ", published are "
-                        + (start + target.limit()) + " bytes or more");
+                throw new InvalidBatchException("the file ends at " + (start + target.position())
+                        + ", but should have at least " + (start + target.limit()) + " bytes");
             }
         }
         return bytes;

@@ -31,7 +31,7 @@ public final class ResourceCache {
      */
     public ResourceCache(int capacity, int maxPinned) {
         if (capacity < 1) {
-            throw new IllegalArgumentException("a cache needs room for one: " + capacity);
+            throw new IllegalArgumentException("the cache capacity must be at least 1: " + capacity);
         }
         this.capacity = capacity;
         this.maxPinned = maxPinned;

@@ -74,7 +74,7 @@ final class SegmentExaminer {
         }
         Suspect culprit = suspect;
         if (culprit != null && resync.isSoundAt(scan.end(), culprit.before)) {
-            return bad(culprit.position, culprit.before, "its offsets reach beyond the batch behind it");
+            return bad(culprit.position, culprit.before, "its offsets overlap the next batch");
         }
         return bad(scan.end(), before, String.valueOf(scan.fault()));
     }

@@ -111,8 +111,8 @@ final class SegmentOpening {
                 && last - segment.base() <= Integer.MAX_VALUE
                 && last < upperOffset;
         if (!isOwn || !scan.isCrcValid()) {
-            throw new InvalidBatchException(
-                    segment + " holds " + batch + (isOwn ? ", whose CRC does not match" : ", which belongs elsewhere"));
+            throw new InvalidBatchException(segment + " holds " + batch
+                    + (isOwn ? ", whose CRC does not match" : ", which does not belong in this segment"));
         }
     }
 }

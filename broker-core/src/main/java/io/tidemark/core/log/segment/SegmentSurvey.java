@@ -68,7 +68,7 @@ final class SegmentSurvey {
                     upperOffset,
                     bad.position(),
                     sizeBytes,
-                    bad.what() + ", and too much is damaged to look for more"));
+                    bad.what() + ", and there is too much damage to search further"));
         }
         return List.copyOf(found);
     }
@@ -104,7 +104,7 @@ final class SegmentSurvey {
                                             .resolveSibling(SegmentFiles.name(upperOffset, SegmentFiles.LOG_SUFFIX))
                                     + "; one of the two is stale: compare both with another replica and move the stale"
                                     + " one away"
-                            : files.log() + " holds " + what + ", which belongs elsewhere");
+                            : files.log() + " holds " + what + ", which does not belong in this segment");
         }
     }
 }

@@ -17,7 +17,7 @@ public final class Segments {
     private final Segment active;
 
     private Segments(NavigableMap<Long, Segment> byBase) {
-        Invariant.check(!byBase.isEmpty(), "a log has at least one segment");
+        Invariant.check(!byBase.isEmpty(), "a log needs at least one segment");
         this.byBase = Collections.unmodifiableNavigableMap(byBase);
         this.active = byBase.lastEntry().getValue();
     }
@@ -101,7 +101,7 @@ public final class Segments {
         for (Segment segment : old) {
             Invariant.check(
                     segment != active && changed.remove(segment.base(), segment),
-                    () -> segment + " is no sealed segment of the log");
+                    () -> segment + " is not a sealed segment of the log");
         }
         changed.put(replacement.base(), replacement);
         return new Segments(changed);

@@ -127,7 +127,7 @@ final class LogFinderTest {
         assertThat(byKey).isEmpty();
         assertThat(rig.findings).hasSize(3);
         assertThat(rig.findings.get(0).position()).isZero();
-        assertThat(rig.findings.get(2).what()).contains("what follows was not read");
+        assertThat(rig.findings.get(2).what()).contains("the rest was not read");
         assertThat(find(new Sought.AtOffset(0)).orElseThrow().record()).isEmpty();
     }
 

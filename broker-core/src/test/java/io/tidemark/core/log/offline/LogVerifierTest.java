@@ -92,7 +92,7 @@ final class LogVerifierTest {
         assertThat(only().position()).isEqualTo(2 * BATCH_BYTES);
         assertThat(only().offset()).isEqualTo(6);
         assertThat(only().what()).contains("torn header").contains("3 bytes");
-        assertThat(only().next()).contains("the next start cuts the log here");
+        assertThat(only().next()).contains("the next start truncates the log here");
 
         // when / then: where no crash leaves it
         rig.findings.clear();
@@ -117,7 +117,7 @@ final class LogVerifierTest {
         assertThat(rig.findings)
                 .extracting(Finding::what)
                 .anySatisfy(what -> assertThat(what).contains("epoch falls from 4 to 3"))
-                .anySatisfy(what -> assertThat(what).contains("9 records are said to be in 1 offsets"));
+                .anySatisfy(what -> assertThat(what).contains("9 records are declared for 1 offsets"));
     }
 
     // Fails if: PartitionCheck.tellGap does not compare the gap with the bound
@@ -183,7 +183,7 @@ final class LogVerifierTest {
         // then
         assertThat(rig.findings).hasSize(2).allMatch(finding -> finding.file().equals(file(0, ".index")));
         assertThat(rig.findings.get(0).position()).isEqualTo(8);
-        assertThat(rig.findings.get(0).what()).contains("2 bytes at the end");
+        assertThat(rig.findings.get(0).what()).contains("2 trailing bytes");
         assertThat(rig.findings.get(1).position()).isZero();
         assertThat(rig.findings.get(1).offset()).isEqualTo(1);
         assertThat(rig.findings.get(1).what()).contains("no batch starts there");
@@ -201,7 +201,7 @@ final class LogVerifierTest {
         // then
         assertThat(rig.findings).hasSize(2);
         assertThat(rig.findings.get(0).what()).contains("the batch there ends with offset 1");
-        assertThat(rig.findings.get(1).what()).contains("behind the last good batch");
+        assertThat(rig.findings.get(1).what()).contains("past the last valid batch");
     }
 
     @Test
@@ -250,7 +250,7 @@ final class LogVerifierTest {
         assertThat(rig.findings.get(0).offset()).isZero();
         assertThat(rig.findings.get(0).what()).contains("the largest timestamp of that batch is 1000");
         assertThat(rig.findings.get(1).position()).isEqualTo(24);
-        assertThat(rig.findings.get(1).what()).contains("behind the last good batch");
+        assertThat(rig.findings.get(1).what()).contains("past the last valid batch");
     }
 
     @Test
@@ -265,7 +265,7 @@ final class LogVerifierTest {
         assertThat(rig.findings).hasSize(2);
         assertThat(rig.findings.get(0).offset()).isEqualTo(3);
         assertThat(rig.findings.get(0).what()).contains("epoch 0 for offset 3").contains("has epoch 4");
-        assertThat(rig.findings.get(1).what()).contains("epoch 7 starts behind the end of the log, which is 6");
+        assertThat(rig.findings.get(1).what()).contains("epoch 7 starts after the log end offset, which is 6");
     }
 
     @Test
@@ -313,7 +313,7 @@ final class LogVerifierTest {
                 .hasSize(3)
                 .anySatisfy(what -> assertThat(what).contains("gone-3, which has no directory"))
                 .anySatisfy(what -> assertThat(what).contains("offset 7 of t-0 is beyond the end of its log, 6"))
-                .anySatisfy(what -> assertThat(what).contains("less than a checksum"));
+                .anySatisfy(what -> assertThat(what).contains("too few for a checksum"));
         assertThat(rig.sizes()).isEqualTo(before);
     }
 

@@ -157,7 +157,7 @@ final class OfflineTest {
         assertThatThrownBy(() -> LogFiles.index(index))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(index.toString())
-                .hasMessageContaining("more than any index has");
+                .hasMessageContaining("more than the maximum index size");
         assertThatThrownBy(() -> LogFiles.timeIndex(timeIndex))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(timeIndex.toString());
