@@ -98,7 +98,7 @@ final class RealHostsIT {
 
         Process produce = start("produce", "tidemark produce t --from-file " + directory.resolve("hosts") + at);
         Path printed = directory.resolve("produce.out");
-        await().atMost(PATIENCE).until(() -> Files.readString(printed).contains("are sent again: DISK_LOW"));
+        await().atMost(PATIENCE).until(() -> Files.readString(printed).contains("are being retried: DISK_LOW"));
 
         assertThat(terminate(produce)).isEqualTo(1);
         assertThat(Files.readString(printed)).contains("sent 1, acknowledged 0", "1 records failed");

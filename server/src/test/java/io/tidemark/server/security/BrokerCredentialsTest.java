@@ -44,7 +44,7 @@ final class BrokerCredentialsTest {
                 Files.readString(TestAuthority.in(directory.resolve("foreign")).broker(1)),
                 "belongs to another certificate",
                 good.substring(0, split) + expired.substring(split),
-                "cut short",
+                "is truncated",
                 good.substring(0, split + 100),
                 "no PEM certificate",
                 good.substring(0, split),
