@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one way in which a segment goes: its files are renamed at once and {@linkplain Unlinking unlinked} after {@code
+ * The one way in which a segment goes: its files are renamed at once and {@linkplain PacedDeleter unlinked} after {@code
  * file.delete.delay.ms} on the scheduler. The task holds the renamed files, so that it cannot hit a new file of the old name
  * (KAFKA-12964). A task that never runs, or fails, leaves its files to the sweep of the next start.
  */
@@ -21,9 +21,9 @@ final class DelayedDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedDeletion.class);
 
     private final LogState state;
-    private final Unlinking unlinking;
+    private final PacedDeleter unlinking;
 
-    DelayedDeletion(LogState state, Unlinking unlinking) {
+    DelayedDeletion(LogState state, PacedDeleter unlinking) {
         this.state = state;
         this.unlinking = unlinking;
     }

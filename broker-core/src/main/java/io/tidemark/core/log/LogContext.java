@@ -33,9 +33,9 @@ record LogContext(
         Randomness randomness,
         LogConfig config,
         RecoveryPoints recoveryPoints,
-        EndWitness witness,
+        LogEndRecorder witness,
         LogFlusher flusher,
-        Unlinking unlinking,
+        PacedDeleter unlinking,
         AtomicInteger waitingEpochWrites,
         LogLimits limits,
         SafetyRules rules) {}

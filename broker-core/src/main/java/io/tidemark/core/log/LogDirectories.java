@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs of one broker in the directories of {@code log.dirs}: loads them, keeps record of how far they are durable, creates and
- * deletes them, and closes them.
+ * The log manager: loads, creates, deletes and closes the logs of one broker in the directories of {@code log.dirs}, and
+ * checkpoints how far they are durable.
  *
  * <p>Thread-safe; look-ups take no lock. Opening, deleting and closing exclude each other and may wait for the disk. Every failure
  * of a disk is a {@link KafkaStorageException}; a log too many is a {@link TooManyLogsException}.

@@ -39,10 +39,10 @@ final class LogDirectory implements RecoveryPoints {
     private final OffsetCheckpointFile startOffsetFile;
     private final CleanerCheckpoint cleanerCheckpoint;
     private final LogLoader.Stop stop;
-    private final Unlinking unlinking = new Unlinking();
+    private final PacedDeleter unlinking = new PacedDeleter();
     private SortedMap<TopicPartition, Long> recoveryPoints;
     private SortedMap<TopicPartition, Long> startOffsets;
-    private volatile Optional<LogEnds> ends = Optional.empty();
+    private volatile Optional<LogEndTable> ends = Optional.empty();
 
     private LogDirectory(Files io, Path path, Files.DirectoryLock lock) {
         this.io = io;
@@ -95,33 +95,33 @@ final class LogDirectory implements RecoveryPoints {
         return path;
     }
 
-    Unlinking unlinking() {
+    PacedDeleter unlinking() {
         return unlinking;
     }
 
     /** Keeps a record of where logs end on this boot; before any is loaded. */
     void witnessEnds(String bootId) {
         try {
-            ends = Optional.of(LogEnds.open(io, path, bootId));
+            ends = Optional.of(LogEndTable.open(io, path, bootId));
         } catch (IOException e) {
-            throw new KafkaStorageException("open", path.resolve(LogEnds.FILE_NAME), e);
+            throw new KafkaStorageException("open", path.resolve(LogEndTable.FILE_NAME), e);
         }
     }
 
-    EndWitness witnessOf(TopicPartition partition, TopicId topicId) {
-        return ends.map(all -> all.claim(topicId, partition.partition())).orElse(EndWitness.NONE);
+    LogEndRecorder witnessOf(TopicPartition partition, TopicId topicId) {
+        return ends.map(all -> all.claim(topicId, partition.partition())).orElse(LogEndRecorder.NONE);
     }
 
     /** Once all logs are loaded: a directory from which one has vanished proves nothing (I11). */
     void accountForMissingLogs() {
         try {
-            for (EndWitness missing : ends.map(LogEnds::claimRest).orElse(List.of())) {
+            for (LogEndRecorder missing : ends.map(LogEndTable::claimRest).orElse(List.of())) {
                 LOG.warn("{} held records of {}, but that log is missing", path, missing);
                 new BrokerEpochFile(io, path).remove();
                 missing.forget();
             }
         } catch (IOException e) {
-            throw new KafkaStorageException("write", path.resolve(LogEnds.FILE_NAME), e);
+            throw new KafkaStorageException("write", path.resolve(LogEndTable.FILE_NAME), e);
         }
     }
 
@@ -247,7 +247,7 @@ final class LogDirectory implements RecoveryPoints {
                 ends.get().close();
             }
         } catch (IOException e) {
-            LOG.warn("cannot close {}", path.resolve(LogEnds.FILE_NAME), e);
+            LOG.warn("cannot close {}", path.resolve(LogEndTable.FILE_NAME), e);
         }
         release(lock, path);
     }

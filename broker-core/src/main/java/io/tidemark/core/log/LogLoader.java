@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Sweeps leftovers; after an unclean stop {@linkplain LogRecovery recovers}; rebuilds indexes that are missing or
  * unsound; refuses segments that overlap or hold others' offsets; brings epochs and producer states in line with the
  * batch headers. A log that does not end as was recorded is recovered after a clean stop too, and one that has lost what was durable,
- * or what its {@link EndWitness} saw, costs its directory the {@link BrokerEpochFile} (I11).
+ * or what its {@link LogEndRecorder} saw, costs its directory the {@link BrokerEpochFile} (I11).
  */
 final class LogLoader {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -162,7 +162,7 @@ final class LogLoader {
     }
 
     private void accountToWitness(LogEnd end) throws IOException {
-        long written = context.witness().last().map(EndWitness.End::offset).orElse(0L);
+        long written = context.witness().last().map(LogEndRecorder.End::offset).orElse(0L);
         if (end.offset() < written) {
             LOG.warn("{} ends at {}, but was written up to {}", space.directory(), end.offset(), written);
             new BrokerEpochFile(io, context.logDirectory()).remove();

@@ -67,9 +67,10 @@ final class LogRecovery {
      *
      * @param denseFrom the {@link GapBound}
      * @param epochs of the epoch file, which is complete below the recovery point
-     * @param witnessed the last end that the {@link EndWitness} saw
+     * @param witnessed the last end that the {@link LogEndRecorder} saw
      */
-    record Evidence(long denseFrom, long recoveryPoint, LeaderEpochHistory epochs, Optional<EndWitness.End> witnessed) {
+    record Evidence(
+            long denseFrom, long recoveryPoint, LeaderEpochHistory epochs, Optional<LogEndRecorder.End> witnessed) {
         /** No CRC covers a batch's epoch, and the last batch has no successor to contradict it. */
         boolean witnessedOtherEpochOf(RecordBatch batch) {
             return witnessed.isPresent()

@@ -31,7 +31,7 @@ final class LogState {
     final SegmentLimits limits;
     final GapBound gaps;
     final LogHealth health;
-    final EndWitness witness;
+    final LogEndRecorder witness;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<Runnable> putOff = new ArrayDeque<>();

@@ -3,7 +3,7 @@ package io.tidemark.core.log;
 import java.util.Optional;
 
 /**
- * What one stretch of scrubbing came to.
+ * The scrub result for one range of a log.
  *
  * @param next where to go on; empty at the end of what is sealed
  * @param readBytes that were checked

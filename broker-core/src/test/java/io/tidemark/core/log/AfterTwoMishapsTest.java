@@ -140,7 +140,7 @@ final class AfterTwoMishapsTest {
         }
     }
 
-    // S72. Fails if: CleanerBoard.reset (cleaned before), or CleaningPass.begin, does not record the start.
+    // S72. Fails if: CleanerManager.reset (cleaned before), or CleaningPass.begin, does not record the start.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotCallCleanWhatAKillBringsBackBelowTheStart(boolean wasCleanedBefore) {

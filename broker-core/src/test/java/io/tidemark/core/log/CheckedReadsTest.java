@@ -439,7 +439,7 @@ final class CheckedReadsTest {
         assertThat(damageAt(log, 2).behindOffset()).isEqualTo(3);
     }
 
-    // Fails if: LogScrub.dueFrom never gives the active segment, or always
+    // Fails if: SegmentScrubber.dueFrom never gives the active segment, or always
     @Test
     void shouldScrubOnceWhatTheActiveSegmentHeldAtTheStart() throws Exception {
         LogRig rig = new LogRig(CONFIG, disk);

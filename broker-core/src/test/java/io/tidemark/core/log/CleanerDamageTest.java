@@ -91,7 +91,7 @@ final class CleanerDamageTest {
     }
 
     // S74, DESIGN 3: a follower cuts at a damage and fetches again; the cleaner takes the log up again
-    // Fails if: CleanerBoard.Mark.isOf does not compare the truncations
+    // Fails if: CleanerManager.Mark.isOf does not compare the truncations
     @Test
     void shouldCleanALogAgainOnceItsDamageWasCutOff() throws Exception {
         // given
@@ -116,7 +116,7 @@ final class CleanerDamageTest {
     }
 
     // S74: a last copy is never cut, but its damage goes with its segment
-    // Fails if: CleanerBoard.Mark.isOf does not compare the first segments
+    // Fails if: CleanerManager.Mark.isOf does not compare the first segments
     @Test
     void shouldCleanALogAgainOnceRetentionHasTakenItsDamage() throws Exception {
         // given

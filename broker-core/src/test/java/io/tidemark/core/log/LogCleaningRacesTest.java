@@ -260,7 +260,7 @@ final class LogCleaningRacesTest {
     }
 
     // KAFKA-7215, KNOWN_BUGS 17, S74, scenario 18
-    // Fails if: CleanerBoard.failed does not set the log aside.
+    // Fails if: CleanerManager.failed does not set the log aside.
     @Test
     void shouldCleanTheOthersWhenOneLogFails() {
         // given: three dirty logs, the second of which fails

@@ -139,7 +139,7 @@ final class LogCleaningTest {
     }
 
     // KAFKA-8522: the time of a tombstone outlives a restart
-    // Fails if: CleanerBoard.unscanned answers with nothing, or isHorizonKnown ignores how far a scan went.
+    // Fails if: CleanerManager.unscanned answers with nothing, or isHorizonKnown ignores how far a scan went.
     @Test
     void shouldDropTombstonesOfAQuietLogAfterARestart() {
         // given
@@ -189,7 +189,7 @@ final class LogCleaningTest {
     }
 
     // S73 to the number, S66, S71, S74, scenario 19, KAFKA-9826 (bug 13)
-    // Fails if: CleanerBoard.reset does not record.
+    // Fails if: CleanerManager.reset does not record.
     @ParameterizedTest
     @CsvSource({"166266, 166301, 0", "55600, 55649, 0", "54137, 54200, 55287"})
     void shouldNotSpinOnALogThatStartsInsideItsOnlySegment(long base, long start, long recorded) {

@@ -63,7 +63,7 @@ final class LogDamageRacesTest {
     }
 
     // DESIGN 3, S17: the scrubber is in the middle of a segment when the cleaner puts another in its place
-    // Fails if: LogScrub.isStillRight does not compare the segments
+    // Fails if: SegmentScrubber.isStillRight does not compare the segments
     @Test
     void shouldFindNothingWrongWithASegmentThatWasCleanedUnderTheScrubber() {
         // given: every other record goes, so nothing starts where it did
@@ -87,7 +87,7 @@ final class LogDamageRacesTest {
     }
 
     // DESIGN 3, S10: the same when it was cut and filled again
-    // Fails if: LogScrub.isStillRight does not compare the truncations
+    // Fails if: SegmentScrubber.isStillRight does not compare the truncations
     @Test
     void shouldFindNothingWrongWithASegmentThatWasFilledAgainUnderTheScrubber() {
         // given

@@ -72,7 +72,7 @@ final class LogScrubberTest {
     }
 
     // S5, DESIGN 3: found without a reader, told once, and known to the log
-    // Fails if: LogScrub.settled does not add what it found
+    // Fails if: SegmentScrubber.settled does not add what it found
     @Test
     void shouldFindEveryDamageAndTellOfItOnce() throws Exception {
         // given
@@ -204,7 +204,7 @@ final class LogScrubberTest {
     }
 
     // S43, S44: segments and logs that vanish between two slices, and one that becomes active again
-    // Fails if: LogScrub.sealedFrom asks for the segment it was in and nothing else
+    // Fails if: SegmentScrubber.sealedFrom asks for the segment it was in and nothing else
     @Test
     void shouldSurviveSegmentsThatVanish() {
         // given: in the middle of the first segment
@@ -231,7 +231,7 @@ final class LogScrubberTest {
     }
 
     // S15: the scrubber stops nothing: a segment that it cannot read is for whoever needs it
-    // Fails if: LogScrub lets an IOException pass
+    // Fails if: SegmentScrubber lets an IOException pass
     @Test
     void shouldPassOverASegmentThatCannotBeRead() throws Exception {
         // given

@@ -96,10 +96,10 @@ final class SweptLog {
         lead();
     }
 
-    /** Is killed, and keeps {@link LogEnds} from then on, as a broker does. */
+    /** Is killed, and keeps {@link LogEndTable} from then on, as a broker does. */
     void witnessEnds() throws Exception {
         // Less than a slot, but something: a read of nothing cannot come short.
-        FileBytes.write(disk, LogRig.DIRECTORY.resolve(LogEnds.FILE_NAME), new byte[2]);
+        FileBytes.write(disk, LogRig.DIRECTORY.resolve(LogEndTable.FILE_NAME), new byte[2]);
         rig.bootId = Optional.of("boot");
         restartAfterKill();
     }
@@ -131,11 +131,11 @@ final class SweptLog {
         append(batches(count, log.end().offset()));
     }
 
-    /** Appends a batch whose segment does not go in one step of {@link Unlinking}. */
+    /** Appends a batch whose segment does not go in one step of {@link PacedDeleter}. */
     void appendLarge() {
         long timestampMs = timeOfNextMs();
         String value = "batch " + batches++;
-        String rest = "-".repeat((int) Unlinking.stepBytes(0));
+        String rest = "-".repeat((int) PacedDeleter.stepBytes(0));
         append(Batches.at(log.end().offset(), epoch, Batches.of(ProducerStamp.NONE, () -> timestampMs, value, rest)));
     }
 

@@ -234,7 +234,7 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** The offset of a place in a partition's log: LATEST is the high watermark. */
+    /** Lists an offset: asks the partition's leader for the offset at {@code position}. LATEST is the high watermark. */
     public long endOf(TopicPartition partition, LogPosition position, Duration timeout) {
         CompletableFuture<Long> future = new CompletableFuture<>();
         cluster.loop()

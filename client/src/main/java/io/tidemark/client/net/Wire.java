@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The data calls of a broker, as values. */
+/** The requests and responses of a broker's API, as values. */
 public final class Wire {
     private Wire() {}
 

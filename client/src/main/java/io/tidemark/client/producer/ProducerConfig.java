@@ -49,9 +49,11 @@ public record ProducerConfig(
     }
 
     /**
+     * The producer's timeouts and linger time.
+     *
      * @param linger how long a batch that is not full waits for more records
      * @param request how long one attempt may take, given to the broker as its wait for replicas
-     * @param delivery from send to the final answer, retries included
+     * @param delivery from send to the final result, retries included
      * @param maxBlock how long a send waits for metadata or room in the buffer
      */
     public record Times(Duration linger, Duration request, Duration delivery, Duration maxBlock) {

@@ -62,7 +62,7 @@ final class DeadController {
         List<BrokerRegistration> others = new ArrayList<>(known.values());
         others.removeIf(each -> each.id() == suspect.brokerId() || each.id() == ports.brokerId());
         FailureProbe probe = new FailureProbe(new Suspect(suspect.brokerId(), suspect.peer()), others);
-        Inquiry.run(detection, ports.loop(), probe, verdict -> onVerdict(suspect, count, verdict));
+        ProbeRunner.run(detection, ports.loop(), probe, verdict -> onVerdict(suspect, count, verdict));
     }
 
     private void onVerdict(Controller suspect, int count, Verdict verdict) {

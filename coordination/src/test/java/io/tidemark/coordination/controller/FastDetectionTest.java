@@ -351,7 +351,7 @@ final class FastDetectionTest {
     }
 
     // Issue 6 (2): a standby prepares, and nothing comes of it.
-    // Fails if: Rehearsal commits what it decides
+    // Fails if: ControllerWarmup commits what it decides
     @Test
     void shouldChangeNothingByRehearsing() {
         // given

@@ -188,7 +188,7 @@ final class RunCheckTest {
         run.fault("full-disk", ONE, Harm.FAILING_DISK);
         run.fault("bit-flip", TWO, Harm.DAMAGED_FILES);
         String log = """
-                10:00 ERROR [a] LogScrub x cannot be read
+                10:00 ERROR [a] SegmentScrubber x cannot be read
                 java.io.IOException: injected
                 10:01 ERROR [a] LogHealth chaos-events-0 damaged from offset 3
                 10:02 ERROR [a] FailureRouter a task failed

@@ -29,7 +29,7 @@ final class CleanerPlanner {
     private CleanerPlanner() {}
 
     /** What there is to clean at {@code nowMs} by the wall clock. */
-    static CleaningPlan plan(LogFigures log, long nowMs) {
+    static CleaningPlan plan(LogStats log, long nowMs) {
         OptionalLong forced = forcedCheckpoint(log);
         long firstDirty =
                 forced.isPresent() ? forced.getAsLong() : log.checkpoint().orElse(log.startOffset());
@@ -52,7 +52,7 @@ final class CleanerPlanner {
                 log.partition(), firstDirty, firstUncleanable, cleanBytes, cleanableBytes, ratio, forced, reason);
     }
 
-    private static boolean hasSpentTombstones(LogFigures log, long cleanEnd, long nowMs) {
+    private static boolean hasSpentTombstones(LogStats log, long cleanEnd, long nowMs) {
         return cleanEnd > log.segments().get(0).base()
                 && log.earliestHorizonMs().isPresent()
                 && log.earliestHorizonMs().getAsLong() <= nowMs;
@@ -89,7 +89,7 @@ final class CleanerPlanner {
         return found;
     }
 
-    private static OptionalLong forcedCheckpoint(LogFigures log) {
+    private static OptionalLong forcedCheckpoint(LogStats log) {
         if (log.checkpoint().isEmpty()) {
             return OptionalLong.empty();
         }
@@ -98,7 +98,7 @@ final class CleanerPlanner {
         return isRight ? OptionalLong.empty() : OptionalLong.of(log.startOffset());
     }
 
-    private static long firstUncleanable(LogFigures log, long firstDirty, long nowMs) {
+    private static long firstUncleanable(LogStats log, long firstDirty, long nowMs) {
         List<SegmentFigures> segments = log.segments();
         int last = segments.size() - 1;
         for (int i = 0; i < last; i++) {

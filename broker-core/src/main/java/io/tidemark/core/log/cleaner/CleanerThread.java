@@ -18,7 +18,7 @@ final class CleanerThread {
     private static final Logger LOG = LoggerFactory.getLogger(CleanerThread.class);
 
     private final EventLoops.Loop loop;
-    private final CleanerBoard board;
+    private final CleanerManager board;
     private final IoThrottle throttle;
     private final CleaningTools tools;
     private final Duration backoff;
@@ -28,7 +28,7 @@ final class CleanerThread {
     private volatile boolean dead;
 
     /** What all threads of a cleaner share. */
-    record Shared(CleanerBoard board, IoThrottle throttle, Duration backoff, StorageFailureHandler storageFailures) {}
+    record Shared(CleanerManager board, IoThrottle throttle, Duration backoff, StorageFailureHandler storageFailures) {}
 
     CleanerThread(EventLoops.Loop loop, Shared shared, CleaningTools tools) {
         this.loop = loop;

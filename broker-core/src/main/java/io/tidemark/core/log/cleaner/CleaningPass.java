@@ -123,7 +123,7 @@ final class CleaningPass implements CleanerWork {
             return Outcome.ABORTED;
         }
         Snapshot snapshot = begun.get().snapshot();
-        LogFigures figures = LogLook.figures(
+        LogStats figures = LogStatsReader.figures(
                 log.partition(), snapshot, target.checkpoint().offsetOf(log.partition()), horizonMs, now);
         CleaningPlan made = CleanerPlanner.plan(figures, now.wallMs());
         if (!made.isCandidate()) {
@@ -134,7 +134,7 @@ final class CleaningPass implements CleanerWork {
         plan = made;
         tools.map().clear();
         if (made.hasDirtyPart()) {
-            List<Segment> dirty = LogLook.segments(snapshot, made.cleanEnd(), made.firstUncleanable());
+            List<Segment> dirty = LogStatsReader.segments(snapshot, made.cleanEnd(), made.firstUncleanable());
             mapper = new DirtyMapper(dirty, made, tools, stats);
         } else {
             planGroups(made.cleanEnd());
@@ -164,7 +164,7 @@ final class CleaningPass implements CleanerWork {
                 end <= made.firstUncleanable() && made.firstUncleanable() <= snapshot.committedBound(),
                 () -> "cleaning ends at " + end + ", beyond " + made);
         List<Segment> all = snapshot.segments();
-        List<Segment> cleanable = LogLook.segments(snapshot, all.get(0).base(), end);
+        List<Segment> cleanable = LogStatsReader.segments(snapshot, all.get(0).base(), end);
         long endBase = all.get(cleanable.size()).base();
         List<SegmentGroups.Part> parts = new ArrayList<>();
         for (Segment segment : cleanable) {

@@ -27,7 +27,7 @@ final class HorizonScan implements CleanerWork {
         this.endOffset = cleanEnd;
         List<Segment> all = snapshot.segments();
         long base = all.get(0).base();
-        this.left = new ArrayDeque<>(LogLook.segments(snapshot, base, Math.max(base, cleanEnd)));
+        this.left = new ArrayDeque<>(LogStatsReader.segments(snapshot, base, Math.max(base, cleanEnd)));
     }
 
     @Override

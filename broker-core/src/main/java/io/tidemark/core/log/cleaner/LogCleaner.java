@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public final class LogCleaner {
     private final CleanerConfig config;
     private final World world;
-    private final CleanerBoard board;
+    private final CleanerManager board;
     private volatile List<CleanerThread> threads = List.of();
 
     /** Time, threads, and who is told of a storage failure. */
@@ -32,7 +32,7 @@ public final class LogCleaner {
     public LogCleaner(CleanerConfig config, World world, Supplier<List<CleanerTarget>> targets) {
         this.config = config;
         this.world = world;
-        this.board = new CleanerBoard(targets, world.clock());
+        this.board = new CleanerManager(targets, world.clock());
     }
 
     /** Begins to clean. */

@@ -25,14 +25,14 @@ final class CleanerPlannerTest {
         return new SegmentFigures(base, sizeBytes, 500, 900);
     }
 
-    private static LogFigures log(long start, long end, long bound, long checkpoint) {
+    private static LogStats log(long start, long end, long bound, long checkpoint) {
         OptionalLong recorded = checkpoint < 0 ? OptionalLong.empty() : OptionalLong.of(checkpoint);
-        return new LogFigures(
+        return new LogStats(
                 new TopicPartition("t", 0), SEGMENTS, start, end, bound, recorded, OptionalLong.empty(), CONFIG);
     }
 
-    private static LogFigures with(LogFigures log, List<SegmentFigures> segments, CompactionConfig config) {
-        return new LogFigures(
+    private static LogStats with(LogStats log, List<SegmentFigures> segments, CompactionConfig config) {
+        return new LogStats(
                 log.partition(),
                 segments,
                 log.startOffset(),
@@ -65,7 +65,7 @@ final class CleanerPlannerTest {
     })
     void shouldFindWhatIsCleanable(ArgumentsAccessor row) {
         // given: start, end, bound, checkpoint
-        LogFigures log = log(row.getLong(0), row.getLong(1), row.getLong(2), row.getLong(3));
+        LogStats log = log(row.getLong(0), row.getLong(1), row.getLong(2), row.getLong(3));
 
         // when
         CleaningPlan plan = CleanerPlanner.plan(log, NOW_MS);
@@ -92,7 +92,7 @@ final class CleanerPlannerTest {
     void shouldFindNothingInALogOfOneSegment(
             long base, long start, long end, long checkpoint, long firstDirty, long forced) {
         // given
-        LogFigures log = with(log(start, end, end, checkpoint), List.of(segment(base, 5_000)), CONFIG);
+        LogStats log = with(log(start, end, end, checkpoint), List.of(segment(base, 5_000)), CONFIG);
 
         // when
         CleaningPlan plan = CleanerPlanner.plan(log, NOW_MS);
@@ -232,8 +232,8 @@ final class CleanerPlannerTest {
     @CsvSource({"1000000, TOMBSTONES", "1000001, NONE"})
     void shouldChooseACleanLogWhoseTombstonesMayGo(long horizonMs, Reason expected) {
         // given
-        LogFigures clean = log(0, 45, 45, 40);
-        LogFigures log = new LogFigures(
+        LogStats clean = log(0, 45, 45, 40);
+        LogStats log = new LogStats(
                 clean.partition(), SEGMENTS, 0, 45, 45, clean.checkpoint(), OptionalLong.of(horizonMs), CONFIG);
 
         // when

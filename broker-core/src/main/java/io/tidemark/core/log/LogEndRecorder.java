@@ -3,10 +3,10 @@ package io.tidemark.core.log;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Knows, apart from a log's own files, where that log ends. For one thread at a time. */
-interface EndWitness {
+/** Records a log's end offset outside the log's own files. For one thread at a time. */
+interface LogEndRecorder {
     /** Where the kernel has no boot id, and an unclean stop proves nothing by its page cache anyway. */
-    EndWitness NONE = new EndWitness() {
+    LogEndRecorder NONE = new LogEndRecorder() {
         @Override
         public Optional<End> last() {
             return Optional.empty();

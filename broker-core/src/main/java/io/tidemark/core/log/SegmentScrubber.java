@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * {@link LogState#firstFreshOffset()}. What vanishes meanwhile is passed over; so is a segment that cannot be read: whoever
  * needs it meets the same error. For one scrubber.
  */
-final class LogScrub {
-    private static final Logger LOG = LoggerFactory.getLogger(LogScrub.class);
+final class SegmentScrubber {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentScrubber.class);
     private static final Scrubbed AT_THE_END = new Scrubbed(Optional.empty(), 0, Optional.empty(), false);
 
     private final LogState state;
@@ -27,7 +27,7 @@ final class LogScrub {
     private long truncationsThen;
     private long activeCheckedBelow;
 
-    LogScrub(LogState state) {
+    SegmentScrubber(LogState state) {
         this.state = state;
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; one step runs at a time, on the scheduler, without any lock. If the scheduler closes in between, the next start
  * sweeps what is left.
  */
-final class Unlinking {
+final class PacedDeleter {
     private static final long MIN_STEP_BYTES = 1 << 20;
     private static final Duration REST = Duration.ofMillis(3);
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What the planner knows of a log.
+ * The statistics of a log that the cleaner's planner uses.
  *
  * @param segments in order; the last one is active
  * @param startOffset first offset that may be read; it may lie inside any segment
@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * @param checkpoint up to where the log was cleaned; empty if never
  * @param earliestHorizonMs when the first tombstone that was kept may go; empty if there is none, or none is known of
  */
-record LogFigures(
+record LogStats(
         TopicPartition partition,
         List<SegmentFigures> segments,
         long startOffset,
@@ -24,7 +24,7 @@ record LogFigures(
         OptionalLong checkpoint,
         OptionalLong earliestHorizonMs,
         CompactionConfig config) {
-    LogFigures {
+    LogStats {
         segments = List.copyOf(segments);
         if (segments.isEmpty()) {
             throw new IllegalArgumentException("a log needs at least one segment: " + partition);

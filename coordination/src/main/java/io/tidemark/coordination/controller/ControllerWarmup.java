@@ -14,17 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes through the beginning of a term without being in office: reads the state, decides what a death would lead to, encodes
+ * Warms up the controller code on a broker that is not the controller: reads the state, decides what a death would lead to, encodes
  * what would be written, and drops it all. Decisions have no effects, so nothing comes of it.
  *
  * <p>A process that does this for the first time loads some hundred classes and takes more than half a second; a broker had
  * better spend that while another is the controller than when that one is dead.
  */
-final class Rehearsal {
-    private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
-    private static final Mandate NONE = new Mandate(0, 0);
+final class ControllerWarmup {
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerWarmup.class);
+    private static final ControllerFence NONE = new ControllerFence(0, 0);
 
-    private Rehearsal() {}
+    private ControllerWarmup() {}
 
     /** Runs on the session's loop; a failed read ends it. */
     static void start(ZkSession session, ClusterMachine machine) {

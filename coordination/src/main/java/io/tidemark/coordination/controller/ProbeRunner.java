@@ -6,14 +6,14 @@ import io.tidemark.coordination.controller.FailureProbe.Verdict;
 import io.tidemark.runtime.EventLoop;
 import java.util.function.Consumer;
 
-/** Walks through one {@link FailureProbe}. Runs on the controller's loop. */
-final class Inquiry {
+/** Runs one {@link FailureProbe}. Runs on the controller's loop. */
+final class ProbeRunner {
     private final FailureDetection detection;
     private final EventLoop loop;
     private final FailureProbe probe;
     private final Consumer<Verdict> onVerdict;
 
-    private Inquiry(FailureDetection detection, EventLoop loop, FailureProbe probe, Consumer<Verdict> onVerdict) {
+    private ProbeRunner(FailureDetection detection, EventLoop loop, FailureProbe probe, Consumer<Verdict> onVerdict) {
         this.detection = detection;
         this.loop = loop;
         this.probe = probe;
@@ -22,7 +22,7 @@ final class Inquiry {
 
     /** Gives the verdict on the loop, once; it takes a tenth of a second, and longer while others are silent. */
     static void run(FailureDetection detection, EventLoop loop, FailureProbe probe, Consumer<Verdict> onVerdict) {
-        new Inquiry(detection, loop, probe, onVerdict).take(probe.begin());
+        new ProbeRunner(detection, loop, probe, onVerdict).take(probe.begin());
     }
 
     private void take(Step step) {

@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the threads of the cleaner share: which log is being cleaned by whom, which ones are set aside, and what is known about
+ * State shared by the cleaner threads: which logs are being cleaned, which are uncleanable, and what is known about
  * tombstones. Thread-safe; takes no log's lock while it holds its monitor.
  *
  * <p>A log whose cleaning failed is set aside until a damage may have gone: until it is cut, loses its first segment or is deleted,
  * or the broker starts again. It costs its disk space, and the others are cleaned on (KAFKA-7215).
  */
-final class CleanerBoard {
-    private static final Logger LOG = LoggerFactory.getLogger(CleanerBoard.class);
+final class CleanerManager {
+    private static final Logger LOG = LoggerFactory.getLogger(CleanerManager.class);
 
     private final Supplier<List<CleanerTarget>> targets;
     private final Clock clock;
@@ -62,7 +62,7 @@ final class CleanerBoard {
     /**
      * @param targets all logs, asked at each look
      */
-    CleanerBoard(Supplier<List<CleanerTarget>> targets, Clock clock) {
+    CleanerManager(Supplier<List<CleanerTarget>> targets, Clock clock) {
         this.targets = targets;
         this.clock = clock;
         this.logClock = new LogClock(clock);
@@ -183,7 +183,7 @@ final class CleanerBoard {
                 return null;
             }
             CleaningPlan plan = CleanerPlanner.plan(
-                    LogLook.figures(log.partition(), snapshot.get(), checkpoint, knownHorizon(target), now),
+                    LogStatsReader.figures(log.partition(), snapshot.get(), checkpoint, knownHorizon(target), now),
                     now.wallMs());
             if (plan.forcedCheckpoint().isPresent()) {
                 reset(target, plan, stamp);

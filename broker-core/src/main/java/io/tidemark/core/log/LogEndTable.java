@@ -34,7 +34,7 @@ import java.util.zip.CRC32C;
  *
  * <p>Thread-safe. Only taking and freeing a slot take the monitor.
  */
-final class LogEnds implements Closeable {
+final class LogEndTable implements Closeable {
     static final String FILE_NAME = "log-ends";
 
     private static final int SLOT_BYTES = 64;
@@ -50,14 +50,14 @@ final class LogEnds implements Closeable {
 
     private record Key(TopicId topicId, int partition) {}
 
-    private LogEnds(FileHandle file, String bootId) {
+    private LogEndTable(FileHandle file, String bootId) {
         this.file = file;
         this.bootId = bootId.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Creates the file if it is missing. What is damaged in it says nothing. */
-    static LogEnds open(Files io, Path logDirectory, String bootId) throws IOException {
-        LogEnds ends = new LogEnds(io.openForAppend(logDirectory.resolve(FILE_NAME)), bootId);
+    static LogEndTable open(Files io, Path logDirectory, String bootId) throws IOException {
+        LogEndTable ends = new LogEndTable(io.openForAppend(logDirectory.resolve(FILE_NAME)), bootId);
         try {
             ends.read();
             return ends;
@@ -76,7 +76,7 @@ final class LogEnds implements Closeable {
             ByteBuffer bytes = content.slice(at, SLOT_BYTES);
             if (bytes.getInt(CRC_AT) == crcOf(bytes)) {
                 Slot slot = new Slot(new Key(new TopicId(bytes.getLong(), bytes.getLong()), bytes.getInt()), at);
-                slot.last = Optional.of(new EndWitness.End(bytes.getLong(), bytes.getInt()));
+                slot.last = Optional.of(new LogEndRecorder.End(bytes.getLong(), bytes.getInt()));
                 unclaimed.put(slot.key, slot);
             } else {
                 free.add((long) at);
@@ -85,15 +85,15 @@ final class LogEnds implements Closeable {
     }
 
     /** The witness of a log that is being loaded or created. */
-    synchronized EndWitness claim(TopicId topicId, int partition) {
+    synchronized LogEndRecorder claim(TopicId topicId, int partition) {
         Key key = new Key(topicId, partition);
         Slot known = unclaimed.remove(key);
         return known != null ? known : new Slot(key, NOWHERE);
     }
 
     /** Once all logs are loaded: the witnesses of those that have vanished. */
-    synchronized List<EndWitness> claimRest() {
-        List<EndWitness> rest = List.copyOf(unclaimed.values());
+    synchronized List<LogEndRecorder> claimRest() {
+        List<LogEndRecorder> rest = List.copyOf(unclaimed.values());
         unclaimed.clear();
         return rest;
     }
@@ -124,7 +124,7 @@ final class LogEnds implements Closeable {
         return (int) crc.getValue();
     }
 
-    private final class Slot implements EndWitness {
+    private final class Slot implements LogEndRecorder {
         private final Key key;
         private long position;
         private Optional<End> last = Optional.empty();

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A killed broker keeps its proof exactly if its logs reach as far as they did. Each test begins with three batches that are not forced. */
-final class LogEndsTest {
+final class LogEndTableTest {
     private static final int BATCH_BYTES = Batches.of("a").remaining();
-    private static final Path FILE = LogRig.DIRECTORY.resolve(LogEnds.FILE_NAME);
+    private static final Path FILE = LogRig.DIRECTORY.resolve(LogEndTable.FILE_NAME);
 
     private final SimDisk disk = new SimDisk();
     private final FaultPlan faults = new FaultPlan();

@@ -24,7 +24,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** How the space of large segments is freed. */
-final class UnlinkingTest {
+final class PacedDeleterTest {
     private static final int MEBIBYTE = 1 << 20;
     private static final int BATCH_BYTES = MEBIBYTE / 2;
     private static final Duration DELAY = Duration.ofSeconds(60);
@@ -67,7 +67,7 @@ final class UnlinkingTest {
     }
 
     // S49
-    // Fails if: Unlinking.step unlinks a large file as it is, or does not rest
+    // Fails if: PacedDeleter.step unlinks a large file as it is, or does not rest
     @Test
     void shouldFreeAMebibyteAtATime() throws Exception {
         // given
@@ -83,7 +83,7 @@ final class UnlinkingTest {
     }
 
     // S49
-    // Fails if: Unlinking.step counts each small segment for nothing, or for a whole step
+    // Fails if: PacedDeleter.step counts each small segment for nothing, or for a whole step
     @Test
     void shouldUnlinkAsManySmallSegmentsAtATimeAsMakeAStep() throws Exception {
         rig.config = CONFIG.withSegmentBytes(BATCH_BYTES);
@@ -94,7 +94,7 @@ final class UnlinkingTest {
         assertThat(rig.filesWith(".log.deleted")).hasSize(3);
     }
 
-    // Fails if: each log has an Unlinking of its own, or Unlinking.take makes a step while another is due
+    // Fails if: each log has a PacedDeleter of its own, or PacedDeleter.take makes a step while another is due
     @Test
     void shouldFreeOneSegmentOfADirectoryAtATime() throws Exception {
         // given
@@ -127,11 +127,11 @@ final class UnlinkingTest {
         assertThat(rig.filesWith(".deleted")).isEmpty();
     }
 
-    // Fails if: the steps of Unlinking have one size, however much is to be freed
+    // Fails if: the steps of PacedDeleter have one size, however much is to be freed
     @Test
     void shouldTakeLargerStepsWhenMuchGoes() {
-        assertThat(Unlinking.stepBytes(8L << 30)).isEqualTo(MEBIBYTE);
-        assertThat(Unlinking.stepBytes(800L << 30)).isEqualTo(100 * MEBIBYTE);
+        assertThat(PacedDeleter.stepBytes(8L << 30)).isEqualTo(MEBIBYTE);
+        assertThat(PacedDeleter.stepBytes(800L << 30)).isEqualTo(100 * MEBIBYTE);
     }
 
     // S44
@@ -261,7 +261,8 @@ final class UnlinkingTest {
         assertThatThrownBy(() -> append(log, 0, Batches.ofSize(100))).isInstanceOf(KafkaStorageException.class);
     }
 
-    // Fails if: DoomedSegment.cutTo lets a failure through, or Unlinking.step rests behind a whole file as behind one
+    // Fails if: DoomedSegment.cutTo lets a failure through, or PacedDeleter.step rests behind a whole file as behind
+    // one
     // step
     @Test
     void shouldUnlinkAsItIsWhatCannotBeCutAndRestForAllOfIt() throws Exception {

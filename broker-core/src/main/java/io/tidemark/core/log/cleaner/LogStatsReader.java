@@ -10,21 +10,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Makes figures for the planner of a log as it is, and goes back from its answers to segments. */
-final class LogLook {
+/** Reads a log's statistics for the planner, and maps the planner's results back to segments. */
+final class LogStatsReader {
     private static final long NOT_ASKED = -1;
 
-    private LogLook() {}
+    private LogStatsReader() {}
 
     /** The figures; timestamps are looked up only where the settings make them matter. */
-    static LogFigures figures(
+    static LogStats figures(
             TopicPartition partition,
             Snapshot snapshot,
             OptionalLong checkpoint,
             OptionalLong earliestHorizonMs,
             LogTime now)
             throws IOException {
-        return new LogFigures(
+        return new LogStats(
                 partition,
                 figures(snapshot, now),
                 snapshot.startOffset(),
