@@ -24,7 +24,7 @@ final class SegmentedLog implements Log {
     private final LogState state;
     private final LogReader reader;
     private final LogTimeSearch timeSearch;
-    private final LogScrub scrub;
+    private final SegmentScrubber scrub;
     private final LogAppender appender;
     private final LogTruncator truncator;
     private final FlushTrigger flushes;
@@ -75,7 +75,7 @@ final class SegmentedLog implements Log {
         this.forcer = new LogForcer(state, epochWriter, snapshots, flushes);
         this.reader = new LogReader(state);
         this.timeSearch = new LogTimeSearch(state);
-        this.scrub = new LogScrub(state);
+        this.scrub = new SegmentScrubber(state);
         LogRoller roller = new LogRoller(state, swap, deletion, snapshots, forcer);
         SegmentAges ages = new SegmentAges(context.randomness());
         this.appender = new LogAppender(state, roller, ages, context.rules());
