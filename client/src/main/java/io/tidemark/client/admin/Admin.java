@@ -262,7 +262,7 @@ public final class Admin implements AutoCloseable {
 
     /** Answers or fails as {@link #startReassignment} would, and changes nothing. */
     public CompletableFuture<ReassignmentStatus> checkReassignment(ReassignmentSpec spec) {
-        return ask(AdminRequests.startReassignment(spec, Wire.Effect.SAID));
+        return ask(AdminRequests.startReassignment(spec, Wire.Effect.VALIDATE_ONLY));
     }
 
     /** Pauses, resumes, throttles or cancels a reassignment; answers when that is durable. */

@@ -69,7 +69,7 @@ public final class AdminRequests {
                         .putAllConfigs(topic.configs())
                         .setRequestId(requestId)
                         .addAllAssignment(AdminMapper.replicaLists(topic.assignment()))
-                        .setValidateOnly(topic.effect() == Wire.Effect.SAID)
+                        .setValidateOnly(topic.effect() == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 CreateTopicResponse::getTopicId);
     }
@@ -93,7 +93,7 @@ public final class AdminRequests {
                         .setName(topic.name())
                         .putAllSet(topic.set())
                         .addAllUnset(topic.unset())
-                        .setValidateOnly(topic.effect() == Wire.Effect.SAID)
+                        .setValidateOnly(topic.effect() == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 response -> new TreeMap<>(response.getConfigsMap()));
     }
@@ -107,7 +107,7 @@ public final class AdminRequests {
                         .setName(topic)
                         .setTotal(total)
                         .addAllAssignment(AdminMapper.replicaLists(assignment))
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 response -> AdminMapper.assignment(response.getAssignmentList()));
     }
@@ -118,7 +118,7 @@ public final class AdminRequests {
         return new AdminRequest<>(
                 AdminServiceGrpc.getElectLeadersMethod(),
                 ElectionMapper.toWire(type, partitions)
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 ElectionMapper::fromWire);
     }
@@ -131,7 +131,7 @@ public final class AdminRequests {
                 TransferLeaderRequest.newBuilder()
                         .setPartition(AdminMapper.toWire(partition))
                         .setToBroker(toBroker)
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 TransferLeaderResponse::getLeaderEpoch);
     }
@@ -174,7 +174,7 @@ public final class AdminRequests {
         return new AdminRequest<>(
                 AdminServiceGrpc.getRemoveStraysMethod(),
                 StraysMapper.toWire(removal)
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 response -> response.getRemovedList().stream()
                         .map(StraysMapper::fromWire)
@@ -187,7 +187,7 @@ public final class AdminRequests {
         return new AdminRequest<>(
                 AdminServiceGrpc.getAdoptTopicMethod(),
                 StraysMapper.toWire(adoption, lists)
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 StraysMapper::fromWire);
     }
@@ -197,7 +197,7 @@ public final class AdminRequests {
         return new AdminRequest<>(
                 AdminServiceGrpc.getStartReassignmentMethod(),
                 ReassignmentMapper.toWire(spec)
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 AdminRequests::only);
     }
@@ -209,7 +209,7 @@ public final class AdminRequests {
                 AdminServiceGrpc.getAlterReassignmentMethod(),
                 ReassignmentMapper.toWire(action)
                         .setId(id)
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 AdminRequests::only);
     }
@@ -243,7 +243,7 @@ public final class AdminRequests {
         return new AdminRequest<>(
                 AdminServiceGrpc.getAlterBrokerMethod(),
                 BrokersMapper.toWire(brokerId, action)
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 response -> BrokersMapper.brokers(response).stream()
                         .findFirst()
@@ -274,7 +274,7 @@ public final class AdminRequests {
         return new AdminRequest<>(
                 AdminServiceGrpc.getAlterBrokerConfigsMethod(),
                 BrokersMapper.changeToWire(change)
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 response -> new TreeMap<>(response.getConfigsMap()));
     }
@@ -308,7 +308,7 @@ public final class AdminRequests {
                 AlterAclsRequest.newBuilder()
                         .addAllCreate(AclMapper.toWire(change.create()))
                         .addAllDelete(AclMapper.toWire(change.delete()))
-                        .setValidateOnly(effect == Wire.Effect.SAID)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 response -> AclMapper.change(response.getCreatedList(), response.getDeletedList()));
     }

@@ -123,10 +123,15 @@ public final class Wire {
      */
     public record TopicAlteration(String name, SortedMap<String, String> set, List<String> unset, Effect effect) {}
 
-    /** Whether a call changes something, or is only checked and answered as if it did. */
+    /** Whether a call changes something, or is only validated and gets the response that it would have got. */
     public enum Effect {
+        /** The change is made. */
         APPLIED,
-        SAID
+        /** The change is only validated; the same value as {@link #VALIDATE_ONLY}. */
+        SAID;
+
+        /** An alias of {@link #SAID}, not a third constant, so that existing comparisons and switches stay complete. */
+        public static final Effect VALIDATE_ONLY = SAID;
     }
 
     /**
