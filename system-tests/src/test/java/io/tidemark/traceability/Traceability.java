@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Which tests stand for which requirement or known bug, and what would make them fail.
  *
- * <p>The ids are listed in {@link #IDS}. A test names one in a comment at its method or inside it, and there says
+ * <p>The ids are listed in {@link #IDS}, as {@code id: definition}. A test names one in a comment at its method or inside it, and there says
  * {@code Fails if: <a one-line change of the product>}; instead that change may be a patch in {@link #MUTATIONS}. The table of
  * all that is written to {@link #TABLE}. What is still owed is listed in {@link #MISSING}, which may only
  * shrink: lines {@code S1} for an id without a test, {@code S1 mutation} for one without a change that breaks it.
@@ -49,13 +49,18 @@ public final class Traceability {
     record TestMethod(String module, String name, Set<String> ids, String failsIf) {}
 
     private final Path root;
-    private final List<String> ids;
+    private final List<String> ids = new ArrayList<>();
+    private final Map<String, String> definitions = new LinkedHashMap<>();
     private final List<TestMethod> tests;
     private final Set<String> patches;
 
     Traceability(Path root) throws IOException {
         this.root = root;
-        this.ids = lines(root.resolve(IDS));
+        for (String line : lines(root.resolve(IDS))) {
+            String[] parts = line.split(":", 2);
+            ids.add(parts[0]);
+            definitions.put(parts[0], parts.length == 2 ? parts[1].strip() : "");
+        }
         this.tests = scan(root);
         this.patches = patchesIn(root.resolve(MUTATIONS));
     }
@@ -80,6 +85,11 @@ public final class Traceability {
         if (new TreeSet<>(ids).size() != ids.size()) {
             complaints.add(IDS + " names an id twice");
         }
+        definitions.forEach((id, definition) -> {
+            if (definition.isEmpty()) {
+                complaints.add(id + ": has no definition in " + IDS);
+            }
+        });
         Set<String> owed = owed();
         Set<String> listed = new TreeSet<>(lines(root.resolve(MISSING)));
         for (String line : owed) {
@@ -115,10 +125,12 @@ public final class Traceability {
                 .append("`; not to be\nedited. The ids stand in `traceability.ids`, what is still owed in")
                 .append(" `traceability.missing`.\n`build-tools/draw-mutations` draws some of the")
                 .append(" patches and shows that the tests see them.\n\n");
-        text.append("| id | tests | fails if |\n|---|---|---|\n");
+        text.append("| id | definition | tests | fails if |\n|---|---|---|---|\n");
         for (String id : ids) {
             text.append("| ")
                     .append(id)
+                    .append(" | ")
+                    .append(definitions.get(id))
                     .append(" | ")
                     .append(testCell(id))
                     .append(" | ")

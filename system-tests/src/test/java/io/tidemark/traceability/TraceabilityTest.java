@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each listed id has a test that names it and a change that breaks it. */
+/** Each listed id has a definition, a test that names it and a change that breaks it. */
 final class TraceabilityTest {
     // Put together, so that the scan of this very file finds no test in it.
     private static final String AT = "@";
@@ -61,7 +61,7 @@ final class TraceabilityTest {
         traceability.writeTable();
 
         assertThat(traceability.complaints()).isEmpty();
-        assertThat(root().resolve(Traceability.TABLE)).content().contains("| I1 | ");
+        assertThat(root().resolve(Traceability.TABLE)).content().contains("| I1 | Truncation never ");
     }
 
     @Test
@@ -89,7 +89,7 @@ final class TraceabilityTest {
         Files.createDirectories(directory.resolve("m/src/test/java"));
         Files.createDirectories(directory.resolve(Traceability.MUTATIONS));
         Files.write(directory.resolve("m/src/test/java/ATest.java"), SOURCE);
-        Files.writeString(directory.resolve(Traceability.IDS), "# ids\nS1\nS2\nS7\nS8\n");
+        Files.writeString(directory.resolve(Traceability.IDS), "# ids\nS1: a\nS2: b\nS7: c\nS8: d\n");
         Files.writeString(directory.resolve(Traceability.MISSING), "# No more than 1 lines\nS2\nS8\n");
         Files.writeString(directory.resolve(Traceability.MUTATIONS + "/S8.patch"), "");
 
@@ -102,6 +102,19 @@ final class TraceabilityTest {
         assertThat(complaints.get(1)).startsWith("S2: is not missing");
         assertThat(complaints.get(2)).contains("may only shrink");
         assertThat(complaints.get(3)).contains("S8.patch");
+    }
+
+    @Test
+    void shouldComplainOfAnIdWithoutADefinition() throws IOException {
+        Files.createDirectories(directory.resolve("m/src/test/java"));
+        Files.createDirectories(directory.resolve(Traceability.MUTATIONS));
+        Files.write(directory.resolve("m/src/test/java/ATest.java"), SOURCE);
+        Files.writeString(directory.resolve(Traceability.IDS), "S1\nS2: \nscenario 4: defined: with a colon\n");
+        Files.writeString(directory.resolve(Traceability.MISSING), "");
+
+        assertThat(new Traceability(directory).complaints())
+                .containsExactly(
+                        "S1: has no definition in " + Traceability.IDS, "S2: has no definition in " + Traceability.IDS);
     }
 
     @Test
