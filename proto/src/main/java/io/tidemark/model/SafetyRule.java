@@ -116,7 +116,7 @@ public enum SafetyRule {
      * The cleaner stays below the high watermark. Without it a record that was committed is thrown away for a later one of
      * its key that is never committed, and is cut.
      */
-    CLEAN_BELOW_HW("S69", "cleaning above the high watermark"),
+    CLEAN_BELOW_HW("I25", "cleaning above the high watermark"),
     /**
      * A follower that the leader does not share an epoch with walks back by epochs until both agree. Without it it cuts to
      * its own high watermark, which lags behind what was committed.
@@ -179,7 +179,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I24), or a line of the log's own. */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I25). */
     public String rule() {
         return rule;
     }

@@ -273,7 +273,7 @@ public final class BrokerConfig {
                 highWatermarkCheckpointInterval());
     }
 
-    /** S58: the flush interval stands in for a checkpoint interval that is not given. */
+    /** The flush interval stands in for a checkpoint interval that is not given. */
     private Duration highWatermarkCheckpointInterval() {
         return config.given(BrokerKeys.HIGH_WATERMARK_CHECKPOINT_INTERVAL)
                 .or(() -> config.value(BrokerKeys.LOG_FLUSH_INTERVAL))
