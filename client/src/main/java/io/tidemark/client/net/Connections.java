@@ -31,7 +31,7 @@ final class Connections {
         }
     }
 
-    /** The broker there is up, by the news (KNOWN_BUGS 44: gRPC's own pauses grow to two minutes). */
+    /** Metadata says that the broker there is up. gRPC's own reconnect backoff grows to two minutes. */
     void reconnect(Endpoint endpoint) {
         BrokerConnection known = open.get(endpoint);
         if (known != null) {
