@@ -35,7 +35,7 @@ public record RetentionResult(Removed byLogStart, Removed byTime, Removed bySize
     @Override
     public String toString() {
         StringJoiner text = new StringJoiner(", ");
-        text.setEmptyValue("nothing went");
+        text.setEmptyValue("nothing deleted");
         for (Reason reason : Reason.values()) {
             Removed removed = removed(reason);
             if (removed.segments() > 0) {

@@ -44,7 +44,7 @@ public final class Lifecycle {
 
     /** Runs the steps in order; throws what the first failing one threw, after everything before it was stopped. */
     public void start() throws Exception {
-        Invariant.check(!running, "started once");
+        Invariant.check(!running, "already started");
         running = true;
         for (Step step : steps) {
             LOG.info("starting {}", step.name);

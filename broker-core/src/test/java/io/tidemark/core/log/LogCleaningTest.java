@@ -212,7 +212,7 @@ final class LogCleaningTest {
         assertThat(warnings)
                 .singleElement()
                 .asString()
-                .endsWith("checkpoint 0 is outside the log; reset it to " + start + " now");
+                .endsWith("checkpoint 0 is outside the log; reset it to " + start);
         assertThat(rig.cleaner.passes()).isZero();
         assertThat(rig.cleaner.checkpointResets()).isEqualTo(1);
         assertThat(rig.checkpoint()).hasValue(start);

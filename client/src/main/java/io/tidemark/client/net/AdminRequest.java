@@ -17,7 +17,7 @@ public record AdminRequest<Q, A extends Message, T>(MethodDescriptor<Q, A> metho
         ErrorCode error = AdminMapper.error(response);
         if (error != ErrorCode.NONE) {
             return new Reply.Failure<>(
-                    error, AdminMapper.errorMessage(response) + " (said broker " + broker + ")", true);
+                    error, AdminMapper.errorMessage(response) + " (reported by broker " + broker + ")", true);
         }
         try {
             return Reply.of(value.apply(response));

@@ -143,7 +143,7 @@ final class GrpcBrokerConnection implements BrokerConnection {
         ErrorCode error = WireMapper.error(code);
         return error == ErrorCode.NONE
                 ? Reply.of(value)
-                : Reply.failed(error, message + " (said broker " + broker + ")");
+                : Reply.failed(error, message + " (reported by broker " + broker + ")");
     }
 
     /** A broker judges a connection once: a renewed certificate counts only on a new one. */

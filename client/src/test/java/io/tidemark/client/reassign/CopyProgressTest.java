@@ -101,7 +101,7 @@ final class CopyProgressTest {
                 .containsExactly(
                         "t-0: its replicas are [2, 1], not the target [2]",
                         "t-0: only [1] of [2, 1] are in sync",
-                        "t-0: broker 1, not the preferred 2",
+                        "t-0: its leader is broker 1, not the preferred 2",
                         "t-0: broker 1 still throttles it");
     }
 }

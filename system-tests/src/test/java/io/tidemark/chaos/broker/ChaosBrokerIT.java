@@ -56,7 +56,7 @@ final class ChaosBrokerIT {
         assertThat(log).hasSize(17);
         assertThat(new KernelBootId(files).current()).isEqualTo(boot);
 
-        assertThat(disks.losePower(HOST, WHOLE_TAILS)).isEqualTo("broker-1 lost 7 unforced bytes");
+        assertThat(disks.losePower(HOST, WHOLE_TAILS)).isEqualTo("broker-1 lost 7 unflushed bytes");
         restart();
 
         assertThat(log).hasSize(10);

@@ -46,9 +46,9 @@ final class ExpectationsTest {
 
     @Test
     void shouldWantAPowerLossToTakeBytesFromEachBroker() {
-        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unforced bytes")))
+        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unflushed bytes")))
                 .isEmpty();
-        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unforced bytes; broker-2 lost 0 unforced bytes")))
+        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unflushed bytes; broker-2 lost 0 unflushed bytes")))
                 .isPresent();
     }
 

@@ -116,7 +116,7 @@ final class LogVerifierTest {
         // then
         assertThat(rig.findings)
                 .extracting(Finding::what)
-                .anySatisfy(what -> assertThat(what).contains("epoch falls from 4 to 3"))
+                .anySatisfy(what -> assertThat(what).contains("epoch decreases from 4 to 3"))
                 .anySatisfy(what -> assertThat(what).contains("9 records are declared for 1 offsets"));
     }
 
