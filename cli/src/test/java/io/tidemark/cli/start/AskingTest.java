@@ -77,7 +77,7 @@ final class AskingTest {
         assertThat(ask("topic", "describe", "ordres")).isEqualTo(1);
         assertThat(err.toString())
                 .containsPattern(
-                        "there is no topic ordres \\(reported by broker 1 at 127\\.0\\.0\\.1:\\d+\\); did you mean orders\\?")
+                        "there is no topic ordres \\(said broker 1 at 127\\.0\\.0\\.1:\\d+\\); did you mean orders\\?")
                 .contains("next: tidemark topic list");
         assertThat(out).hasToString("");
     }
