@@ -51,7 +51,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 .resideInAPackage("io.tidemark.core.log..")
                 .should()
                 .haveNameMatching("(?i).*high_?watermark.*")
-                .because("the log does not know why its committed bound moves (DESIGN section 3)"));
+                .because("the log does not know why its committed bound moves"));
     }
 
     @Test

@@ -92,7 +92,7 @@ final class BatchCompactorTest {
         assertThat(again.records()).containsExactly(kept.get(1));
     }
 
-    // DESIGN 3: magic 2 allows a batch without records
+    // magic 2 allows a batch without records
     // Fails if: BatchCompactor.empty keeps the codec or the record count.
     @ParameterizedTest
     @EnumSource

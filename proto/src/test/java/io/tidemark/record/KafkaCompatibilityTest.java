@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Kafka's own library is the oracle: what it builds we read, what we build it reads (DESIGN section 3). */
+/** Kafka's own library is the oracle: what it builds we read, what we build it reads. */
 final class KafkaCompatibilityTest {
     private static final long SEED = Long.getLong("tidemark.seed", 20_260_101);
     private static final ProducerStamp STAMP = new ProducerStamp(4_711, (short) 3, Integer.MAX_VALUE - 2);

@@ -10,7 +10,7 @@ import io.tidemark.history.SendMode.Idempotence;
 import io.tidemark.history.Step.Send;
 import org.junit.jupiter.api.Test;
 
-/** The same facts break a promise or do not, by what the producer was promised (REQUIREMENTS section 3, I13). */
+/** The same facts break a promise or do not, by what the producer was promised (I13). */
 final class PromisesTest {
     private static final SendMode LEADER_ONLY = new SendMode(Acks.LEADER, Idempotence.ON);
     private static final SendMode PLAIN = new SendMode(Acks.ALL, Idempotence.OFF);

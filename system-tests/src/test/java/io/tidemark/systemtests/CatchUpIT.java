@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real broker that was away gets everything that was written meanwhile, however much it is (KNOWN_BUGS 41). */
+/** A real broker that was away gets everything that was written meanwhile, however much it is. */
 final class CatchUpIT {
     private static final String TOPIC = "catch-up";
     private static final int PARTITIONS = 6;

@@ -135,7 +135,7 @@ final class FailoverIT {
         return gap;
     }
 
-    // DESIGN 6, scenario 53: SIGKILL of a leader, of the controller that leads, and of a follower cost no session
+    // scenario 53: SIGKILL of a leader, of the controller that leads, and of a follower cost no session
     // timeout.
     // Fails if: controller.fast.detection is false
     @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** OPERATIONS 1.2: what an operator sees of a cluster that loses a broker and gets it back, on real processes. */
+/** What an operator sees of a cluster that loses a broker and gets it back, on real processes. */
 final class HealthIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * OPERATIONS 1.4 on real processes: three rounds of {@code rolling-restart} under acks=all load. The pause is the longest time between
+ * A rolling restart on real processes: three rounds of {@code rolling-restart} under acks=all load. The pause is the longest time between
  * two acknowledgements of one partition. It needs a machine that does nothing else; {@code -Dtidemark.rounds} changes the rounds.
  */
 @Tag("slow")

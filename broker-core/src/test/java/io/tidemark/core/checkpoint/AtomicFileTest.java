@@ -106,7 +106,7 @@ final class AtomicFileTest {
         assertThat(left).containsExactlyInAnyOrder("old", "new");
     }
 
-    /** KNOWN_BUGS 24: a full disk leaves the previous content. */
+    /** A full disk leaves the previous content. */
     @Test
     void shouldKeepThePreviousContentWhenTheDiskIsFull() {
         // given

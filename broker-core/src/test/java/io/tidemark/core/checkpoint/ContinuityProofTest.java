@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** DESIGN section 6, "Incarnation". */
+/** When a restarted broker can prove that its logs are intact, and so keeps its incarnation. */
 final class ContinuityProofTest {
     private static final Optional<String> BOOT = Optional.of("boot-1");
     private static final Optional<String> OTHER_BOOT = Optional.of("boot-2");
@@ -69,7 +69,7 @@ final class ContinuityProofTest {
         assertThat(proven(BOOT)).isEmpty();
     }
 
-    /** DESIGN section 6: a wiped or damaged disk proves nothing, also where the stamp is still there. */
+    /** A wiped or damaged disk proves nothing, also where the stamp is still there. */
     @Test
     void shouldBeRefutedByALogThatEndsBelowWhatWasCommitted() {
         TopicPartition orders = new TopicPartition("orders", 0);

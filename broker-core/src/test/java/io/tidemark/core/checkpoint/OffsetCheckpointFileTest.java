@@ -115,7 +115,7 @@ final class OffsetCheckpointFileTest {
         assertThat(file.read().value()).contains(new TreeMap<>(Map.of(new TopicPartition("t", 0), 7L)));
     }
 
-    /** KNOWN_BUGS 24. Entries are topic "t", partition, offset. */
+    /** Entries are topic "t", partition, offset. */
     @ParameterizedTest
     @CsvSource({
         "no bytes at all, ''",
@@ -174,7 +174,7 @@ final class OffsetCheckpointFileTest {
         }
     }
 
-    /** S62 and KNOWN_BUGS 23: the file holds what the last full map held, also over a crash. */
+    /** S62: the file holds what the last full map held, also over a crash. */
     @Test
     void shouldKeepTheEntriesOfAllPartitionsOverACrash() throws IOException {
         // given

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** Forces in the background: by mode, by count and by time, with group commit (DESIGN section 5). */
+/** Forces in the background: by mode, by count and by time, with group commit. */
 final class BackgroundFlushTest {
     private static final List<Path> DIRECTORIES = List.of(Path.of("/a"), Path.of("/b"));
     private static final FlushConfig NEVER = FlushConfig.DEFAULTS;
@@ -128,7 +128,7 @@ final class BackgroundFlushTest {
         assertThat(log.forcedEnd().offset()).isEqualTo(9);
     }
 
-    // DESIGN section 3: gaps are normal, records are not counted by subtraction.
+    // gaps are normal, records are not counted by subtraction.
     // Fails if: FlushTrigger counts lastOffset - firstOffset + 1
     @Test
     void shouldCountRecordsAndNotOffsets() {
@@ -186,7 +186,7 @@ final class BackgroundFlushTest {
         assertThat(log.forcedEnd().offset()).isEqualTo(2);
     }
 
-    // DESIGN section 10: costs follow the logs that are written to.
+    // costs follow the logs that are written to.
     // Fails if: FlushTrigger.onDue() sets the timer again
     @Test
     void shouldHaveATimerOnlyWhileThereIsSomethingToForce() {
@@ -229,7 +229,7 @@ final class BackgroundFlushTest {
         assertThat(log.forcedEnd().offset()).isEqualTo(1);
     }
 
-    // I12, DESIGN section 5: sync mode tells of each forced end.
+    // I12: sync mode tells of each forced end.
     // Fails if: FlushTrigger.consider() ignores the mode
     @Test
     void shouldForceAfterEveryAppendInSyncModeAndTell() {
@@ -246,7 +246,7 @@ final class BackgroundFlushTest {
         assertThat(told).containsExactly("t 3", "t 4");
     }
 
-    // PERFORMANCE.md F 11: group commits, do not sync per record.
+    // group commits, do not sync per record.
     // Fails if: LogFlusher keeps a list of requests instead of one entry for each log
     @Test
     void shouldForceOnceForAllAppendsThatWait() {

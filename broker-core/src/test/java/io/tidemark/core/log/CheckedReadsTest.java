@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Batches of sealed segments are checked as they are read, and what is bad is read around (DESIGN section 3). */
+/** Batches of sealed segments are checked as they are read, and what is bad is read around. */
 final class CheckedReadsTest {
     private static final int BATCH_BYTES = 200;
     private static final int BATCHES_PER_SEGMENT = 10;
@@ -92,7 +92,7 @@ final class CheckedReadsTest {
         assertThat(damage.file()).as(what).isEqualTo(FIRST_SEGMENT);
     }
 
-    // S5, DESIGN 3: what lies in front of the bad batch is answered first
+    // S5: what lies in front of the bad batch is answered first
     // Fails if: SegmentReader.soundEnd throws whatever it has found before
     @Test
     void shouldReturnWhatLiesInFrontOfTheBadBatchFirst() throws Exception {
@@ -110,7 +110,7 @@ final class CheckedReadsTest {
         assertThat(Batches.outline(read(log, 2).batches())).isEqualTo(before);
     }
 
-    // DESIGN 3: readers get the same answer without another read
+    // readers get the same answer without another read
     // Fails if: LogReader does not ask LogHealth before it reads
     @Test
     void shouldAnswerADamageThatIsKnownWithoutReading() throws Exception {
@@ -132,7 +132,7 @@ final class CheckedReadsTest {
         assertThat(damage.message()).contains("orders-0/00000000000000000000.log at position 1000");
     }
 
-    // DESIGN 3: the tail of the active segment is not checked by its CRC, appends were
+    // the tail of the active segment is not checked by its CRC, appends were
     // Fails if: LogReader.segmentRequest expects the same of active segments
     @Test
     void shouldNotCheckTheActiveSegment() throws Exception {
@@ -228,7 +228,7 @@ final class CheckedReadsTest {
         assertThat(Batches.outline(read(log, 5).batches())).startsWith("5-5@0");
     }
 
-    // DESIGN 3: two bad batches, each refused, the one between them readable
+    // two bad batches, each refused, the one between them readable
     // Fails if: LogHealth.notBefore looks at the first damage only
     @Test
     void shouldReadBetweenTwoDamages() throws Exception {
@@ -267,7 +267,7 @@ final class CheckedReadsTest {
         FileBytes.write(disk, FIRST_SEGMENT, content);
     }
 
-    // DESIGN 3: bytes that a sealed segment has lost are damage like any other, and no exception
+    // bytes that a sealed segment has lost are damage like any other, and no exception
     // Fails if: SegmentExaminer takes as given that the file has what was published
     @Test
     void shouldTakeTheMissingEndOfASealedSegmentForDamage() throws Exception {
@@ -285,7 +285,7 @@ final class CheckedReadsTest {
         assertThat(Batches.outline(read(log, 10).batches())).startsWith("10-10@0");
     }
 
-    // DESIGN 3: a follower cuts at the bad batch and fetches again; after that the log is sound
+    // a follower cuts at the bad batch and fetches again; after that the log is sound
     // Fails if: LogTruncator walks into the damage, or LogHealth keeps it
     @ParameterizedTest
     @ValueSource(ints = {8, 100})
@@ -346,7 +346,7 @@ final class CheckedReadsTest {
         assertThat(log.damage()).isEqualTo(Optional.empty());
     }
 
-    // DESIGN 4: one definition of positions, also beside a damage
+    // one definition of positions, also beside a damage
     // Fails if: LogReader.findPosition raises what it meets
     @Test
     void shouldKnowPositionsAroundADamage() throws Exception {
@@ -361,7 +361,7 @@ final class CheckedReadsTest {
         assertThat(log.positionOf(25)).isEqualTo(25 * BATCH_BYTES);
     }
 
-    // KNOWN_BUGS 37: checks do not change that a reader with a small buffer gets one whole batch
+    // checks do not change that a reader with a small buffer gets one whole batch
     // Fails if: SegmentReader.firstBatchAlone checks less than a batch, or more
     @Test
     void shouldCheckABatchThatIsReadAlone() throws Exception {
@@ -382,7 +382,7 @@ final class CheckedReadsTest {
         assertThat(Batches.outline(read(log, 3, 16).batches())).containsExactly("3-3@0");
     }
 
-    // DESIGN 3: an index that lies is no damage of the log
+    // an index that lies is no damage of the log
     // Fails if: Segment.read reports what only the index promised
     @Test
     void shouldReadPastAnIndexThatLies() throws Exception {

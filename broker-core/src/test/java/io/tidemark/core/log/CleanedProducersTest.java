@@ -22,7 +22,7 @@ final class CleanedProducersTest {
         assertThat(rig.cleaner.deadThreads()).isZero();
     }
 
-    // DESIGN 5: producer state is rebuilt from the log and stays right
+    // producer state is rebuilt from the log and stays right
     // Fails if: BatchFilter.isProducersLast is false.
     @Test
     void shouldKnowAProducersLastSequenceFromTheCleanedLog() throws Exception {

@@ -90,7 +90,7 @@ final class CleanerDamageTest {
         }
     }
 
-    // S74, DESIGN 3: a follower cuts at a damage and fetches again; the cleaner takes the log up again
+    // S74: a follower cuts at a damage and fetches again; the cleaner takes the log up again
     // Fails if: CleanerManager.Mark.isOf does not compare the truncations
     @Test
     void shouldCleanALogAgainOnceItsDamageWasCutOff() throws Exception {
@@ -170,7 +170,7 @@ final class CleanerDamageTest {
         assertThat(CleanerRig.replay(logs.log())).containsEntry("k0", "latest");
     }
 
-    // I2, KAFKA-7415, DESIGN 3: compaction takes the batches that an epoch began with; a recovery must not let it begin
+    // I2, KAFKA-7415: compaction takes the batches that an epoch began with; a recovery must not let it begin
     // later, or a
     // follower would keep what it has there of an earlier one
     // Fails if: LogRecovery.Begun.appendTo does not look into the recorded history
@@ -209,7 +209,7 @@ final class CleanerDamageTest {
         log.committedBound(log.end().offset());
     }
 
-    // DESIGN 3, S61, scenario 22: the power goes at any step of a pass over a log with a natural gap between two
+    // S61, scenario 22: the power goes at any step of a pass over a log with a natural gap between two
     // segments
     // Fails if: ProducerSnapshots.prepareGapBefore does not force what takes the place of a durable snapshot
     @Test

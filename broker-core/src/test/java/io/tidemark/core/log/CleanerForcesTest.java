@@ -229,7 +229,7 @@ final class CleanerForcesTest {
     @Test
     void shouldKnowAProducersLastDurableSequenceEvenIfItsLaterBatchesAreLost() throws Exception {
         for (int seed = 0; seed < 20; seed++) {
-            // given: DESIGN 5; all records of producer 7 but the last, in the active segment, are replaced by somebody
+            // given: all records of producer 7 but the last, in the active segment, are replaced by somebody
             // else's
             // Fails if: LogCleaning.tryBegin counts on batches of the active segment
             LogRig small = new LogRig(CleanerRig.compacted(ONE_BATCH_BYTES));

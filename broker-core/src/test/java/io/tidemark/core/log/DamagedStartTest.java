@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A damaged sealed segment is quarantined by a start, not fatal and not cut (DESIGN section 3, decision 0007). */
+/** A damaged sealed segment is quarantined by a start, not fatal and not cut (decision 0007). */
 final class DamagedStartTest {
     private static final int BATCH_BYTES = 200;
     private static final int BATCHES_PER_SEGMENT = 11;
@@ -66,7 +66,7 @@ final class DamagedStartTest {
     }
 
     /**
-     * S5, DESIGN 3: a bit in every byte of a header, also behind the last index entry and in front of everything, with indexes and
+     * S5: a bit in every byte of a header, also behind the last index entry and in front of everything, with indexes and
      * without. Whatever it hits, the broker starts, nothing is cut, and all but the one batch can be read, now and after a crash.
      */
     // Fails if: LogSegments.pass does not survey a segment whose headers lead nowhere
@@ -122,7 +122,7 @@ final class DamagedStartTest {
         }
     }
 
-    // DESIGN 3: what a start finds is reported before anybody reads
+    // what a start finds is reported before anybody reads
     // Fails if: LogState does not take over what was found when the segments were opened
     @Test
     void shouldKnowTheDamageFromTheStartOn() throws Exception {
@@ -145,7 +145,7 @@ final class DamagedStartTest {
         assertThat(log.positionOf(8)).isEqualTo(8 * BATCH_BYTES);
     }
 
-    // DESIGN 3, decision 0007: a sealed file that ends too early is damaged from there on
+    // decision 0007: a sealed file that ends too early is damaged from there on
     // Fails if: LogSegments takes the last batch that is there for the end of the segment
     @Test
     void shouldStartWithASealedSegmentWhoseEndIsMissing() throws Exception {
@@ -166,7 +166,7 @@ final class DamagedStartTest {
         assertThat(log.end().offset()).isEqualTo(RECORDS);
     }
 
-    // S48, DESIGN 3: nobody could say where a log goes on whose last batch cannot be read; it is cut there
+    // S48: nobody could say where a log goes on whose last batch cannot be read; it is cut there
     // Fails if: LogLoader lets the last segment end in a damage
     @Test
     void shouldRecoverALogWhoseLastBatchIsDamagedAfterACleanStop() throws Exception {

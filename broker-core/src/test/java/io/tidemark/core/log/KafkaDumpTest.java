@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka's own tool reads our files, of sealed and of active segments, without a complaint (DESIGN section 3). */
+/** Kafka's own tool reads our files, of sealed and of active segments, without a complaint. */
 final class KafkaDumpTest {
     private static final int RECORDS = 400;
 
@@ -60,7 +60,7 @@ final class KafkaDumpTest {
                 .hasSameSizeAs(files(partition, ".timeindex").split(","));
     }
 
-    /** DESIGN section 3: time goes back and forth; a truncated segment is sealed again, an active one closed. */
+    /** Time goes back and forth; a truncated segment is sealed again, an active one closed. */
     // Fails if: SegmentIndexes.truncateTo leaves out times.truncateTo(offset)
     @Test
     void shouldFindNothingWrongWithTimeIndexesAfterTruncations() throws Exception {

@@ -51,7 +51,7 @@ final class LogCleaningRacesTest {
         assertThat(rig.storageFailures).as(description).isEmpty();
     }
 
-    // Scenario 21, scenario 22, DESIGN 3: a truncation that comes in between ends the pass, and nothing that was cut
+    // Scenario 21, scenario 22: a truncation that comes in between ends the pass, and nothing that was cut
     // comes back
     // Fails if: LogCleaning.isCurrent does not compare the truncations.
     @Test
@@ -123,7 +123,7 @@ final class LogCleaningRacesTest {
         throw new AssertionError("a pass takes more than " + MANY_STEPS + " steps");
     }
 
-    // DESIGN 6: a clean stop does not wait for a pass
+    // a clean stop does not wait for a pass
     // Fails if: CleaningPass.abandon does not abandon the recopier.
     @Test
     void shouldLeaveNothingBehindWhenStoppedAtAnyStep() throws Exception {
@@ -236,7 +236,7 @@ final class LogCleaningRacesTest {
         assertThat(rig.cleaner.uncleanablePartitions()).isEqualTo(1);
     }
 
-    // KAFKA-6834, KNOWN_BUGS 16: a size field of 1 GB
+    // KAFKA-6834: a size field of 1 GB
     // Fails if: ChunkReader.checkedSizeOfFirst does not compare with the file's length.
     @Test
     void shouldSetALogAsideWhoseBatchClaimsAGigabyte() throws Exception {
@@ -259,7 +259,7 @@ final class LogCleaningRacesTest {
         requireNoLeftovers(rig, "damaged");
     }
 
-    // KAFKA-7215, KNOWN_BUGS 17, S74, scenario 18
+    // KAFKA-7215, S74, scenario 18
     // Fails if: CleanerManager.failed does not set the log aside.
     @Test
     void shouldCleanTheOthersWhenOneLogFails() {

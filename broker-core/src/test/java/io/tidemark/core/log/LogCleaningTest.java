@@ -95,7 +95,7 @@ final class LogCleaningTest {
         assertThat(CleanerRig.records(rig.logs.log())).hasSizeLessThan(60);
     }
 
-    // KAFKA-4529, KAFKA-8522, KNOWN_BUGS 15: a tombstone's time begins when the cleaner first kept it
+    // KAFKA-4529, KAFKA-8522: a tombstone's time begins when the cleaner first kept it
     // Fails if: BatchFilter.horizonMs adds the retention to the batch's own timestamp.
     @Test
     void shouldKeepATombstoneForItsTimeAfterTheFirstPass() {
@@ -293,7 +293,7 @@ final class LogCleaningTest {
         assertThat(CleanerRig.records(log)).hasSize(11).first().isEqualTo("15:k0=v");
     }
 
-    // KAFKA-8764, KNOWN_BUGS 14: the first of its logs
+    // KAFKA-8764: the first of its logs
     // Fails if: DirtyMapper ends behind its last batch at the end of the dirty part.
     @Test
     void shouldRecordTheBaseOfTheNextSegment() {
@@ -387,7 +387,7 @@ final class LogCleaningTest {
         assertThat(CleanerRig.records(log)).hasSize(51).allMatch(record -> !record.endsWith("old"));
     }
 
-    // KAFKA-6834, KNOWN_BUGS 16: a batch larger than the buffer, and than what is accepted by now
+    // KAFKA-6834: a batch larger than the buffer, and than what is accepted by now
     // Fails if: ChunkReader takes a batch that does not fit its buffer for damaged.
     @Test
     void shouldCleanABatchLargerThanTheBuffer() {
@@ -409,7 +409,7 @@ final class LogCleaningTest {
         assertThat(rig.checkpoint()).hasValue(4);
     }
 
-    // DESIGN 3: segments that have become small are joined
+    // segments that have become small are joined
     // Fails if: SegmentGroups.runs answers with runs of one.
     @Test
     void shouldJoinSmallSegmentsAndDeleteTheOldOnesLater() throws Exception {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What is known of damage, and looked for, while segments are written anew, cut or shortened under it (DESIGN section 3). */
+/** What is known of damage, and looked for, while segments are written anew, cut or shortened under it. */
 final class LogDamageRacesTest {
     private static final int BATCH_BYTES = 200;
     private static final LogConfig CONFIG =
@@ -62,7 +62,7 @@ final class LogDamageRacesTest {
         return found;
     }
 
-    // DESIGN 3, S17: the scrubber is in the middle of a segment when the cleaner puts another in its place
+    // S17: the scrubber is in the middle of a segment when the cleaner puts another in its place
     // Fails if: SegmentScrubber.isStillRight does not compare the segments
     @Test
     void shouldFindNothingWrongWithASegmentThatWasCleanedUnderTheScrubber() {
@@ -86,7 +86,7 @@ final class LogDamageRacesTest {
         assertThat(CleanerRig.replay(log)).hasSize(21);
     }
 
-    // DESIGN 3, S10: the same when it was cut and filled again
+    // S10: the same when it was cut and filled again
     // Fails if: SegmentScrubber.isStillRight does not compare the truncations
     @Test
     void shouldFindNothingWrongWithASegmentThatWasFilledAgainUnderTheScrubber() {
@@ -106,7 +106,7 @@ final class LogDamageRacesTest {
         assertThat(log.damage()).isEmpty();
     }
 
-    // S5, DESIGN 3: the end of a sealed file is missing; what is left of it and what is behind it is readable
+    // S5: the end of a sealed file is missing; what is left of it and what is behind it is readable
     // Fails if: SegmentExaminer takes the published size for that of the file
     @Test
     void shouldReadAroundWhatIsMissingAtTheEndOfAFile() throws Exception {
@@ -134,7 +134,7 @@ final class LogDamageRacesTest {
         assertThat(log.truncateTo(5).offset()).isEqualTo(5);
     }
 
-    // S5, DESIGN 3: also where the file ends between two batches, and the scrubber gets past it
+    // S5: also where the file ends between two batches, and the scrubber gets past it
     // Fails if: SegmentExaminer.run takes a file that ends without a torn batch for whole
     @Test
     void shouldScrubPastAFileThatIsTooShort() throws Exception {
@@ -150,7 +150,7 @@ final class LogDamageRacesTest {
         assertThat(found).extracting(LogDamage::firstBadOffset).containsExactly(5L, 12L);
     }
 
-    // DESIGN 3, S66: a cut at a damage that reaches below the start of the log leaves nothing of it
+    // S66: a cut at a damage that reaches below the start of the log leaves nothing of it
     // Fails if: LogHealth.truncatedAt keeps what begins below the end of the log
     @Test
     void shouldForgetADamageThatWasCutOffBelowTheStart() throws Exception {

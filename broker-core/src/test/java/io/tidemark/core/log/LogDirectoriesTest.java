@@ -289,7 +289,7 @@ final class LogDirectoriesTest {
         again.closeAtOnce();
     }
 
-    // KAFKA-10471, DESIGN 6: a start that does not get all directories leaves the proofs of a clean stop to the next
+    // KAFKA-10471: a start that does not get all directories leaves the proofs of a clean stop to the next
     // Fails if: LogDirectories.takeAll takes one directory into use before it has locked the last
     @Test
     void shouldKeepTheMarkersOfACleanStopWhenOneDirectoryIsInUse() throws Exception {

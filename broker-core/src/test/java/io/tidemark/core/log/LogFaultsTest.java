@@ -76,7 +76,7 @@ final class LogFaultsTest {
         assertThat(rig.log().end()).isEqualTo(new LogEnd(1, 100, 0));
     }
 
-    /** DESIGN section 6, "Incarnation": after a storage failure nobody can prove that the logs are what they were. */
+    /** After a storage failure nobody can prove that the logs are what they were. */
     @Test
     @SwallowsStorageFailures
     void shouldProveNothingAfterADiskThatFailedWhileLogsWereLoaded() {

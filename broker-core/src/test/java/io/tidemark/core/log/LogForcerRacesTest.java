@@ -34,7 +34,7 @@ final class LogForcerRacesTest {
         }
     }
 
-    // DESIGN 3, S10: a force of what a roll has sealed waits for its turn while the log is cut; the cut is forced soon
+    // S10: a force of what a roll has sealed waits for its turn while the log is cut; the cut is forced soon
     // all the same
     // Fails if: LogForcer.plan drops what was queued since
     @Test

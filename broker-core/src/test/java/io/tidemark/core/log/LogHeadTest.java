@@ -331,7 +331,7 @@ final class LogHeadTest {
         assertThat(rig.filesWith(".index")).hasSize(2);
     }
 
-    // DESIGN 5: what is forced of a log that was emptied is its end, last epoch included
+    // what is forced of a log that was emptied is its end, last epoch included
     // Fails if: LogForcer.startOf asks a history that begins at the end
     @Test
     void shouldHaveForcedTheWholeEndOfAnEmptiedLog() {

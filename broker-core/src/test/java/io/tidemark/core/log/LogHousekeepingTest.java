@@ -146,7 +146,7 @@ final class LogHousekeepingTest {
         assertThat(rig.failures).isEmpty();
     }
 
-    /** DESIGN section 5. Fails if: a storage failure is logged and forgotten like any other. */
+    /** Fails if: a storage failure is logged and forgotten like any other. */
     @Test
     void shouldLetAStorageFailureOut() {
         troubled.add(failing(new KafkaStorageException("the disk is gone")));

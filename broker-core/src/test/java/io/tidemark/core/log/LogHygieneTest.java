@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nothing stays open, mapped or scheduled (KAFKA-9265), and a log keeps one descriptor open (DESIGN section 3). */
+/** Nothing stays open, mapped or scheduled (KAFKA-9265), and a log keeps one descriptor open. */
 @EnabledOnOs(OS.LINUX)
 final class LogHygieneTest {
     private static final LogConfig CONFIG =

@@ -118,7 +118,7 @@ final class LogLoaderTest {
         assertThat(rig.log().search(new TimeSearch(1_000, 18, () -> true))).isEqualTo(new TimeSearch.Found(0));
     }
 
-    /** DESIGN section 3: a start reads of a time index only its end, so a rebuilt one is on disk before anybody relies on it. */
+    /** A start reads of a time index only its end, so a rebuilt one is on disk before anybody relies on it. */
     // Fails if: LogLoader.openSegments does not call forceRebuiltIndexes
     @Test
     void shouldHaveRebuiltTimeIndexesOnDiskBeforeALogIsUsed() throws Exception {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Look-ups by offset and by time over some fifty segments, in eight threads, while another rolls, truncates and deletes
- * (KNOWN_BUGS 39). A batch's timestamp is its offset, so that a wrong answer is seen.
+ * A batch's timestamp is its offset, so that a wrong answer is seen.
  */
 final class LogLookupStressTest {
     private static final int READERS = 8;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A position is the number of bytes since the first segment (DESIGN section 4). */
+/** A position is the number of bytes since the first segment. */
 final class LogPositionsTest {
     private final LogRig rig = new LogRig(LogRig.CONFIG.withIndex(1, 1 << 20).withSegmentBytes(200));
 

@@ -88,7 +88,7 @@ final class LogRollTest {
         assertThat(bases()).containsExactly(0L);
     }
 
-    /** DESIGN 3: in a compacted log nothing stays in the active segment, where it cannot be compacted, for longer than the largest lag. */
+    /** In a compacted log nothing stays in the active segment, where it cannot be compacted, for longer than the largest lag. */
     // Fails if: SegmentAges.longestAgeMs asks for segment.ms alone
     @Test
     void shouldRollACompactedLogAtItsLargestCompactionLag() throws Exception {

@@ -13,7 +13,7 @@ final class LogRulesTest {
     /** Small enough that each batch of one record has a segment of its own. */
     private static final int ONE_BATCH = 70;
 
-    // I5, DESIGN section 5: a follower refuses a batch whose epoch is above that of its fetch
+    // I5: a follower refuses a batch whose epoch is above that of its fetch
     // Fails if: LogAppender.asFollower does not ask for BATCH_NOT_ABOVE_FETCH.
     @Test
     void shouldRefuseABatchAboveTheEpochOfTheFetch() {

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The scrubber finds what nobody reads, slowly, and stands in nobody's way (DESIGN section 3). */
+/** The scrubber finds what nobody reads, slowly, and stands in nobody's way. */
 final class LogScrubberTest {
     private static final int BATCH_BYTES = 200;
     private static final LogConfig CONFIG =
@@ -71,7 +71,7 @@ final class LogScrubberTest {
         return registry.get("tidemark.log.scrubbed.bytes").counter().count();
     }
 
-    // S5, DESIGN 3: found without a reader, told once, and known to the log
+    // S5: found without a reader, told once, and known to the log
     // Fails if: SegmentScrubber.settled does not add what it found
     @Test
     void shouldFindEveryDamageAndTellOfItOnce() throws Exception {
@@ -94,7 +94,7 @@ final class LogScrubberTest {
                 .isInstanceOf(ReadResult.Corrupt.class);
     }
 
-    // DESIGN 3: also where a sealed segment is shorter than it was; the round goes on behind it
+    // also where a sealed segment is shorter than it was; the round goes on behind it
     // Fails if: SegmentExaminer takes as given that the file has what was published
     @Test
     void shouldGoOnBehindASegmentThatHasLostItsEnd() throws Exception {

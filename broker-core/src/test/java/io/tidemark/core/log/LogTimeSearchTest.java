@@ -136,7 +136,7 @@ final class LogTimeSearchTest {
 
     @Test
     void shouldPassSegmentsThatAreTooEarlyWithoutReadingThem() {
-        // given: DESIGN section 3; three sealed segments, loaded anew
+        // given: three sealed segments, loaded anew
         // Fails if: Segment.search asks largestTimestampMs() < request.timestampMs() - 100
         SimDisk disk = new SimDisk();
         FaultPlan faults = new FaultPlan();

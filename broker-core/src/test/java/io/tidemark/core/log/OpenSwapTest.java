@@ -126,7 +126,7 @@ final class OpenSwapTest {
         }
     }
 
-    // Scenario 22, DESIGN 3: what was cut or deleted does not come back, whatever the swap was doing
+    // Scenario 22: what was cut or deleted does not come back, whatever the swap was doing
     // Fails if: LogTruncator.apply, or LogHead.removeBelow, does not settle the swap.
     @Test
     void shouldSettleForWhateverChangesTheSegments() throws Exception {

@@ -78,7 +78,7 @@ final class PurgatoryStressTest {
         assertEmpty();
     }
 
-    /** KNOWN_BUGS 18 (KAFKA-6653): the condition comes true while the waiter's test has said "not yet". */
+    /** KAFKA-6653: the condition comes true while the waiter's test has said "not yet". */
     @Test
     void shouldCompleteWhenTheConditionComesTrueDuringTheCheck() throws InterruptedException {
         // Fails if: WatchList.select does not wait for the lock of whoever adds

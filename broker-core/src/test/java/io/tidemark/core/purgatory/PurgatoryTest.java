@@ -181,7 +181,7 @@ final class PurgatoryTest {
         assertEmpty();
     }
 
-    /** S38, KNOWN_BUGS 20. */
+    /** S38. */
     @Test
     void shouldFailAllWaitersOfAKey() {
         // scenario 24. Fails if: completeAll completes only what is satisfied
@@ -281,7 +281,7 @@ final class PurgatoryTest {
         assertEmpty();
     }
 
-    /** KNOWN_BUGS 19: finished requests do not stay behind in the lists of quiet partitions, nor in the timer. */
+    /** Finished requests do not stay behind in the lists of quiet partitions, nor in the timer. */
     @Test
     void shouldHoldNothingOfFinishedOperations() {
         // KAFKA-664, S42, scenario 25. Fails if: Purgatory.release leaves the places under the other keys
@@ -300,7 +300,7 @@ final class PurgatoryTest {
         assertThat(scheduler.size()).isLessThanOrEqualTo(1);
     }
 
-    /** KNOWN_BUGS 19: keys that were watched once. */
+    /** Keys that were watched once. */
     @Test
     void shouldForgetKeysThatNobodyWatches() {
         // KAFKA-664, S42. Fails if: Purgatory.drop keeps lists that are empty

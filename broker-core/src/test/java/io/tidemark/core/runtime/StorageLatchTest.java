@@ -22,7 +22,7 @@ final class StorageLatchTest {
         return latch;
     }
 
-    /** S15, DESIGN 5: what is done about a failure takes time in which nothing may be acknowledged. */
+    /** S15: what is done about a failure takes time in which nothing may be acknowledged. */
     // Fails if: StorageLatch.onStorageFailure calls the next handler before it sets the latch.
     @Test
     void shouldBeSetBeforeTheFailureIsHandedOn() {

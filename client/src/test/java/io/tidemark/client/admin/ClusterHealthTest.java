@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** OPERATIONS 1.2: health is what every broker says, and disagreement is seen. */
+/** Health is what every broker says, and disagreement is seen. */
 final class ClusterHealthTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
 

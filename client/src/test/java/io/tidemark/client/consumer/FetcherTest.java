@@ -153,7 +153,7 @@ final class FetcherTest {
         assertThat(brokers.takeFetched()).hasSize(1);
     }
 
-    /** KNOWN_BUGS 41: a stored batch above the client's limit fails its reader, and nobody else's. */
+    /** A stored batch above the client's limit fails its reader, and nobody else's. */
     @Test
     void shouldFailThePartitionWhoseBatchIsTooLargeForAnAnswer() {
         // given both partitions have one leader

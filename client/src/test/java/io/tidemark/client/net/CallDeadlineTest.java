@@ -103,7 +103,7 @@ final class CallDeadlineTest {
         }
     }
 
-    // KNOWN_BUGS 43, first half: a client that is kept for longer than its call timeout can still call.
+    // a client that is kept for longer than its call timeout can still call.
     // Fails if: the deadline is set once, on a stub that all calls share.
     @ParameterizedTest
     @EnumSource

@@ -19,7 +19,7 @@ final class ClusterClientTest {
             new ClientRuntime(loop, loop, new NoJitter()),
             brokers);
 
-    /** KNOWN_BUGS 44: after a long absence gRPC's own pause before the next attempt is up to two minutes. */
+    /** After a long absence gRPC's own pause before the next attempt is up to two minutes. */
     @Test
     void shouldTryABrokerAtOnceThatIsListedAgain() {
         // given both are connected, and broker 2 was away for long

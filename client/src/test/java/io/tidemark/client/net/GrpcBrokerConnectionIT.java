@@ -165,7 +165,6 @@ final class GrpcBrokerConnectionIT {
         assertThat(failure(notServed).error()).isEqualTo(ErrorCode.INVALID_REQUEST);
     }
 
-    /** KNOWN_BUGS 41. */
     @Test
     void shouldBlameTheRequestThatIsTooLargeAndNoOther() throws Exception {
         // when
@@ -179,7 +178,6 @@ final class GrpcBrokerConnectionIT {
         assertThat(failure(behind).error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
     }
 
-    /** KNOWN_BUGS 41. */
     @Test
     void shouldTellOfAnAnswerThatIsTooLargeForTheClient() throws Exception {
         // given

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is certain after a failed call, and what is not (DESIGN section 7). */
+/** What is certain after a failed call, and what is not. */
 final class StatusMapperTest {
     @ParameterizedTest
     @CsvSource({

@@ -163,7 +163,7 @@ final class SenderTest {
         assertThat(told).containsExactly("r0@0", "r1@1", "r2@2", "r3@3", "r4@4", "r5@5");
     }
 
-    /** KNOWN_BUGS 41: not until the delivery time is over. */
+    /** Not until the delivery time is over. */
     @Test
     void shouldFailABatchAtOnceThatTheTransportDoesNotTake() {
         // given
@@ -182,7 +182,7 @@ final class SenderTest {
         assertThat(sequences(next)).as("nothing was written before it").containsExactly(0);
     }
 
-    /** KNOWN_BUGS 41: of several batches in one request the transport does not say which is too large. */
+    /** Of several batches in one request the transport does not say which is too large. */
     @Test
     void shouldSendBatchesOneByOneWhoseRequestIsTooLarge() {
         // given

@@ -264,7 +264,7 @@ final class SharedBatchesTest {
                 .containsEntry("later", "@2");
     }
 
-    // KNOWN_BUGS 41; fails if: a batch that grew beyond what the topic takes by now is refused as a whole.
+    // fails if: a batch that grew beyond what the topic takes by now is refused as a whole.
     @Test
     void shouldSendInSmallerBatchesWhatIsTooLargeTogether() {
         // given

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** OPERATIONS 1.3, status and verify, for a partition that moves from broker 1 to broker 2. */
+/** Status and verify, for a partition that moves from broker 1 to broker 2. */
 final class CopyProgressTest {
     private static final PartitionMove MOVE = new PartitionMove(new TopicId(1, 1), t(0), 0, List.of(1), List.of(2));
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** OPERATIONS 1.3: what holds for every plan, on clusters drawn from seeds. */
+/** What holds for every plan, on clusters drawn from seeds. */
 final class PlannerRandomTest {
     private static final long FIRST_SEED = Long.getLong("tidemark.seed", 1);
     private static final int SEEDS = Integer.getInteger("tidemark.seeds", 300);

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** OPERATIONS 1.3, plan and check: each goal and each hard rule by an example. */
+/** Plan and check: each goal and each hard rule by an example. */
 final class PlannerTest {
     @Test
     void shouldGiveANewBrokerTheSmallestByCountAndItsShareByBytes() {

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Registration as DESIGN section 6 and KNOWN_BUGS 45 and 46 ask for it. */
+/** Broker registration, also across expired sessions and quick restarts. */
 final class BrokerRegistrarTest {
     private static final int ID = 5;
     private static final String PATH = ZkPaths.broker(ID);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The push contract, DESIGN section 6; I9, I10, KAFKA-1096. */
+/** The push contract; I9, I10, KAFKA-1096. */
 final class PushReceiverTest {
     private static final long EPOCH = 100;
 

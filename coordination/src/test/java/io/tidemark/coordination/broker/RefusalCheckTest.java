@@ -49,7 +49,7 @@ final class RefusalCheckTest {
         connects.get(connect - 1).accept(outcome);
     }
 
-    // DESIGN 6: two raw connects are refused within 100 ms; a timeout or no route is no refusal.
+    // two raw connects are refused within 100 ms; a timeout or no route is no refusal.
     // Fails if: RefusalCheck believes the first refusal, or forgets the window
     @ParameterizedTest
     @CsvSource({

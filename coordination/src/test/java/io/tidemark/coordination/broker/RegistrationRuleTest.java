@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** KNOWN_BUGS 46, row by row. */
+/** A registration node left by an earlier session, case by case. */
 final class RegistrationRuleTest {
     private static final long SESSION = 10;
     private static final long OTHER_SESSION = 11;

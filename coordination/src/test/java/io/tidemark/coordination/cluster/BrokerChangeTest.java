@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Scenario 44 and the rules of DESIGN section 6 on brokers that come and go. Broker 1 leads, all three are in sync. */
+/** Scenario 44 and the rules for brokers that come and go. Broker 1 leads, all three are in sync. */
 final class BrokerChangeTest {
     private final ClusterFixture cluster = ClusterFixture.withTopic(3, 2);
 
@@ -398,7 +398,7 @@ final class BrokerChangeTest {
             assertThat(cluster.state().departures()).isEmpty();
         }
 
-        // DESIGN 6: a read-only disk keeps the stamp that vouches for it.
+        // a read-only disk keeps the stamp that vouches for it.
         // Fails if: BrokerChange.onStorageFailed does not record the failure
         @Test
         void shouldBelieveNoProofAfterAStorageFailureEvenUnderANewController() {
@@ -413,7 +413,7 @@ final class BrokerChangeTest {
             assertThat(cluster.state().incarnations().get(1).number()).isEqualTo(2);
         }
 
-        // DESIGN 6: what was proven dead is lost at once, and nobody is asked again when its node goes.
+        // what was proven dead is lost at once, and nobody is asked again when its node goes.
         // Fails if: BrokerView counts only failed disks as lost
         @Test
         void shouldReplaceABrokerThatDiedAtOnce() {
@@ -434,7 +434,7 @@ final class BrokerChangeTest {
             assertThat(ClusterFixture.all(vanished, Command.Disconnect.class)).hasSize(1);
         }
 
-        // DESIGN 6: the news of the death may come behind the news of the node.
+        // the news of the death may come behind the news of the node.
         // Fails if: BrokerChange.depart looks at registered brokers alone
         @Test
         void shouldAskNoLongerOfABrokerThatDied() {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** OPERATIONS 1.4, on one partition with replicas 1, 2, 3 that broker 1 leads, and a broker 4 without replicas. */
+/** On one partition with replicas 1, 2, 3 that broker 1 leads, and a broker 4 without replicas. */
 final class BrokerMaintenanceTest {
     private final ClusterFixture cluster = ClusterFixture.withTopic(3, 2);
 

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a new controller does before it decides anything (DESIGN section 6). Broker 1 leads, all three are in sync. */
+/** What a new controller does before it decides anything. Broker 1 leads, all three are in sync. */
 final class ControllerStartTest {
     private final ClusterFixture cluster = ClusterFixture.withTopic(3, 2);
 

@@ -18,11 +18,11 @@ import io.tidemark.model.TopicPartition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** DESIGN 3, CORRUPT: the table of {@link DamagedReplicas}. Broker 1 leads brokers 2 and 3. */
+/** CORRUPT: the table of {@link DamagedReplicas}. Broker 1 leads brokers 2 and 3. */
 final class DamagedReplicasTest {
     private final ClusterFixture cluster = ClusterFixture.withTopic(3, 2);
 
-    // S5, DESIGN 3: a corrupt replica must fetch again, never lead
+    // S5: a corrupt replica must fetch again, never lead
     // Fails if: DamagedReplicas.leader keeps the present leader without asking whether it is the damaged one
     @Test
     void shouldMoveLeadershipOffADamagedLeader() {
@@ -38,7 +38,7 @@ final class DamagedReplicasTest {
         assertThat(notices(decision)).containsExactly(Notice.Kind.REPLICA_DAMAGED);
     }
 
-    // DESIGN 3: it leaves the in-sync and the eligible set, for it is about to drop what it has
+    // it leaves the in-sync and the eligible set, for it is about to drop what it has
     // Fails if: PartitionChange.withoutDamaged takes EligibleSet.after
     @Test
     void shouldNotMakeADamagedMemberEligible() {
@@ -70,7 +70,7 @@ final class DamagedReplicasTest {
         assertThat(strict.partition().eligible()).isEqualTo(members("2#1"));
     }
 
-    // I1, DESIGN 3: "never the last copy"; a sole copy stays readable around the damage
+    // I1: "never the last copy"; a sole copy stays readable around the damage
     // Fails if: DamagedReplicas.takeOut elects somebody who is not a live valid member
     @Test
     void shouldLeaveTheLastCopyWhereItIs() {
@@ -87,7 +87,7 @@ final class DamagedReplicasTest {
         assertThat(cluster.partition().leader()).isEqualTo(1);
     }
 
-    // DESIGN 6: else the live valid eligible member; it has what was committed, and could not copy past the damage
+    // else the live valid eligible member; it has what was committed, and could not copy past the damage
     // Fails if: DamagedReplicas.takeOut looks for a leader among the in-sync members alone
     @Test
     void shouldMoveLeadershipOffTheLastInSyncCopyToAnEligibleOne() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** I12, KIP-966: the table of DESIGN section 6. Sets are written as "id#incarnation id#incarnation". */
+/** I12, KIP-966: how the eligible set changes. Sets are written as "id#incarnation id#incarnation". */
 final class EligibleSetTest {
     @ParameterizedTest
     @CsvSource({

@@ -171,7 +171,7 @@ final class RandomCluster {
 
     /**
      * A record is committed when every member confirmed or proposed has it, and acknowledged if those confirmed and not
-     * proposed for removal are enough (DESIGN section 5).
+     * proposed for removal are enough.
      */
     private void write(PartitionState partition) {
         if (!hasLeaderAtWork(partition)) {

@@ -76,7 +76,7 @@ final class FailureProbeTest {
         };
     }
 
-    // DESIGN 6: fast detection; two connects are refused here, and one other live broker, if any, confirms.
+    // fast detection; two connects are refused here, and one other live broker, if any, confirms.
     // Fails if: FailureProbe.onOpinion takes UNKNOWN for a confirmation
     @ParameterizedTest
     @CsvSource(
@@ -142,7 +142,7 @@ final class FailureProbeTest {
         return step;
     }
 
-    // DESIGN 6: a broker that is alive for anybody who was asked is not fenced, and somebody's silence confirms
+    // a broker that is alive for anybody who was asked is not fenced, and somebody's silence confirms
     // nothing.
     // Fails if: FailureProbe.askNext forgets who was silent
     @ParameterizedTest

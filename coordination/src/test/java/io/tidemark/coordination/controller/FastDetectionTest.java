@@ -198,7 +198,7 @@ final class FastDetectionTest {
         return state(1).leader() == 2 ? 3 : 2;
     }
 
-    // DESIGN 6: fast detection of a broker, and nobody is asked who it is once it is proven dead.
+    // fast detection of a broker, and nobody is asked who it is once it is proven dead.
     // Fails if: DeadBrokers tells the machine nothing, so that the vanished node is a question
     @Test
     void shouldReplaceADeadBrokerThoughItsSessionLives() {
@@ -244,7 +244,7 @@ final class FastDetectionTest {
         assertThat(state(1).isr()).noneMatch(member -> member.brokerId() == 3);
     }
 
-    // DESIGN 6: one other live broker confirms; a broker that only the controller cannot reach is not fenced.
+    // one other live broker confirms; a broker that only the controller cannot reach is not fenced.
     // Fails if: FailureProbe asks nobody
     @Test
     void shouldFenceNobodyWhomAnotherBrokerReaches() {
@@ -260,7 +260,7 @@ final class FastDetectionTest {
         assertThat(machine(1).held).contains(3);
     }
 
-    // DESIGN 6: a stopped process, or one that is far behind with accepting, refuses nothing.
+    // a stopped process, or one that is far behind with accepting, refuses nothing.
     // Fails if: DeadBrokers takes a broken stream alone for a death
     @Test
     void shouldFenceNobodyWhoTakesConnectionsAndHoldItsStreamAgain() {
@@ -273,7 +273,7 @@ final class FastDetectionTest {
         assertThat(machine(1).held).containsExactly(3);
     }
 
-    // DESIGN 6: czxid checked; a node of version 0 may be the next process's.
+    // czxid checked; a node of version 0 may be the next process's.
     // Fails if: DeadBrokers deletes whatever node stands under the id
     @Test
     void shouldLeaveTheNodeOfTheNextProcessAlone() {
@@ -292,7 +292,7 @@ final class FastDetectionTest {
         assertThat(machine(1).controller.state().orElseThrow().registrations()).containsKey(3);
     }
 
-    // DESIGN 6: at most once per broker and minute.
+    // at most once per broker and minute.
     // Fails if: ControllerLoop makes a ProbePace for each term
     @Test
     void shouldLeaveASecondDeathWithinAMinuteToTheSession() {
@@ -318,7 +318,7 @@ final class FastDetectionTest {
         assertThat(hasNode(3)).isFalse();
     }
 
-    // DESIGN 6: the dead controller likewise; then its broker, by the new controller.
+    // the dead controller likewise; then its broker, by the new controller.
     // Fails if: ControllerElection.onControllerNode watches whatever controller it finds
     @Test
     void shouldTakeTheOfficeOfADeadController() {
@@ -370,7 +370,7 @@ final class FastDetectionTest {
         assertThat(machine(2).terms).isEmpty();
     }
 
-    // DESIGN 6: several brokers may try; ZooKeeper lets one of them.
+    // several brokers may try; ZooKeeper lets one of them.
     // Fails if: the take-over multi does not check the epoch's version
     @Test
     void shouldHaveOneSuccessorOfADeadController() {
@@ -387,7 +387,7 @@ final class FastDetectionTest {
         assertThat(hasNode(1)).isFalse();
     }
 
-    // DESIGN 6: nobody takes the office of a controller that lives for anybody.
+    // nobody takes the office of a controller that lives for anybody.
     // Fails if: DeadController takes over when streams end
     @Test
     void shouldLeaveALivingControllerInOffice() {
@@ -405,7 +405,7 @@ final class FastDetectionTest {
         assertThat(machine(3).terms).isEmpty();
     }
 
-    // DESIGN 6: a controller and another broker die together; the last one is refused by both, and asks nobody else.
+    // a controller and another broker die together; the last one is refused by both, and asks nobody else.
     // Fails if: FailureProbe takes a dead broker's silence for an objection
     @Test
     void shouldGoOnAloneWhenBothOthersAreDead() {
@@ -421,7 +421,7 @@ final class FastDetectionTest {
         assertThat(hasNode(3)).isFalse();
     }
 
-    // KAFKA-6082, DESIGN 6: every controller write checks the epoch node's version, the delete of a registration too.
+    // KAFKA-6082: every controller write checks the epoch node's version, the delete of a registration too.
     // Fails if: DeadBrokers deletes the node outside a multi
     @Test
     void shouldDeleteNothingOnceAnotherIsController() {
@@ -444,7 +444,7 @@ final class FastDetectionTest {
         assertThat(hasNode(3)).isTrue();
     }
 
-    // DESIGN 6: a follower's death costs the others nothing but its place.
+    // a follower's death costs the others nothing but its place.
     // Fails if: BrokerChange.onDied loses brokers of another epoch, too
     @Test
     void shouldKeepTheLeaderWhenAFollowerDies() {

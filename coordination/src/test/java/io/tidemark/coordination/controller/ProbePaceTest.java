@@ -12,7 +12,7 @@ final class ProbePaceTest {
         return since.toNanos();
     }
 
-    // DESIGN 6: at most once per broker and minute.
+    // at most once per broker and minute.
     // Fails if: ProbePace.mayDie keeps one time for all brokers, or none
     @Test
     void shouldTakeABrokerForDeadOnceAMinute() {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** OPERATIONS 1.1, 1.2, 1.4: the commands about brokers and settings, from the command line to ZooKeeper and back. */
+/** The commands about brokers and settings, from the command line to ZooKeeper and back. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class BrokerCommandsIT {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * OPERATIONS 1.1: every destructive command exits 4 without a terminal or when it is declined, and changes nothing then or in a
+ * Every destructive command exits 4 without a terminal or when it is declined, and changes nothing then or in a
  * dry run. The rows run in order on one cluster, which is ever less healthy.
  */
 final class ConfirmationIT extends CommandsIT {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Broker 2 has a small disk, which records fill to each floor (OPERATIONS 2). Retention has its usual five minutes. */
+/** Broker 2 has a small disk, which records fill to each floor. Retention has its usual five minutes. */
 class DiskFloorsIT extends CommandsIT {
     static final long DISK_BYTES = 16 << 20;
     private static final long FLOOR_BYTES = 8 << 20;

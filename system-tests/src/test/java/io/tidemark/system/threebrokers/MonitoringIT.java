@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Alerts, dashboards and runbooks against real brokers, a real ZooKeeper and the command line (OPERATIONS 3). */
+/** Alerts, dashboards and runbooks against real brokers, a real ZooKeeper and the command line. */
 final class MonitoringIT extends CommandsIT {
     private static final Path MONITORING = Path.of("../deploy/src/main/dist/share/monitoring");
     private static final Path RUNBOOKS = Path.of("../docs/runbooks.md");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The command line against real brokers (OPERATIONS 1.1, 1.2). Broker 3 is down. It alone was in sync for the topics "lost" and
+ * The command line against real brokers. Broker 3 is down. It alone was in sync for the topics "lost" and
  * "offline", and it follows "behind". Tests that change something have a topic of their own.
  */
 final class OperatorCommandsIT extends CommandsIT {

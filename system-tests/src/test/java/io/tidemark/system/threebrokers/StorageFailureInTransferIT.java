@@ -8,7 +8,7 @@ import io.tidemark.model.Acks;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A disk that fails while leadership leaves its broker (DESIGN section 5, S14, S15). */
+/** A disk that fails while leadership leaves its broker (S14, S15). */
 final class StorageFailureInTransferIT extends ThreeBrokersIT {
     private static final int PARTITIONS = 3;
     private static final int RECORDS = 200;

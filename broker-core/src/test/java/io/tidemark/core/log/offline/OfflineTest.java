@@ -125,7 +125,7 @@ final class OfflineTest {
         assertThat(EpochFile.read(io, Path.of("/data"))).isEmpty();
     }
 
-    /** DESIGN section 3: the only timestamp is that of the first batch. */
+    /** The only timestamp is that of the first batch. */
     // Fails if: TimeIndexFile.read does not add the base to the offset, or reads the offset first
     @Test
     void shouldShowTimeIndexEntries() throws IOException {

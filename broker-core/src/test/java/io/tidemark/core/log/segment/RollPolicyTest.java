@@ -52,7 +52,7 @@ final class RollPolicyTest {
 
     @Test
     void shouldRollWhenTheTimeIndexIsFullSoThatASealStillHasRoom() {
-        // given: scenario 8 (index full); DESIGN section 3: room for three entries, one of them for the seal
+        // given: scenario 8 (index full): room for three entries, one of them for the seal
         // Fails if: TimeIndex.isFull forgets the - 1
         LogConfig three = CONFIG.withIndex(1, 3 * TimeIndex.ENTRY_BYTES + 4);
         RollPolicy.Age young = new RollPolicy.Age(0, 1_000);

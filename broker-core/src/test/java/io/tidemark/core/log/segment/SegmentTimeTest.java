@@ -75,7 +75,6 @@ final class SegmentTimeTest {
         FileBytes.write(disk, file, bytes);
     }
 
-    /** DESIGN section 3. */
     // Fails if: TimeIndex.Entry.orOf compares with >=
     @Test
     void shouldKnowItsLargestTimestampAndNoneOfNothing() throws IOException {
@@ -88,7 +87,7 @@ final class SegmentTimeTest {
                 .isEqualTo(1);
     }
 
-    /** DESIGN section 3: the last entry of a sealed index is the largest timestamp; a start reads it from there. */
+    /** The last entry of a sealed index is the largest timestamp; a start reads it from there. */
     // Fails if: SegmentIndexes.seal leaves out times.add(largest)
     @Test
     void shouldKnowItAfterALoadFromTheLastEntry() throws IOException {
@@ -187,7 +186,7 @@ final class SegmentTimeTest {
         assertThat(search(opened, 45)).isEqualTo(TimeRead.found(4));
     }
 
-    /** DESIGN section 3: a search starts from the largest entry below the time. */
+    /** A search starts from the largest entry below the time. */
     // Fails if: TimeWalk.run starts its scan at 0
     @Test
     void shouldNotReadWhatTheIndexLeadsPast() throws IOException {

@@ -49,7 +49,6 @@ final class TimeIndexTest {
         FileBytes.append(disk, files.timeIndex(), bytes);
     }
 
-    /** DESIGN section 3 "Segment". */
     // Fails if: TimeIndex.add leaves out .flip(), or writes the offset before the timestamp
     @Test
     void shouldStoreTimestampAndLastOffsetMinusBaseBigEndian() throws IOException {
@@ -65,7 +64,7 @@ final class TimeIndexTest {
                 .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 0, 0, 10, 11, 1, 2, 3, 4, 5, 6, 7, 9, 0, 0, 10, 12);
     }
 
-    /** DESIGN section 3: "only when the timestamp rises". */
+    /** An entry is added only when the timestamp increases. */
     // Fails if: TimeIndex.add compares with < instead of <=
     @Test
     void shouldTakeRisingTimestampsOnly() throws IOException {
@@ -196,7 +195,7 @@ final class TimeIndexTest {
         assertThat(space.mappings().size()).isZero();
     }
 
-    /** DESIGN section 3, S13: a failing disk under a mapping is a storage failure, in whatever thread it shows. */
+    /** S13: a failing disk under a mapping is a storage failure, in whatever thread it shows. */
     // Fails if: EntryFile.lookupMapped does not catch InternalError
     @Test
     void shouldTurnAFaultOfMappedMemoryIntoAStorageFailure() throws IOException {
