@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** OPERATIONS 1.3, status and verify, for a partition that moves from broker 1 to broker 2. */
+/** Status and verify, for a partition that moves from broker 1 to broker 2. */
 final class CopyProgressTest {
     private static final PartitionMove MOVE = new PartitionMove(new TopicId(1, 1), t(0), 0, List.of(1), List.of(2));
 
@@ -101,7 +101,7 @@ final class CopyProgressTest {
                 .containsExactly(
                         "t-0: its replicas are [2, 1], not the target [2]",
                         "t-0: only [1] of [2, 1] are in sync",
-                        "t-0: broker 1 leads it, not the preferred 2",
+                        "t-0: its leader is broker 1, not the preferred 2",
                         "t-0: broker 1 still throttles it");
     }
 }
