@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>Sweeps leftovers; after an unclean stop {@linkplain LogRecovery recovers}; rebuilds indexes that are missing or
  * unsound; refuses segments that overlap or hold others' offsets; brings epochs and producer states in line with the
  * batch headers. A log that does not end as was recorded is recovered after a clean stop too, and one that has lost what was durable,
- * or what its {@link EndWitness} saw, costs its directory the {@link BrokerEpochFile} (I11).
+ * or what its {@link LogEndRecorder} saw, costs its directory the {@link BrokerEpochFile} (I11).
  */
 final class LogLoader {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -83,7 +83,7 @@ final class LogLoader {
         } catch (IOException e) {
             throw new KafkaStorageException("load", space.directory(), e);
         } catch (InvalidBatchException e) {
-            throw new KafkaStorageException("make sense of", space.directory(), e);
+            throw new KafkaStorageException("load", space.directory(), e);
         }
     }
 
@@ -98,7 +98,7 @@ final class LogLoader {
         LogSegments found = open(checked.bases());
         OptionalLong doubted = doubtedOffset(found, checked.epochs());
         if (doubted.isPresent()) {
-            LOG.warn("{} does not end as was recorded, and is recovered", space.directory());
+            LOG.warn("{} does not match its recorded end; recovering it", space.directory());
             found.all().forEach(Segment::release);
             found = open(
                     recovered(checked.bases(), written, doubted.getAsLong()).bases());
@@ -162,7 +162,7 @@ final class LogLoader {
     }
 
     private void accountToWitness(LogEnd end) throws IOException {
-        long written = context.witness().last().map(EndWitness.End::offset).orElse(0L);
+        long written = context.witness().last().map(LogEndRecorder.End::offset).orElse(0L);
         if (end.offset() < written) {
             LOG.warn("{} ends at {}, but was written up to {}", space.directory(), end.offset(), written);
             new BrokerEpochFile(io, context.logDirectory()).remove();
@@ -218,7 +218,7 @@ final class LogLoader {
     private void removeBelowStart(NavigableSet<Long> bases) throws IOException {
         while (bases.size() > 1 && isBelowStart(bases)) {
             SegmentFiles files = new SegmentFiles(space.directory(), Objects.requireNonNull(bases.pollFirst()));
-            LOG.info("{} lies below the start of its log, {}, and goes", files.log(), start.startOffset());
+            LOG.info("{} is below the log start offset {}; deleting it", files.log(), start.startOffset());
             io.delete(files.log());
         }
     }
@@ -290,7 +290,7 @@ final class LogLoader {
         LeaderEpochHistory epochs = view.epochs().truncatedFromEnd(endOffset);
         boolean isTrue = lastEpoch == LeaderEpochHistory.NO_EPOCH || epochs.epochAt(endOffset - 1) == lastEpoch;
         if (!isTrue) {
-            LOG.warn("the epochs of {} do not match the log and are rebuilt: {}", space.directory(), epochs);
+            LOG.warn("the leader epochs of {} do not match the log; rebuilding them: {}", space.directory(), epochs);
             epochs = EpochRebuild.of(view.segments());
         } else if (epochs.beginsAbove(view.startOffset())) {
             // The file followed a start that had risen, but was not recorded yet.

@@ -32,7 +32,7 @@ public final class Lifecycle {
 
     /** Adds a step at the end; {@code name} completes the sentence "starting ...". */
     public Lifecycle step(String name, Action start, Action stop) {
-        Invariant.check(!running, "steps are added before the start");
+        Invariant.check(!running, "steps must be added before the start");
         steps.add(new Step(name, start, stop));
         return this;
     }
@@ -44,7 +44,7 @@ public final class Lifecycle {
 
     /** Runs the steps in order; throws what the first failing one threw, after everything before it was stopped. */
     public void start() throws Exception {
-        Invariant.check(!running, "started once");
+        Invariant.check(!running, "already started");
         running = true;
         for (Step step : steps) {
             LOG.info("starting {}", step.name);

@@ -46,15 +46,17 @@ final class ExpectationsTest {
 
     @Test
     void shouldWantAPowerLossToTakeBytesFromEachBroker() {
-        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unforced bytes")))
+        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unflushed bytes")))
                 .isEmpty();
-        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unforced bytes; broker-2 lost 0 unforced bytes")))
+        assertThat(Expectations.takesBytes(fault("broker-1 lost 70 unflushed bytes; broker-2 lost 0 unflushed bytes")))
                 .isPresent();
     }
 
     @Test
     void shouldWantTheDamagedLogToBeCut() {
         assertThat(Expectations.isCutOut(FAULT, "WARN " + SEGMENT + " is cut")).isEmpty();
+        assertThat(Expectations.isCutOut(FAULT, "WARN " + SEGMENT + " is truncated"))
+                .isEmpty();
         assertThat(Expectations.isCutOut(FAULT, "WARN t-0 is fetched again from offset 7"))
                 .isEmpty();
         assertThat(Expectations.isCutOut(
@@ -75,7 +77,7 @@ final class ExpectationsTest {
         run.recording.close();
 
         assertThat(Expectations.unmet(Scenario.DAMAGED_REPLICA, run.folder))
-                .anyMatch(complaint -> complaint.contains("was not passed over"));
+                .anyMatch(complaint -> complaint.contains("was not skipped"));
     }
 
     @Test

@@ -64,7 +64,10 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
             long correlationId = wire.getCorrelationId();
             ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, api, caller);
             PartOrder<PartitionProduceResult> order = parsed.order();
-            request.waitsOn(api.produce(caller, parsed.request(), results -> respond(request, ProduceMapper.toWire(correlationId, order, results))));
+            request.waitsOn(api.produce(
+                    caller,
+                    parsed.request(),
+                    results -> respond(request, ProduceMapper.toWire(correlationId, order, results))));
         } finally {
             context.budget().release(sizeBytes);
         }
@@ -78,7 +81,7 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
         boolean given = result.error() == ErrorCode.NONE;
         return InitProducerIdResponse.newBuilder()
                 .setError(ErrorCodes.toWire(result.error()))
-                .setErrorMessage(given ? "" : "no producer id can be had from the controller now")
+                .setErrorMessage(given ? "" : "could not allocate a producer id from the controller; retry")
                 .setProducerId(result.producerId())
                 .setProducerEpoch(given ? 0 : -1)
                 .build();
