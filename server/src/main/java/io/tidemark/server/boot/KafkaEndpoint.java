@@ -46,10 +46,8 @@ final class KafkaEndpoint {
         this.config = config;
         this.runtime = runtime;
         this.inside = inside;
-        // Also without a listener, so that all brokers have the same metrics.
-        Disconnects disconnects = new Disconnects(runtime.registry(), refusals(), runtime.clock());
         Optional<Listener> address = config.kafka().listener();
-        this.listener = address.isEmpty() ? null : start(address.get(), context(api, budgets, disconnects));
+        this.listener = address.isEmpty() ? null : start(address.get(), context(api, budgets));
     }
 
     /** The APIs that are served and advertised, besides ApiVersions and those of SASL. */
@@ -63,7 +61,7 @@ final class KafkaEndpoint {
         return List.of();
     }
 
-    private KafkaContext context(BrokerApi api, ClientBudgets budgets, Disconnects disconnects) {
+    private KafkaContext context(BrokerApi api, ClientBudgets budgets) {
         KafkaLimits limits = new KafkaLimits(
                 (int) Math.min(Listeners.messageLimits(config).clientMaxBytes(), budgets.messageBytes()),
                 config.kafka().maxIdle(),
@@ -73,7 +71,7 @@ final class KafkaEndpoint {
                 new Routes(routes(api)),
                 limits,
                 new RequestMeters(runtime.registry(), runtime.clock()),
-                disconnects,
+                new Disconnects(runtime.registry(), refusals(), runtime.clock()),
                 runtime.clock(),
                 // The first push that a broker accepts is a full one.
                 () -> inside.metadata().view().controllerEpoch() >= 0,
