@@ -4,9 +4,9 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** A channel's Netty loop as an {@link EventLoop}. */
 record ChannelLoop(EventExecutor executor) implements EventLoop {
@@ -26,15 +26,31 @@ record ChannelLoop(EventExecutor executor) implements EventLoop {
 
     @Override
     public Cancellable schedule(Duration delay, Runnable task) {
-        return cancelling(executor.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS));
+        return start(delay, false, task);
     }
 
     @Override
     public Cancellable scheduleEvery(Duration period, Runnable task) {
-        return cancelling(executor.scheduleAtFixedRate(task, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS));
+        return start(period, true, task);
     }
 
-    private static Cancellable cancelling(Future<?> timer) {
-        return () -> timer.cancel(false);
+    /** A cancelled timer drops its task at once, and leaves Netty's queue when it is due. */
+    private Cancellable start(Duration delay, boolean repeats, Runnable task) {
+        AtomicReference<Runnable> pending = new AtomicReference<>(task);
+        arm(delay, repeats, pending);
+        return () -> pending.set(null);
+    }
+
+    private void arm(Duration delay, boolean repeats, AtomicReference<Runnable> pending) {
+        Runnable due = () -> {
+            Runnable task = pending.get();
+            if (task != null) {
+                if (repeats) {
+                    arm(delay, true, pending);
+                }
+                task.run();
+            }
+        };
+        var unused = executor.schedule(due, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 }
