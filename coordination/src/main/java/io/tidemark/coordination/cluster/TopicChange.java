@@ -11,6 +11,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import java.util.List;
 import java.util.Objects;
@@ -19,12 +20,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** Topics that come and grow, and their configuration. */
 final class TopicChange {
     /** Kafka's rule: the name is also a directory's and a metric's. */
-    private static final Pattern LEGAL_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
     /** A topic is created, and removed, in one ZooKeeper request; a larger one than 1 MiB costs the controller its session. */
     private static final long MAX_CREATION_BYTES = 900_000;
@@ -44,7 +43,7 @@ final class TopicChange {
 
     /** Whether a topic may be called so: {@code [a-zA-Z0-9._-]}, 1 to 249 characters, neither {@code .} nor {@code ..}. */
     static boolean isLegalName(String name) {
-        return LEGAL_NAME.matcher(name).matches() && !name.equals(".") && !name.equals("..");
+        return TopicNames.isLegal(name);
     }
 
     /** Creates a topic: every replica is in sync from the start, the first assigned leads in leader epoch 0. */
