@@ -16,7 +16,8 @@ public final class ConsumerFetch {
      * @param minBytes sum over the entries of high watermark position - fetch position
      * @param maxBytes limit of the whole answer; the first partition with data gives one whole batch whatever it is
      * @param skipEmptyBatches for Kafka clients: a partition's batches begin with one that holds a record at or above the fetch offset. If
-     *     none is left below the high watermark, the last empty batch is returned, and does not count towards {@code minBytes}
+     *     none is left below the high watermark, the last empty batch is returned, and does not count towards {@code minBytes}.
+     *     The entries are read in their order
      */
     public record Request(int maxWaitMs, int minBytes, int maxBytes, List<Entry> entries, boolean skipEmptyBatches) {
         /** For batches as they are stored. */

@@ -111,11 +111,14 @@ final class ConsumerFetches {
         coldReads.run(isCold(request), reach -> answer.accept(Arrays.asList(read(request, reach).results)));
     }
 
-    /** Starts at a random entry, so that none is always the one for which no room is left (KAFKA-2063). */
+    /**
+     * Starts at a random entry, so that none is always the one for which no room is left (KAFKA-2063). Kafka's clients rotate the
+     * entries themselves, and their protocol promises that order (KIP-74).
+     */
     private Pass read(ConsumerFetch.Request request, Reach reach) {
         int count = request.entries().size();
         Pass pass = new Pass(reach, request, Math.min(request.maxBytes(), responseMaxBytes));
-        int start = count > 1 ? randomness.nextInt(count) : 0;
+        int start = count > 1 && !request.skipEmptyBatches() ? randomness.nextInt(count) : 0;
         for (int i = 0; i < count; i++) {
             int at = (start + i) % count;
             ConsumerFetch.Entry entry = request.entries().get(at);

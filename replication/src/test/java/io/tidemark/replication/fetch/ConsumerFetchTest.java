@@ -320,6 +320,24 @@ final class ConsumerFetchTest {
         assertThat(served).containsExactly(0, 1, 2, 3, 4);
     }
 
+    // Fails if: a Kafka client's fetch starts at a random entry
+    @Test
+    void shouldServeAKafkaClientInTheOrderOfItsRequest() {
+        List<ConsumerFetch.Entry> entries = new ArrayList<>();
+        for (int i = 4; i >= 0; i--) {
+            TopicPartition name = new TopicPartition("t", i);
+            lead(name, 1);
+            write(name, 1);
+            entries.add(entry(name, 0, 1));
+        }
+
+        for (int round = 0; round < 20; round++) {
+            broker.fetchHandler().fetch(new ConsumerFetch.Request(0, 1, 1, entries, true), answers::add);
+        }
+
+        assertThat(answers).hasSize(20).allSatisfy(results -> assertThat(results).extracting(result -> result.batches().hasRemaining()).containsExactly(true, false, false, false, false));
+    }
+
     @Test
     void shouldKeepToTheLimitOfTheWholeAnswer() {
         // given
