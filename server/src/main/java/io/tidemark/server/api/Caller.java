@@ -45,10 +45,12 @@ public final class Caller {
 
     /** Whether a listing may show the topic; to leave it out is no refusal. */
     public boolean sees(String topic) {
-        return policy == null
-                || policy.get()
-                        .objection(principal, Access.toTopic(Access.Operation.DESCRIBE, topic))
-                        .isEmpty();
+        return policy == null || may(Access.toTopic(Access.Operation.DESCRIBE, topic));
+    }
+
+    /** Whether it has the right. For describing rights, not for enforcing them: it reports no refusal. */
+    public boolean may(Access access) {
+        return policy == null || policy.get().objection(principal, access).isEmpty();
     }
 
     /** Why the operation on the topic is refused, if it is. Like those below, it reports the refusal. */

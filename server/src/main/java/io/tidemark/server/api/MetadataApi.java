@@ -44,6 +44,14 @@ public final class MetadataApi {
     /** Needs any right at all, and DESCRIBE for each topic. */
     public ClusterMetadata describe(Caller caller, TopicSelection selection) throws NotAuthorizedException {
         NotAuthorizedException.throwIfPresent(caller.refusalWithoutAnyRight());
+        return lookUp(caller, selection);
+    }
+
+    /**
+     * Needs DESCRIBE for each topic, and no right for the brokers. Kafka's clients discard a response without brokers, so one that has
+     * no right would time out instead of reporting the refusal.
+     */
+    public ClusterMetadata lookUp(Caller caller, TopicSelection selection) {
         ClusterView view = views.get();
         return new ClusterMetadata(
                 clusterId,

@@ -2,10 +2,12 @@ package io.tidemark.server.api;
 
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.OffsetLookup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,11 @@ public final class OffsetsApi {
         } else {
             times.search(searches, isWanted, found -> callback.accept(order.merge(found)));
         }
+    }
+
+    /** The high watermark, as {@link #list} gives it. Needs DESCRIBE on the topic. */
+    public OffsetLookup latest(Caller caller, TopicPartition partition, @Nullable TopicId topicId) {
+        return Objects.requireNonNull(withoutSearch(caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0)));
     }
 
     /**
