@@ -1,0 +1,124 @@
+package io.tidemark.server.kafka.data;
+
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.model.Access;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.runtime.Scheduler;
+import io.tidemark.server.api.AdminApi;
+import io.tidemark.server.api.AdminRequest;
+import io.tidemark.server.api.Responder;
+import io.tidemark.server.kafka.Exchange;
+import io.tidemark.server.kafka.common.AdminErrors;
+import io.tidemark.wire.v1.CreateTopicRequest;
+import io.tidemark.wire.v1.CreateTopicResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the topics that Metadata requests name, with the cluster's defaults. An attempt outlives the request that started it.
+ * Thread-safe.
+ */
+final class AutoCreation {
+    /** Names that are being created or have just failed. Further names wait for the client's next request. */
+    static final int MAX_ATTEMPTS = 100;
+
+    /** How long a failure is reported to clients before the name is tried again. */
+    static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(AutoCreation.class);
+
+    private final AdminApi admin;
+    private final Scheduler scheduler;
+    /** What clients are told about each name. Guarded by this. */
+    private final Map<String, KafkaError> attempts = new HashMap<>();
+
+    AutoCreation(AdminApi admin, Scheduler scheduler) {
+        this.admin = admin;
+        this.scheduler = scheduler;
+    }
+
+    /** Starts an attempt unless one is running, and returns the topic's error for the response. The name must be legal. */
+    KafkaError request(Exchange<?> exchange, String name) {
+        // The admin call checks this too, but a caller that finds an attempt running makes none.
+        if (exchange.caller().refusal(Access.Operation.CREATE, name).isPresent()) {
+            return KafkaError.TOPIC_AUTHORIZATION_FAILED;
+        }
+        synchronized (this) {
+            if (attempts.containsKey(name) || attempts.size() >= MAX_ATTEMPTS) {
+                return attempts.getOrDefault(name, KafkaError.LEADER_NOT_AVAILABLE);
+            }
+            attempts.put(name, KafkaError.LEADER_NOT_AVAILABLE);
+        }
+        CreateTopicRequest request = CreateTopicRequest.newBuilder().setName(name).build();
+        admin.call(exchange.caller(), AdminRequest.CREATE_TOPIC, request, new Attempt(name, exchange::isStopping));
+        return KafkaError.LEADER_NOT_AVAILABLE;
+    }
+
+    private void finish(String name, ErrorCode error, String message) {
+        // "Exists" also means "is still being deleted"; the client's next request tries again.
+        if (error == ErrorCode.NONE || error == ErrorCode.TOPIC_ALREADY_EXISTS) {
+            forget(name);
+            return;
+        }
+        LOG.warn("cannot create topic {} for a Kafka client: {}: {}", name, error, message);
+        if (!error.isRetriable() && !error.isDenial()) {
+            synchronized (this) {
+                attempts.put(name, AdminErrors.ofTopic(error));
+            }
+        }
+        scheduler.schedule(RETRY_PAUSE, () -> forget(name));
+    }
+
+    private synchronized void forget(String name) {
+        attempts.remove(name);
+    }
+
+    private final class Attempt implements Responder<CreateTopicResponse> {
+        private final String name;
+        private final BooleanSupplier stopping;
+
+        Attempt(String name, BooleanSupplier stopping) {
+            this.name = name;
+            this.stopping = stopping;
+        }
+
+        @Override
+        public Duration timeLeft(Duration otherwise) {
+            return otherwise;
+        }
+
+        @Override
+        public boolean isWanted() {
+            return true;
+        }
+
+        @Override
+        public boolean isStopping() {
+            return stopping.getAsBoolean();
+        }
+
+        @Override
+        public void whenGone(Runnable action) {
+            // Nobody waits for an attempt, so nobody can leave.
+        }
+
+        @Override
+        public void respond(CreateTopicResponse response, ErrorCode error) {
+            finish(name, error, response.getErrorMessage());
+        }
+
+        @Override
+        public void fail(Failure failure, String reason) {
+            finish(name, failure.error(), reason);
+        }
+
+        @Override
+        public void fail(Throwable cause) {
+            finish(name, ErrorCode.UNKNOWN_SERVER_ERROR, cause.toString());
+        }
+    }
+}

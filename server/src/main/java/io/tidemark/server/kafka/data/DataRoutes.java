@@ -1,0 +1,35 @@
+package io.tidemark.server.kafka.data;
+
+import io.tidemark.kafka.wire.messages.DescribeClusterMessages;
+import io.tidemark.kafka.wire.messages.FetchMessages;
+import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
+import io.tidemark.kafka.wire.messages.InitProducerIdMessages;
+import io.tidemark.kafka.wire.messages.ListOffsetsMessages;
+import io.tidemark.kafka.wire.messages.MetadataMessages;
+import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
+import io.tidemark.kafka.wire.messages.ProduceMessages;
+import io.tidemark.runtime.Scheduler;
+import io.tidemark.server.api.BrokerApi;
+import io.tidemark.server.kafka.Route;
+import java.util.List;
+
+/** The Kafka APIs that producers and consumers use. */
+public final class DataRoutes {
+    private DataRoutes() {}
+
+    /** @param autoCreateTopics {@code auto.create.topics.enable} */
+    public static List<Route<?, ?>> routes(BrokerApi api, Scheduler scheduler, boolean autoCreateTopics) {
+        KafkaMetadata metadata = new KafkaMetadata(api.metadata(), autoCreateTopics ? new AutoCreation(api.admin(), scheduler) : null);
+        KafkaOffsets offsets = new KafkaOffsets(api);
+        Coordinators coordinators = new Coordinators(api.produce());
+        return List.of(
+                new Route<>(ProduceMessages.API, true, new KafkaProduce(api)::produce),
+                Route.of(FetchMessages.API, new KafkaFetch(api, scheduler)::fetch),
+                Route.of(ListOffsetsMessages.API, offsets::list),
+                Route.of(OffsetForLeaderEpochMessages.API, offsets::endsOfEpochs),
+                Route.of(MetadataMessages.API, metadata::metadata),
+                Route.of(DescribeClusterMessages.API, metadata::describeCluster),
+                Route.of(InitProducerIdMessages.API, coordinators::initProducerId),
+                Route.of(FindCoordinatorMessages.API, Coordinators::find));
+    }
+}

@@ -1,0 +1,168 @@
+package io.tidemark.server.kafka.data;
+
+import io.tidemark.core.log.LeaderEpochs;
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.FetchMessages.EpochEndOffset;
+import io.tidemark.kafka.wire.messages.FetchMessages.PartitionResult;
+import io.tidemark.kafka.wire.messages.FetchMessages.TopicResult;
+import io.tidemark.kafka.wire.messages.FetchMessages;
+import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.replication.partition.OffsetLookup;
+import io.tidemark.runtime.Scheduler;
+import io.tidemark.server.api.BrokerApi;
+import io.tidemark.server.api.ClusterMetadata;
+import io.tidemark.server.api.TopicSelection;
+import io.tidemark.server.kafka.Exchange;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves Fetch, without sessions. Every client is a consumer, whatever its replica id: followers use the peer listener. There are no
+ * transactions, so both isolation levels read up to the high watermark.
+ */
+final class KafkaFetch {
+    /** Delays a response that is empty because the broker is overloaded, so that the client does not spin. */
+    static final Duration THROTTLE_PAUSE = Duration.ofMillis(100);
+
+    private static final int FIRST_VERSION_WITH_IDS = 13;
+    private static final int NO_SESSION = 0;
+
+    private final BrokerApi api;
+    private final Scheduler scheduler;
+
+    KafkaFetch(BrokerApi api, Scheduler scheduler) {
+        this.api = api;
+        this.scheduler = scheduler;
+    }
+
+    void fetch(FetchMessages.Request request, Exchange<FetchMessages.Response> exchange) {
+        // Epoch 0 asks for a new session and -1 for none (KIP-227); both are full requests.
+        if (request.sessionEpoch() != 0 && request.sessionEpoch() != -1) {
+            exchange.respond(new FetchMessages.Response(KafkaError.FETCH_SESSION_ID_NOT_FOUND, NO_SESSION, List.of(), List.of()), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+        } else {
+            new Call(exchange, request.isolationLevel() != 0).start(request);
+        }
+    }
+
+    private static ConsumerFetch.Entry entry(TopicPartition partition, @Nullable TopicId id, FetchMessages.Partition asked) {
+        // A negative offset is out of range like one beyond the end, and only the leader may say so.
+        boolean negative = asked.fetchOffset() < 0;
+        return new ConsumerFetch.Entry(
+                partition,
+                asked.currentLeaderEpoch(),
+                negative ? Long.MAX_VALUE : asked.fetchOffset(),
+                negative ? -1 : Math.max(-1, asked.lastFetchedEpoch()),
+                Math.max(0, asked.partitionMaxBytes()),
+                id);
+    }
+
+    /** One request. Its steps follow each other, so it needs no lock. */
+    private final class Call {
+        private final Exchange<FetchMessages.Response> exchange;
+        private final @Nullable List<FetchMessages.AbortedTransaction> aborted;
+        private final Leaders leaders;
+        private final Parts<ConsumerFetch.Result, PartitionResult> parts = new Parts<>();
+        private final List<ConsumerFetch.Entry> entries = new ArrayList<>();
+
+        Call(Exchange<FetchMessages.Response> exchange, boolean readCommitted) {
+            this.exchange = exchange;
+            this.aborted = readCommitted ? List.of() : null;
+            this.leaders = new Leaders(api.metadata(), exchange.caller());
+        }
+
+        void start(FetchMessages.Request request) {
+            for (FetchMessages.Topic topic : request.topics()) {
+                parts.startTopic(topic.topic(), topic.topicId());
+                if (exchange.version() >= FIRST_VERSION_WITH_IDS) {
+                    addById(topic);
+                } else {
+                    add(topic, topic.topic(), null);
+                }
+            }
+            int maxBytes = Math.max(0, request.maxBytes());
+            int minBytes = Math.min(Math.max(0, request.minBytes()), Math.max(1, maxBytes));
+            exchange.cancelOnClose(api.fetch().fetch(
+                    exchange.caller(),
+                    new ConsumerFetch.Request(Math.max(0, request.maxWaitMs()), minBytes, maxBytes, entries, true),
+                    this::onResults));
+        }
+
+        private void addById(FetchMessages.Topic topic) {
+            TopicId id = TopicId.of(topic.topicId());
+            ClusterMetadata.Topic found = api.metadata().lookUp(exchange.caller(), new TopicSelection.ById(List.of(id))).topics().get(0);
+            if (found.error() == ErrorCode.NONE) {
+                add(topic, found.name(), id);
+                return;
+            }
+            KafkaError error = found.error().isDenial() ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.UNKNOWN_TOPIC_ID;
+            topic.partitions().forEach(asked -> parts.refuse(found.error(), empty(asked.partition(), error, -1, null)));
+        }
+
+        private void add(FetchMessages.Topic topic, String name, @Nullable TopicId id) {
+            for (FetchMessages.Partition asked : topic.partitions()) {
+                TopicPartition partition = Parts.partition(name, asked.partition());
+                if (partition == null) {
+                    parts.refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, empty(asked.partition(), KafkaError.UNKNOWN_TOPIC_OR_PARTITION, -1, null));
+                } else {
+                    entries.add(entry(partition, id, asked));
+                    parts.accept(result -> convert(result, id));
+                }
+            }
+        }
+
+        private void onResults(List<ConsumerFetch.Result> results) {
+            ErrorCode outcome = parts.outcome(results, ConsumerFetch.Result::error);
+            // Records are never held back: they occupy the memory that the broker is short of.
+            boolean pause = outcome != ErrorCode.NONE
+                    && results.stream().anyMatch(result -> result.error() == ErrorCode.THROTTLED)
+                    && results.stream().noneMatch(result -> result.batches().hasRemaining());
+            if (pause && !exchange.isStopping()) {
+                scheduler.schedule(THROTTLE_PAUSE, () -> respond(results, outcome));
+            } else {
+                respond(results, outcome);
+            }
+        }
+
+        private void respond(List<ConsumerFetch.Result> results, ErrorCode outcome) {
+            List<TopicResult> topics = parts.merge(results, TopicResult::new);
+            exchange.respond(new FetchMessages.Response(KafkaError.NONE, NO_SESSION, topics, leaders.endpoints()), outcome);
+        }
+
+        private PartitionResult convert(ConsumerFetch.Result result, @Nullable TopicId id) {
+            TopicPartition partition = result.partition();
+            if (result.error() != ErrorCode.NONE) {
+                KafkaError error = DataErrors.ofFetch(leaders.refine(partition, result.error()), exchange.version());
+                long highWatermark = error == KafkaError.NONE ? highWatermark(partition, id) : -1;
+                return empty(partition.partition(), error, highWatermark, leaders.hint(partition, error));
+            }
+            LeaderEpochs.EpochEnd diverging = result.diverging();
+            return new PartitionResult(
+                    partition.partition(),
+                    KafkaError.NONE,
+                    result.highWatermark(),
+                    result.highWatermark(),
+                    result.logStartOffset(),
+                    diverging == null ? null : new EpochEndOffset(diverging.epoch(), diverging.endOffset()),
+                    null,
+                    aborted,
+                    -1,
+                    result.batches());
+        }
+
+        /** Clients compute their lag and the end of the partition from it, also when there are no records; -1 if it is unknown. */
+        private long highWatermark(TopicPartition partition, @Nullable TopicId id) {
+            return api.offsets().latest(exchange.caller(), partition, id) instanceof OffsetLookup.Found found ? found.offset() : -1;
+        }
+
+        private PartitionResult empty(int index, KafkaError error, long highWatermark, @Nullable LeaderIdAndEpoch leader) {
+            return new PartitionResult(index, error, highWatermark, highWatermark, -1, null, leader, aborted, -1, ByteBuffer.allocate(0));
+        }
+    }
+}

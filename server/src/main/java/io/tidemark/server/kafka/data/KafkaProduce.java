@@ -1,0 +1,123 @@
+package io.tidemark.server.kafka.data;
+
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.Absent;
+import io.tidemark.kafka.wire.messages.ProduceMessages.PartitionResult;
+import io.tidemark.kafka.wire.messages.ProduceMessages.TopicResult;
+import io.tidemark.kafka.wire.messages.ProduceMessages;
+import io.tidemark.model.Acks;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.Codec;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.server.api.BrokerApi;
+import io.tidemark.server.api.mapping.Responses;
+import io.tidemark.server.kafka.Exchange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Serves Produce. */
+final class KafkaProduce {
+    private static final int FIRST_VERSION_WITH_ZSTD = 7;
+    private static final int CODEC_MASK = 0x07;
+
+    private final BrokerApi api;
+
+    KafkaProduce(BrokerApi api) {
+        this.api = api;
+    }
+
+    void produce(ProduceMessages.Request request, Exchange<ProduceMessages.Response> exchange) {
+        int version = exchange.version();
+        Leaders leaders = new Leaders(api.metadata(), exchange.caller());
+        Parts<Produce.Result, PartitionResult> parts = new Parts<>();
+        List<Produce.Part> accepted = new ArrayList<>();
+        for (ProduceMessages.Topic topic : request.topicData()) {
+            parts.startTopic(topic.name(), Absent.TOPIC_ID);
+            for (ProduceMessages.Partition data : topic.partitionData()) {
+                TopicPartition partition = Parts.partition(topic.name(), data.index());
+                ByteBuffer batches = Objects.requireNonNullElseGet(data.records(), () -> ByteBuffer.allocate(0));
+                PartitionResult refusal = refusal(request, data.index(), batches, version);
+                if (refusal != null) {
+                    parts.refuse(ErrorCode.INVALID_REQUEST, refusal);
+                } else if (partition == null) {
+                    parts.refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, failed(data.index(), KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "the topic name is empty or the partition is negative"));
+                } else {
+                    accepted.add(new Produce.Part(partition, -1, batches));
+                    parts.accept(result -> convert(result, leaders, version));
+                }
+            }
+        }
+        Acks acks = switch (request.acks()) {
+            case 0 -> Acks.NONE;
+            case 1 -> Acks.LEADER;
+            default -> Acks.ALL;
+        };
+        // The callback must not refer to the request, whose buffers are released while it waits.
+        exchange.cancelOnClose(api.produce().produce(
+                exchange.caller(),
+                new Produce.Request(acks, Math.max(0, request.timeoutMs()), accepted, Produce.Origin.KAFKA),
+                results -> {
+                    List<TopicResult> topics = parts.merge(results, (name, id, partitions) -> new TopicResult(name, partitions));
+                    if (acks == Acks.NONE) {
+                        endWithoutResponse(topics, exchange);
+                    } else {
+                        exchange.respond(new ProduceMessages.Response(topics, leaders.endpoints()), parts.outcome(results, Produce.Result::error));
+                    }
+                }));
+    }
+
+    /** What Kafka's protocol forbids, whatever the topic. */
+    private static @Nullable PartitionResult refusal(ProduceMessages.Request request, int index, ByteBuffer batches, int version) {
+        String transactionalId = request.transactionalId();
+        if (transactionalId != null && !transactionalId.isEmpty()) {
+            return failed(index, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, Coordinators.NO_TRANSACTIONS);
+        }
+        if (request.acks() < -1 || request.acks() > 1) {
+            return failed(index, KafkaError.INVALID_REQUIRED_ACKS, "acks must be -1, 0 or 1, not " + request.acks());
+        }
+        return version < FIRST_VERSION_WITH_ZSTD && isZstd(batches)
+                ? failed(index, KafkaError.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs version 7 of Produce")
+                : null;
+    }
+
+    /** Looks at bytes that nobody has validated yet. */
+    private static boolean isZstd(ByteBuffer batches) {
+        int start = batches.position();
+        return batches.remaining() >= RecordBatch.HEADER_BYTES
+                && batches.get(start + RecordBatch.MAGIC_AT) == RecordBatch.MAGIC
+                && (batches.getShort(start + RecordBatch.ATTRIBUTES_AT) & CODEC_MASK) == Codec.ZSTD.id();
+    }
+
+    private static PartitionResult convert(Produce.Result result, Leaders leaders, int version) {
+        TopicPartition partition = result.partition();
+        KafkaError error = DataErrors.ofProduce(leaders.refine(partition, result.error()), result.mayBeWritten(), version);
+        if (error == KafkaError.NONE) {
+            return new PartitionResult(partition.partition(), error, result.baseOffset(), result.logAppendTimeMs(), result.logStartOffset(), List.of(), null, null);
+        }
+        // From the log start a producer learns that its records were deleted, not lost, and that it may start again.
+        long logStartOffset = error == KafkaError.UNKNOWN_PRODUCER_ID ? result.logStartOffset() : -1;
+        return new PartitionResult(partition.partition(), error, -1, -1, logStartOffset, List.of(), Responses.brief(result.message()), leaders.hint(partition, error));
+    }
+
+    private static PartitionResult failed(int index, KafkaError error, String message) {
+        return new PartitionResult(index, error, -1, -1, -1, List.of(), message, null);
+    }
+
+    /** With acks=0, only a closed connection makes the producer refresh its metadata. */
+    private static void endWithoutResponse(List<TopicResult> topics, Exchange<?> exchange) {
+        for (TopicResult topic : topics) {
+            for (PartitionResult partition : topic.partitionResponses()) {
+                if (partition.errorCode() != KafkaError.NONE) {
+                    exchange.close("a Produce with acks=0 failed with " + partition.errorCode() + " for " + Responses.brief(topic.name()) + "-" + partition.index() + ": " + partition.errorMessage());
+                    return;
+                }
+            }
+        }
+        exchange.respondNothing();
+    }
+}

@@ -1,0 +1,75 @@
+package io.tidemark.server.kafka.data;
+
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
+import io.tidemark.kafka.wire.messages.NodeEndpoint;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TopicState;
+import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.ClusterMetadata;
+import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.api.TopicSelection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What the cluster's metadata adds to the errors of one response. Only failed partitions are looked up. Not thread-safe. */
+final class Leaders {
+    private final MetadataApi metadata;
+    private final Caller caller;
+    private final Map<Integer, NodeEndpoint> hinted = new TreeMap<>();
+
+    Leaders(MetadataApi metadata, Caller caller) {
+        this.metadata = metadata;
+        this.caller = caller;
+    }
+
+    /** The broker's address for Kafka clients; empty if it is not live or has no Kafka listener. */
+    static Optional<NodeEndpoint> endpoint(ClusterMetadata cluster, int brokerId) {
+        BrokerRegistration broker = cluster.brokers().get(brokerId);
+        return broker == null
+                ? Optional.empty()
+                : broker.kafka().map(address -> new NodeEndpoint(brokerId, address.host(), address.port(), broker.rack().isEmpty() ? null : broker.rack()));
+    }
+
+    /** A partition that exists but has no replica here is not unknown: some clients fail their records if they hear that. */
+    ErrorCode refine(TopicPartition partition, ErrorCode error) {
+        return error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && state(lookUp(partition), partition) != null
+                ? ErrorCode.NOT_LEADER_OR_FOLLOWER
+                : error;
+    }
+
+    /** The leader that the client should use after this error (KIP-951), if one is known that it can reach. */
+    @Nullable LeaderIdAndEpoch hint(TopicPartition partition, KafkaError error) {
+        if (error != KafkaError.NOT_LEADER_OR_FOLLOWER && error != KafkaError.FENCED_LEADER_EPOCH) {
+            return null;
+        }
+        ClusterMetadata cluster = lookUp(partition);
+        PartitionState state = state(cluster, partition);
+        if (state == null || (state.leader() == cluster.brokerId() && error == KafkaError.NOT_LEADER_OR_FOLLOWER)) {
+            return null;
+        }
+        Optional<NodeEndpoint> leader = endpoint(cluster, state.leader());
+        leader.ifPresent(node -> hinted.put(node.nodeId(), node));
+        return leader.isPresent() ? new LeaderIdAndEpoch(state.leader(), state.leaderEpoch()) : null;
+    }
+
+    /** The addresses of the leaders that {@link #hint} has named. */
+    List<NodeEndpoint> endpoints() {
+        return List.copyOf(hinted.values());
+    }
+
+    private ClusterMetadata lookUp(TopicPartition partition) {
+        return metadata.lookUp(caller, new TopicSelection.ByName(List.of(partition.topic())));
+    }
+
+    private static @Nullable PartitionState state(ClusterMetadata cluster, TopicPartition partition) {
+        TopicState topic = cluster.topics().get(0).state();
+        return topic == null ? null : topic.partitions().get(partition.partition());
+    }
+}
