@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs of one broker in the directories of {@code log.dirs}: loads them, keeps record of how far they are durable, creates and
- * deletes them, and closes them.
+ * The log manager: loads, creates, deletes and closes the logs of one broker in the directories of {@code log.dirs}, and
+ * checkpoints how far they are durable.
  *
  * <p>Thread-safe; look-ups take no lock. Opening, deleting and closing exclude each other and may wait for the disk. Every failure
  * of a disk is a {@link KafkaStorageException}; a log too many is a {@link TooManyLogsException}.
@@ -517,7 +517,7 @@ public final class LogDirectories implements LogRegistry {
         Path stray = directory.rename(log.partition().toString(), name);
         setAside.add(directory, stray);
         directory.forget(List.of(log.partition()));
-        LOG.warn("a stray log was set aside, because a new replica needs its name: {}", stray);
+        LOG.warn("moved a stray log aside because a new replica needs its directory name: {}", stray);
     }
 
     private void drop(SegmentedLog log) {
