@@ -17,6 +17,7 @@ import io.tidemark.server.kafka.KafkaListener;
 import io.tidemark.server.kafka.KafkaSecurity;
 import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.Routes;
+import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.security.CertificateJudge;
@@ -51,9 +52,8 @@ final class KafkaEndpoint {
     }
 
     /** The APIs that are served and advertised, besides ApiVersions and those of SASL. */
-    @SuppressWarnings("UnusedVariable")
     private List<Route<?, ?>> routes(BrokerApi api) {
-        return List.of();
+        return DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics());
     }
 
     /** The mechanisms of {@link KafkaConfig#saslMechanisms}. */
