@@ -115,7 +115,8 @@ final class RunCheckTest {
     @Test
     void shouldFindACutThatNoSampleSaw() throws IOException {
         run.fault("bit-flip", ONE, Harm.DAMAGED_FILES);
-        String warning = "10:00 WARN  [a] Replica chaos-events-0 was truncated below its high watermark 86, which is 76 now";
+        String warning =
+                "10:00 WARN  [a] Replica chaos-events-0 was truncated below its high watermark 86, which is 76 now";
         Files.writeString(run.folder.log(ONE), warning);
         Files.writeString(run.folder.log(TWO), warning);
 
