@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A batch without records and producer that stands for offsets whose records are gone. Compaction leaves one for each run of
+ * An empty batch, without a producer, that stands for offsets whose records are gone. Compaction leaves one for each run of
  * batches that it removes, so batches still follow each other without a gap, and a gap is a sign of damage (decision 0007).
  * Readers skip it. It may be split at any offset.
  *
@@ -18,7 +18,8 @@ public record Placeholder(long baseOffset, long lastOffset, int leaderEpoch, lon
     /** @throws IllegalArgumentException if no batch can hold these offsets */
     public Placeholder {
         if (lastOffset < baseOffset || lastOffset - baseOffset > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("a batch cannot span the offsets from " + baseOffset + " to " + lastOffset);
+            throw new IllegalArgumentException(
+                    "a batch cannot span the offsets from " + baseOffset + " to " + lastOffset);
         }
     }
 

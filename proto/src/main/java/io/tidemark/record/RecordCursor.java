@@ -40,7 +40,7 @@ final class RecordCursor implements AutoCloseable {
     private final int lastOffsetDelta;
     private final long baseTimestampMs;
     private final RecordInput input;
-    private final RecordGlance glance;
+    private final FastRecordScanner scanner;
 
     /** Records whose first byte has been read. */
     private int begun;
@@ -63,7 +63,7 @@ final class RecordCursor implements AutoCloseable {
         if (count < 0 || count > limits.maxRecords()) {
             throw new InvalidBatchException(batch + ": the record count must be from 0 to " + limits.maxRecords());
         }
-        this.glance = new RecordGlance(limits.maxRecordBytes());
+        this.scanner = new FastRecordScanner(limits.maxRecordBytes());
         this.input = RecordInput.of(batch, window, limits.maxDecompressedBytes());
     }
 
@@ -166,12 +166,12 @@ final class RecordCursor implements AutoCloseable {
     }
 
     private void skip() {
-        if (input.pass(glance)) {
+        if (input.pass(scanner)) {
             begun++;
-            noteTimestamp(glance.timestampDelta());
-            noteOffset(glance.offsetDelta());
-            noteKey(glance.hasKey());
-            skippedHeaders += glance.headers();
+            noteTimestamp(scanner.timestampDelta());
+            noteOffset(scanner.offsetDelta());
+            noteKey(scanner.hasKey());
+            skippedHeaders += scanner.headers();
             finishIfLast();
         } else {
             begin();

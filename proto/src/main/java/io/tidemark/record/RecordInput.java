@@ -145,9 +145,9 @@ final class RecordInput implements AutoCloseable {
         }
     }
 
-    /** Passes the next record if it is at hand and {@code glance} takes it; else nothing is read. */
-    boolean pass(RecordGlance glance) {
-        return glance.pass(window);
+    /** Passes the next record if it is at hand and {@code scanner} takes it; else nothing is read. */
+    boolean pass(FastRecordScanner scanner) {
+        return scanner.pass(window);
     }
 
     private static InvalidBatchException cutOff(int size) {

@@ -112,7 +112,7 @@ final class ForcedEndsTest {
     }
 
     // I12, DESIGN section 5: unforced records may be fetched, not committed.
-    // Fails if: Replica.countedEnd() answers log.end() in sync mode
+    // Fails if: LocalReplicaState.countedEnd() answers log.end() in sync mode
     @Test
     void shouldCommitWhatAFollowerHasOnceTheLeaderHasForcedIt() {
         // given

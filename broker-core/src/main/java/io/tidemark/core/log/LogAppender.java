@@ -92,7 +92,8 @@ final class LogAppender {
         int epoch = before.end().lastEpoch();
         for (RecordBatch batch : view) {
             if (batch.partitionLeaderEpoch() < epoch) {
-                return new Refused(ErrorCode.INVALID_RECORD, "the leader epoch decreases from " + epoch + " to " + batch);
+                return new Refused(
+                        ErrorCode.INVALID_RECORD, "the leader epoch decreases from " + epoch + " to " + batch);
             }
             epoch = batch.partitionLeaderEpoch();
         }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *       OUT_OF_ORDER_SEQUENCE_NUMBER.
  * </ul>
  *
- * <p>A batch with the first and last sequence of one of the last five is a repetition and answered with the original's offsets.
+ * <p>A batch with the first and last sequence of one of the last five is a duplicate and gets the original's offsets.
  *
  * <p>Producers whose batches have all gone with the head of the log stay known. A start, or a truncation that goes far back,
  * knows them again if there is a snapshot from when they went; if it was lost they are unknown.

@@ -142,7 +142,11 @@ final class SegmentedLog implements Log {
             LogView view = state.view();
             takeRole(Role.LEADER, leaderEpoch);
             if (leaderEpoch < view.end().lastEpoch()) {
-                LOG.error("{} became leader in epoch {}, which is below the epoch of its last batch: {}", this, leaderEpoch, view.end());
+                LOG.error(
+                        "{} became leader in epoch {}, which is below the epoch of its last batch: {}",
+                        this,
+                        leaderEpoch,
+                        view.end());
                 return view.end();
             }
             LeaderEpochHistory changed =
@@ -376,7 +380,8 @@ final class SegmentedLog implements Log {
         try {
             context.witness().forget();
         } catch (IOException e) {
-            throw new KafkaStorageException("clear the recorded log end of", context.space().directory(), e);
+            throw new KafkaStorageException(
+                    "clear the recorded log end of", context.space().directory(), e);
         }
     }
 

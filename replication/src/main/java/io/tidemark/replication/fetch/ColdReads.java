@@ -48,11 +48,11 @@ public final class ColdReads {
      * Runs a pass of a fetch: here if nothing that it reads is cold, else on one of the loops, or here over what is hot alone if there
      * is no room.
      */
-    void run(boolean isCold, Consumer<Reach> pass) {
+    void run(boolean isCold, Consumer<ReadScope> pass) {
         if (!isCold) {
-            pass.accept(Reach.ALL);
-        } else if (!tryRun(() -> pass.accept(Reach.ALL))) {
-            pass.accept(Reach.HOT_ONLY);
+            pass.accept(ReadScope.ALL);
+        } else if (!tryRun(() -> pass.accept(ReadScope.ALL))) {
+            pass.accept(ReadScope.HOT_ONLY);
         }
     }
 

@@ -50,7 +50,7 @@ final class ConsumerFetches {
 
     /** One pass over all entries of a request. */
     private static final class Pass {
-        private final Reach reach;
+        private final ReadScope reach;
         private final ConsumerFetch.Result[] results;
         private final List<DelayedFetch.Wait> waits = new ArrayList<>();
         private final @Nullable EmptyBatchSkipper skipper;
@@ -59,7 +59,7 @@ final class ConsumerFetches {
         private boolean foundData;
         private boolean mustTell;
 
-        private Pass(Reach reach, ConsumerFetch.Request request, long limitBytes) {
+        private Pass(ReadScope reach, ConsumerFetch.Request request, long limitBytes) {
             this.reach = reach;
             this.results = new ConsumerFetch.Result[request.entries().size()];
             this.skipper = request.skipEmptyBatches() ? new EmptyBatchSkipper() : null;
@@ -69,12 +69,12 @@ final class ConsumerFetches {
 
     Cancellable fetch(ConsumerFetch.Request request, Consumer<List<ConsumerFetch.Result>> answer) {
         if (!isCold(request)) {
-            return firstPass(request, Reach.ALL, answer);
+            return firstPass(request, ReadScope.ALL, answer);
         }
-        HandedOver handed = new HandedOver(() -> {});
-        Consumer<List<ConsumerFetch.Result>> wanted = handed.unlessCancelled(answer);
-        boolean taken = coldReads.tryRun(() -> handed.run(() -> firstPass(request, Reach.ALL, wanted)));
-        return taken ? handed : firstPass(request, Reach.HOT_ONLY, answer);
+        OffloadedFetch offloaded = new OffloadedFetch(() -> {});
+        Consumer<List<ConsumerFetch.Result>> wanted = offloaded.unlessCancelled(answer);
+        boolean taken = coldReads.tryRun(() -> offloaded.run(() -> firstPass(request, ReadScope.ALL, wanted)));
+        return taken ? offloaded : firstPass(request, ReadScope.HOT_ONLY, answer);
     }
 
     private boolean isCold(ConsumerFetch.Request request) {
@@ -88,7 +88,7 @@ final class ConsumerFetches {
     }
 
     private Cancellable firstPass(
-            ConsumerFetch.Request request, Reach reach, Consumer<List<ConsumerFetch.Result>> answer) {
+            ConsumerFetch.Request request, ReadScope reach, Consumer<List<ConsumerFetch.Result>> answer) {
         Pass pass = read(request, reach);
         boolean enough = pass.mustTell || pass.availableBytes >= request.minBytes();
         if (enough || request.maxWaitMs() <= 0 || request.entries().isEmpty()) {
@@ -112,7 +112,7 @@ final class ConsumerFetches {
     }
 
     /** Starts at a random entry, so that none is always the one for which no room is left (KAFKA-2063). */
-    private Pass read(ConsumerFetch.Request request, Reach reach) {
+    private Pass read(ConsumerFetch.Request request, ReadScope reach) {
         int count = request.entries().size();
         Pass pass = new Pass(reach, request, Math.min(request.maxBytes(), responseMaxBytes));
         int start = count > 1 ? randomness.nextInt(count) : 0;
@@ -135,7 +135,7 @@ final class ConsumerFetches {
     }
 
     private ConsumerFetch.Result read(Pass pass, ConsumerFetch.Entry entry, Partition partition) {
-        if (pass.reach == Reach.HOT_ONLY && ColdReads.isCold(partition.log(), entry.fetchOffset())) {
+        if (pass.reach == ReadScope.HOT_ONLY && ColdReads.isCold(partition.log(), entry.fetchOffset())) {
             pass.mustTell = true;
             return refused(entry, ErrorCode.THROTTLED, "too many reads of old records are waiting", -1, -1, -1);
         }

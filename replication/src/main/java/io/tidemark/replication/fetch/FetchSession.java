@@ -266,9 +266,9 @@ final class FetchSession {
      * Where the fetch offset lies, from a read. What the throttle holds counts as nothing until {@link #releaseHeld}, or until
      * another read may have it.
      */
-    synchronized void readAt(Tracked at, long fetchPosition, Allowance allowance) {
+    synchronized void readAt(Tracked at, long fetchPosition, ThrottleAllowance allowance) {
         at.fetchPosition = fetchPosition;
-        boolean holds = allowance == Allowance.HELD;
+        boolean holds = allowance == ThrottleAllowance.HELD;
         if (holds && tracked.get(at.entry.partition()) == at) {
             held.add(at.entry.partition());
         } else if (at.throttled) {

@@ -59,7 +59,7 @@ final class ReplicaFetches {
 
     /** One pass over a session's marked partitions. */
     private static final class Pass {
-        private final Reach reach;
+        private final ReadScope reach;
         private final List<ReplicaFetch.Result> results = new ArrayList<>();
         private final List<Tracked> told = new ArrayList<>();
         private final List<Tracked> untold = new ArrayList<>();
@@ -70,7 +70,7 @@ final class ReplicaFetches {
         private boolean foundData;
         private boolean mustTell;
 
-        private Pass(Reach reach, long limitBytes) {
+        private Pass(ReadScope reach, long limitBytes) {
             this.reach = reach;
             this.leftBytes = limitBytes;
         }
@@ -87,15 +87,15 @@ final class ReplicaFetches {
         List<ReplicaFetch.Result> refused = count(session, request);
         Exchange exchange = new Exchange(session, request, refused, answer);
         if (!session.isCold()) {
-            return firstPass(exchange, Reach.ALL);
+            return firstPass(exchange, ReadScope.ALL);
         }
-        HandedOver handed = new HandedOver(() -> sessions.end(session));
-        Exchange wanted = new Exchange(session, request, refused, handed.unlessCancelled(answer));
-        boolean taken = coldReads.tryRun(() -> handed.run(() -> firstPass(wanted, Reach.ALL)));
-        return taken ? handed : firstPass(exchange, Reach.HOT_ONLY);
+        OffloadedFetch offloaded = new OffloadedFetch(() -> sessions.end(session));
+        Exchange wanted = new Exchange(session, request, refused, offloaded.unlessCancelled(answer));
+        boolean taken = coldReads.tryRun(() -> offloaded.run(() -> firstPass(wanted, ReadScope.ALL)));
+        return taken ? offloaded : firstPass(exchange, ReadScope.HOT_ONLY);
     }
 
-    private Cancellable firstPass(Exchange exchange, Reach reach) {
+    private Cancellable firstPass(Exchange exchange, ReadScope reach) {
         ReplicaFetch.Request request = exchange.request;
         if (exchange.session.isClosed()) {
             exchange.answer.accept(ReplicaFetch.Answer.failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND));
@@ -131,7 +131,7 @@ final class ReplicaFetches {
         }
     }
 
-    private void lastPass(Exchange exchange, Reach reach) {
+    private void lastPass(Exchange exchange, ReadScope reach) {
         if (exchange.session.isClosed()) {
             exchange.answer.accept(ReplicaFetch.Answer.failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND));
         } else {
@@ -195,7 +195,7 @@ final class ReplicaFetches {
         }
     }
 
-    private Pass read(Exchange exchange, Reach reach) {
+    private Pass read(Exchange exchange, ReadScope reach) {
         Pass pass = new Pass(reach, Math.min(exchange.request.maxBytes(), settings.responseMaxBytes()));
         for (Tracked at : exchange.session.takeMarked()) {
             Partition partition = exchange.session.source(at);
@@ -211,15 +211,15 @@ final class ReplicaFetches {
 
     private void read(FetchSession session, Pass pass, Tracked at, Partition partition) {
         FetchEntry entry = at.entry();
-        if (pass.reach == Reach.HOT_ONLY && ColdReads.isCold(partition.log(), entry.fetchOffset())) {
+        if (pass.reach == ReadScope.HOT_ONLY && ColdReads.isCold(partition.log(), entry.fetchOffset())) {
             pass.mustTell = true;
             session.refused(at);
             pass.results.add(refused(entry, ErrorCode.THROTTLED, -1));
             return;
         }
-        Allowance allowance = entry.wantsRecords()
+        ThrottleAllowance allowance = entry.wantsRecords()
                 ? throttle.allowance(partition, session.follower().brokerId(), pass.throttledBytes)
-                : Allowance.HELD;
+                : ThrottleAllowance.HELD;
         // Before the read: what is appended after it calls for another one, not for an empty answer.
         long endPosition = partition.log().end().position();
         FollowerRead outcome;
@@ -230,11 +230,11 @@ final class ReplicaFetches {
             outcome = new FollowerRead.Refused(ErrorCode.KAFKA_STORAGE_ERROR, -1);
         }
         if (outcome instanceof FollowerRead.Data data) {
-            if (allowance == Allowance.HELD) {
+            if (allowance == ThrottleAllowance.HELD) {
                 pass.held |= entry.wantsRecords();
             } else {
                 pass.throttledBytes +=
-                        allowance == Allowance.COUNTED ? data.batches().remaining() : 0;
+                        allowance == ThrottleAllowance.COUNTED ? data.batches().remaining() : 0;
                 pass.availableBytes += Math.max(data.batches().remaining(), endPosition - data.fetchPosition());
             }
             session.readAt(at, data.fetchPosition(), allowance);
@@ -251,7 +251,7 @@ final class ReplicaFetches {
         }
     }
 
-    private int limitBytes(Pass pass, FetchEntry entry, Allowance allowance) {
+    private int limitBytes(Pass pass, FetchEntry entry, ThrottleAllowance allowance) {
         int allowedBytes = switch (allowance) {
             case FREE -> entry.maxBytes();
             case COUNTED -> Math.min(entry.maxBytes(), throttle.chunkBytes());
@@ -260,8 +260,8 @@ final class ReplicaFetches {
         return (int) Math.max(0, Math.min(allowedBytes, pass.leftBytes));
     }
 
-    private static Minimum minimum(Pass pass, Allowance allowance) {
-        return pass.foundData || allowance == Allowance.HELD ? Minimum.NONE : Minimum.ONE_BATCH;
+    private static Minimum minimum(Pass pass, ThrottleAllowance allowance) {
+        return pass.foundData || allowance == ThrottleAllowance.HELD ? Minimum.NONE : Minimum.ONE_BATCH;
     }
 
     private static void found(FetchSession session, Pass pass, Tracked at, FollowerRead.Data data) {

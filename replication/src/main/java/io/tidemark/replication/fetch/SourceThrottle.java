@@ -53,11 +53,13 @@ public final class SourceThrottle {
      *
      * @param underWayBytes that the same answer brings under the throttle
      */
-    Allowance allowance(Partition partition, int followerId, long underWayBytes) {
+    ThrottleAllowance allowance(Partition partition, int followerId, long underWayBytes) {
         if (!throttle.covers(partition.partition(), followerId) || partition.waitsFor(followerId)) {
-            return Allowance.FREE;
+            return ThrottleAllowance.FREE;
         }
-        return throttle.outgoing().isOpen(clock.monotonicNs(), underWayBytes) ? Allowance.COUNTED : Allowance.HELD;
+        return throttle.outgoing().isOpen(clock.monotonicNs(), underWayBytes)
+                ? ThrottleAllowance.COUNTED
+                : ThrottleAllowance.HELD;
     }
 
     /** The most to read at once under the throttle, unless a single batch is larger. */

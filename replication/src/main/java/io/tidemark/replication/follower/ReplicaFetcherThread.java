@@ -362,7 +362,10 @@ final class ReplicaFetcherThread implements AutoCloseable {
                 return partition.truncateAsFollower(truncate.asked().currentLeaderEpoch(), truncate.diverging());
             }
             Restart restart = (Restart) step;
-            LOG.info("truncating {} fully to the leader's log start offset {}", step.partition(), restart.logStartOffset());
+            LOG.info(
+                    "truncating {} fully to the leader's log start offset {}",
+                    step.partition(),
+                    restart.logStartOffset());
             return partition.restartAsFollower(restart.asked().currentLeaderEpoch(), restart.logStartOffset());
         } catch (KafkaStorageException e) {
             stopped = true;

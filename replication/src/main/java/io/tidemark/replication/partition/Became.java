@@ -1,10 +1,10 @@
 package io.tidemark.replication.partition;
 
 /**
- * What a state from the controller did to a replica.
+ * A role transition: what a state from the controller did to a replica.
  *
  * @param change kind of the change
- * @param advance what moved; waiters of an ended role are told by the caller
+ * @param advance what moved; waiters of an ended role are notified by the caller
  */
 public record Became(Change change, Advance advance) {
     /** Kinds of change. */

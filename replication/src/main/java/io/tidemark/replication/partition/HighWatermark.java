@@ -46,7 +46,9 @@ final class HighWatermark {
         if (to.offset() <= offset) {
             return false;
         }
-        Invariant.check(to.position() >= position, () -> "the high watermark position decreased from " + position + " to " + to);
+        Invariant.check(
+                to.position() >= position,
+                () -> "the high watermark position decreased from " + position + " to " + to);
         offset = to.offset();
         position = to.position();
         return true;

@@ -59,7 +59,7 @@ public final class Partition {
     private final ReentrantLock lock = new ReentrantLock();
 
     /** Guarded by the lock, but for what it has published. */
-    private final Replica replica;
+    private final LocalReplicaState replica;
 
     /** The end of the last {@link #RETRY_WINDOW}, by the monotonic clock; set before a leadership is published. */
     private volatile long retriesUntilNs;
@@ -90,7 +90,7 @@ public final class Partition {
         this.localBrokerId = localBrokerId;
         this.localBrokerEpoch = localBrokerEpoch;
         this.countsForcedEnds = settings.countsForcedEnds();
-        this.replica = new Replica(log, localBrokerId, settings, initialHighWatermark);
+        this.replica = new LocalReplicaState(log, localBrokerId, settings, initialHighWatermark);
     }
 
     public TopicPartition partition() {
@@ -168,7 +168,7 @@ public final class Partition {
      * its batch could overtake an earlier one that was refused.
      */
     public LeaderAppend appendFromKafka(ByteBuffer validatedBatches, int clientLeaderEpoch, Acks acks, long nowNs) {
-        Replica.Published now = replica.published();
+        LocalReplicaState.Published now = replica.published();
         UnknownProducers unknown =
                 nowNs - retriesUntilNs < 0 ? UnknownProducers.FROM_SEQUENCE_ZERO : UnknownProducers.ANY_SEQUENCE;
         LeaderAppend outcome = append(now, validatedBatches, clientLeaderEpoch, acks, unknown);
@@ -184,7 +184,7 @@ public final class Partition {
     }
 
     private LeaderAppend append(
-            Replica.Published now,
+            LocalReplicaState.Published now,
             ByteBuffer validatedBatches,
             int clientLeaderEpoch,
             Acks acks,
@@ -258,7 +258,7 @@ public final class Partition {
     /** @param skipper of this fetch; null to return the batches as they are stored */
     public ConsumerRead readForConsumer(
             ConsumerFetch.Entry entry, int maxBytes, ReadRequest.Minimum minimum, @Nullable EmptyBatchSkipper skipper) {
-        Replica.Published now = replica.published();
+        LocalReplicaState.Published now = replica.published();
         ErrorCode error = Fencing.client(now.view(), now.idleError(), entry.currentLeaderEpoch());
         if (error != ErrorCode.NONE) {
             return refusedRead(error, now.view());
@@ -393,7 +393,7 @@ public final class Partition {
 
     private OffsetLookup lookupAsLeader(int clientLeaderEpoch, Supplier<OffsetLookup> lookup) {
         return locked(() -> {
-            Replica.Published now = replica.published();
+            LocalReplicaState.Published now = replica.published();
             ErrorCode error = Fencing.client(now.view(), now.idleError(), clientLeaderEpoch);
             return error == ErrorCode.NONE ? lookup.get() : refusedLookup(error, now.view());
         });
@@ -407,7 +407,7 @@ public final class Partition {
      */
     public RecordDeletion deleteRecords(long beforeOffset) {
         return locked(() -> {
-            Replica.Published now = replica.published();
+            LocalReplicaState.Published now = replica.published();
             ErrorCode error = Fencing.client(now.view(), now.idleError(), Fencing.ANY_EPOCH);
             return error == ErrorCode.NONE
                     ? replica.deleteRecords(beforeOffset)
@@ -426,7 +426,7 @@ public final class Partition {
      * if one of them has not fetched yet, empty unless this leads in that epoch. Reads volatiles only.
      */
     public OptionalLong lowestLogStart(int leaderEpoch, IntPredicate wanted) {
-        Replica.Published now = replica.published();
+        LocalReplicaState.Published now = replica.published();
         if (!now.view().leadsIn(leaderEpoch)) {
             return OptionalLong.empty();
         }

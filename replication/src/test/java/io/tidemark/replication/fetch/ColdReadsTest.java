@@ -186,7 +186,7 @@ final class ColdReadsTest {
     }
 
     // KNOWN_BUGS 42
-    // Fails if: HandedOver.run does not ask whether it was called off
+    // Fails if: OffloadedFetch.run does not ask whether it was called off
     @Test
     void shouldNotAnswerWhatWasCalledOffBeforeItsTurn() {
         // given
@@ -207,7 +207,7 @@ final class ColdReadsTest {
     }
 
     // KNOWN_BUGS 42: nothing is left behind by who vanishes after its first pass
-    // Fails if: HandedOver.cancel does not reach what waits
+    // Fails if: OffloadedFetch.cancel does not reach what waits
     @Test
     void shouldCallOffTheWaitThatFollowsAColdPass() {
         // given: asks beyond the high watermark of two partitions, one of which is cold

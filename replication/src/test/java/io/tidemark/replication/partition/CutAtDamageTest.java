@@ -33,7 +33,7 @@ final class CutAtDamageTest {
     }
 
     // DESIGN 3
-    // Fails if: Replica.cutAtDamage cuts a sound log
+    // Fails if: LocalReplicaState.cutAtDamage cuts a sound log
     @Test
     void shouldLeaveASoundLogAlone() {
         // given
@@ -45,7 +45,7 @@ final class CutAtDamageTest {
     }
 
     // DESIGN 3: below its own high watermark, for the leader has what was committed
-    // Fails if: Replica.cutAtDamage refuses below the high watermark
+    // Fails if: LocalReplicaState.cutAtDamage refuses below the high watermark
     @Test
     void shouldCutBelowItsHighWatermarkWhenNobodyCountsOnIt() {
         // given
@@ -63,7 +63,7 @@ final class CutAtDamageTest {
     }
 
     // I1, DESIGN 6: a member of the in-sync or the eligible set may be elected
-    // Fails if: Replica.cutAtDamage forgets the eligible set
+    // Fails if: LocalReplicaState.cutAtDamage forgets the eligible set
     @Test
     void shouldKeepWhatOthersCountOn() {
         // given
@@ -92,7 +92,8 @@ final class CutAtDamageTest {
     }
 
     // DESIGN 3, I8: a proposal for what it has proved may be on its way; no such one is granted in the next epoch
-    // Fails if: Replica.cutAtDamage does not ask in which epoch the end was shown, or a stop makes it forget that
+    // Fails if: LocalReplicaState.cutAtDamage does not ask in which epoch the end was shown, or a stop makes it forget
+    // that
     @Test
     void shouldCutOnlyBeforeItsFirstFetchInALeaderEpoch() {
         // given
@@ -116,7 +117,7 @@ final class CutAtDamageTest {
     }
 
     // DESIGN 3: a leader refuses reads and keeps its log; leadership is to move
-    // Fails if: Replica.cutAtDamage cuts whatever the role
+    // Fails if: LocalReplicaState.cutAtDamage cuts whatever the role
     @Test
     void shouldKeepItsLogWhenItDoesNotFollowThatLeader() {
         // given

@@ -156,7 +156,7 @@ final class PartitionLeaderTest {
     @Test
     void shouldTakeTheHighWatermarksPositionFromWhereTheFollowerReads() {
         // given S28, S29: three records, of which the follower has read one
-        // Fails if: Replica.located gives the log end's position to every offset
+        // Fails if: LocalReplicaState.located gives the log end's position to every offset
         Partition partition = leader(States.led(1, 5).at(1, 1, 2));
         for (int i = 0; i < 3; i++) {
             append(partition, Acks.LEADER);
@@ -186,7 +186,7 @@ final class PartitionLeaderTest {
     @Test
     void shouldCountNothingOfAFetchThatCannotBeRead() {
         // I6
-        // Fails if: Replica.count lets in an offset beyond the log's end
+        // Fails if: LocalReplicaState.count lets in an offset beyond the log's end
         log = MemoryLog.of(0, 0, 0);
         Partition partition = leader(States.led(1, 5).at(1, 1, 2));
         // another epoch, either way
@@ -295,7 +295,7 @@ final class PartitionLeaderTest {
     @Test
     void shouldNotAnswerSuccessOnceTheRoleHasEnded() {
         // KAFKA-9198 (bug 20), (a) stop and (b) become follower, between the check and the write
-        // Fails if: Replica.stop does not fence the log
+        // Fails if: LocalReplicaState.stop does not fence the log
         for (boolean stop : new boolean[] {true, false}) {
             log = new MemoryLog();
             Partition partition = leader(States.led(1, 5).at(1, 1, 2));
@@ -361,7 +361,7 @@ final class PartitionLeaderTest {
     @Test
     void shouldForgetAProposalWithItsRole() {
         // KAFKA-1382 (bug 22): another leader's epoch: wait for the controller, overwrite nothing
-        // Fails if: Replica.endRole keeps the leader's role
+        // Fails if: LocalReplicaState.endRole keeps the leader's role
         Partition partition = leader(States.led(1, 5).at(1, 1));
         counted(partition, TWO, 0, -1);
         partition.become(States.led(2, 6).at(3, 1, 2), nowNs);
@@ -389,7 +389,7 @@ final class PartitionLeaderTest {
     @Test
     void shouldNotNameTheLatestOffsetBeforeTheEpochStartIsCommitted() {
         // I16
-        // Fails if: Replica.lookup does not ask where the epoch starts
+        // Fails if: LocalReplicaState.lookup does not ask where the epoch starts
         log = MemoryLog.of(0, 0, 0);
         Partition partition = partition(1);
         partition.become(States.led(1, 5).at(1, 1, 2), nowNs);
@@ -486,7 +486,7 @@ final class PartitionLeaderTest {
     @Test
     void shouldHaveNoRoleAfterAStorageFailure() {
         // scenario 37: nothing can be acknowledged any more
-        // Fails if: Replica.lead ends the old role after the log has begun the epoch
+        // Fails if: LocalReplicaState.lead ends the old role after the log has begun the epoch
         Partition partition = leader(States.led(1, 5).at(1, 1));
         log.breakDisk();
         assertThatThrownBy(() -> append(partition, Acks.ALL)).isInstanceOf(KafkaStorageException.class);

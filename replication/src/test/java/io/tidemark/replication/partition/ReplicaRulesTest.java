@@ -43,7 +43,7 @@ final class ReplicaRulesTest {
     }
 
     // I6: what 2 proved while the gate was closed is not known any more in the next leader epoch
-    // Fails if: Replica.endRole does not ask for PROGRESS_OF_THIS_EPOCH.
+    // Fails if: LocalReplicaState.endRole does not ask for PROGRESS_OF_THIS_EPOCH.
     @Test
     void shouldForgetWhatFollowersProvedInAnEarlierEpoch() {
         Partition kept = kept();
@@ -67,7 +67,7 @@ final class ReplicaRulesTest {
     }
 
     // I6: also what was proved counts no further than the log goes
-    // Fails if: Replica.lead hands offsets over that are beyond the log's end.
+    // Fails if: LocalReplicaState.lead hands offsets over that are beyond the log's end.
     @Test
     void shouldCommitNothingThatTheLogDoesNotHaveUnderAnyRules() {
         // given
@@ -88,7 +88,7 @@ final class ReplicaRulesTest {
     }
 
     // I8: a refusal with an unchanged partition epoch
-    // Fails if: Replica.changeBy does not ask for REFUSAL_RAISES_EPOCH.
+    // Fails if: LocalReplicaState.changeBy does not ask for REFUSAL_RAISES_EPOCH.
     @Test
     void shouldHoldAProposalInDoubtUntilTheEpochRises() {
         // given

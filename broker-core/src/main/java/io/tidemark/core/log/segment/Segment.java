@@ -115,7 +115,8 @@ public final class Segment {
         Segment segment = new Segment(space, files, startPosition);
         long sizeBytes = space.io().size(files.log());
         if (sizeBytes > Integer.MAX_VALUE) {
-            throw new KafkaStorageException(files.log() + " has " + sizeBytes + " bytes, more than the maximum segment size");
+            throw new KafkaStorageException(
+                    files.log() + " has " + sizeBytes + " bytes, more than the maximum segment size");
         }
         segment.sizeBytes = (int) sizeBytes;
         segment.times.onOpened();

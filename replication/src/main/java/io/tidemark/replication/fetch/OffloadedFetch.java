@@ -6,20 +6,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fetch whose first pass runs elsewhere: may be called off before, while and after it does. Thread-safe; calls nobody under its
+ * A fetch whose first pass runs on another thread: may be cancelled before, while and after it does. Thread-safe; calls nobody under its
  * lock.
  */
-final class HandedOver implements Cancellable {
+final class OffloadedFetch implements Cancellable {
     private final Runnable onCancel;
     private boolean cancelled;
     private @Nullable Cancellable started;
 
     /** @param onCancel runs once, on the thread that cancels */
-    HandedOver(Runnable onCancel) {
+    OffloadedFetch(Runnable onCancel) {
         this.onCancel = onCancel;
     }
 
-    /** Runs the pass unless it was called off; what still waits afterwards is called off with this. */
+    /** Runs the pass unless it was cancelled; what still waits afterwards is cancelled with this. */
     void run(Supplier<Cancellable> pass) {
         if (isCancelled()) {
             return;
@@ -35,7 +35,7 @@ final class HandedOver implements Cancellable {
         }
     }
 
-    /** Passes an answer on unless the fetch was called off. */
+    /** Passes a response on unless the fetch was cancelled. */
     <T> Consumer<T> unlessCancelled(Consumer<T> answer) {
         return result -> {
             if (!isCancelled()) {

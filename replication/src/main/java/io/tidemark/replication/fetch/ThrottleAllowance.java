@@ -1,7 +1,7 @@
 package io.tidemark.replication.fetch;
 
 /** How a leader's throttle lets one follower have one partition. */
-enum Allowance {
+enum ThrottleAllowance {
     /** It is not throttled. */
     FREE,
     /** There are tokens: what it gets is counted. */

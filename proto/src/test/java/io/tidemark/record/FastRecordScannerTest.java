@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class RecordGlanceTest {
+final class FastRecordScannerTest {
     private static final int MAX_RECORD_BYTES = 20;
     private static final DecodeLimits LIMITS = new DecodeLimits(10, MAX_RECORD_BYTES, 1_000);
 
-    private final RecordGlance glance = new RecordGlance(MAX_RECORD_BYTES);
+    private final FastRecordScanner glance = new FastRecordScanner(MAX_RECORD_BYTES);
 
     /** With another behind it, for the last bytes of a buffer get no glance. */
     private static ByteBuffer followed(byte[] record) {
@@ -63,8 +63,10 @@ final class RecordGlanceTest {
         byte[] record = RawBatch.record(0, 0, -1, -1, 0);
 
         // when / then: the length does not count itself
-        assertThat(new RecordGlance(record.length - 1).pass(followed(record))).isTrue();
-        assertThat(new RecordGlance(record.length - 2).pass(followed(record))).isFalse();
+        assertThat(new FastRecordScanner(record.length - 1).pass(followed(record)))
+                .isTrue();
+        assertThat(new FastRecordScanner(record.length - 2).pass(followed(record)))
+                .isFalse();
     }
 
     // Fails if: RecordGlance.pass takes a record whose fields end before its length does

@@ -22,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The inside of a {@link Partition}: at most one role, the high watermark, which outlives roles, and the log that both
+ * The state of the local replica, inside a {@link Partition}: at most one role, the high watermark, which outlives roles, and the log that both
  * are about. One caller at a time; only {@link #published()} may be read by others meanwhile.
  *
  * <p>Whatever changes is published before the log loses a record by it, and after the log has it.
  */
-final class Replica {
-    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+final class LocalReplicaState {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaState.class);
     private static final int NO_EPOCH = -1;
     private static final SortedMap<Integer, Long> NO_STARTS = Collections.emptySortedMap();
 
@@ -74,7 +74,7 @@ final class Replica {
             @Nullable PartitionState state,
             SortedMap<Integer, Long> logStarts) {}
 
-    Replica(Log log, int localBrokerId, ReplicaSettings settings, long initialHighWatermark) {
+    LocalReplicaState(Log log, int localBrokerId, ReplicaSettings settings, long initialHighWatermark) {
         this.log = log;
         this.localBrokerId = localBrokerId;
         this.settings = settings;

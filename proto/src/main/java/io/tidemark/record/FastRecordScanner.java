@@ -3,14 +3,14 @@ package io.tidemark.record;
 import java.nio.ByteBuffer;
 
 /**
- * A quick look at a record of the usual kind: it lies whole in a buffer, its numbers have three bytes at most, and its fields
+ * The fast path of validation, for a record of the usual kind: it lies whole in a buffer, its numbers have three bytes at most, and its fields
  * fill its length exactly. A leader passes every record that it is sent, and this way takes a fraction of the time that
  * {@link RecordInput} needs, which is ready to decompress in front of each byte.
  *
  * <p>Refuses nothing: any other record, right or wrong, is left to {@link RecordCursor}, which has the format and says what is
  * wrong. Not thread-safe.
  */
-final class RecordGlance {
+final class FastRecordScanner {
     /** In place of a number that is longer, or too near the end of the buffer; below all that have three bytes. */
     private static final int UNUSUAL = Integer.MIN_VALUE;
 
@@ -21,7 +21,7 @@ final class RecordGlance {
     private boolean hasKey;
     private int headers;
 
-    RecordGlance(int maxRecordBytes) {
+    FastRecordScanner(int maxRecordBytes) {
         this.maxRecordBytes = maxRecordBytes;
     }
 
