@@ -200,7 +200,7 @@ public final class BatchValidator {
             return "transactional and control batches are not supported";
         }
         if (batch.hasAppendTime()) {
-            return "a client must not set the timestamp type LogAppendTime";
+            return "a client must not set the append time attribute";
         }
         return (attributes & RecordBatch.RESERVED_BITS) == 0 ? null : "reserved attribute bits are set: " + attributes;
     }

@@ -46,10 +46,10 @@ final class RecordIteratorTest {
             new Bad("header key length -1 is negative", 1, RawBatch.record(0, 0, -1, -1, 1, -1, -1)),
             new Bad("header key length 9 exceeds", 1, RawBatch.record(0, 0, -1, -1, 1, 9, -1)),
             new Bad("header value length 5 exceeds", 1, RawBatch.record(0, 0, -1, -1, 1, 0, 5)),
-            new Bad("its fields end -1 bytes behind", 1, RawBatch.record(0, 0, -1, -1, 0, 0)),
+            new Bad("its fields end -1 bytes after", 1, RawBatch.record(0, 0, -1, -1, 0, 0)),
             new Bad("length -1 is not from 0", 1, RawBatch.withLength(-1, ByteBuffer.wrap(new byte[6]))),
             new Bad("length 0 is too small", 1, RawBatch.withLength(0, zerosWithNulls())),
-            new Bad("its fields end -94 bytes behind", 1, RawBatch.withLength(100, zerosWithNulls())));
+            new Bad("its fields end -94 bytes after", 1, RawBatch.withLength(100, zerosWithNulls())));
 
     private static ByteBuffer zerosWithNulls() {
         return ByteBuffer.wrap(new byte[] {0, 0, 0, 1, 1, 0});
