@@ -134,13 +134,13 @@ final class ReplicaFetcherThread implements AutoCloseable {
             if (step instanceof DamageStep.Cut cut) {
                 drop(partition.partition());
                 LOG.warn(
-                        "{} is fetched again from offset {}, because it is corrupt: {}",
+                        "{} is fetched again from offset {}, because it is damaged: {}",
                         partition.partition(),
                         cut.end().offset(),
                         cut.damage().message());
             } else if (step instanceof DamageStep.Kept kept) {
                 LOG.error(
-                        "corrupt replica {} is not truncated, because {}: {}",
+                        "damaged replica {} is not truncated, because {}: {}",
                         partition.partition(),
                         kept.reason(),
                         kept.damage().message());

@@ -104,7 +104,7 @@ final class LogReads {
         try {
             result = below.apply(latest.offset());
         } catch (InvalidBatchException e) {
-            LOG.error("a search by timestamp found a corrupt batch: {}", e.getMessage());
+            LOG.error("a search by timestamp found a damaged batch: {}", e.getMessage());
             return new OffsetLookup.Refused(ErrorCode.CORRUPT_MESSAGE, PartitionState.NO_LEADER, latest.leaderEpoch());
         }
         if (result instanceof TimeSearch.Found found) {

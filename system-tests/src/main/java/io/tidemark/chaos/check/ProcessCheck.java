@@ -35,8 +35,8 @@ final class ProcessCheck {
 
     private static final Pattern OF_FAILING_DISK =
             Pattern.compile("storage failure|KafkaStorageException|IOException|FileSystemException|may still claim");
-    private static final Pattern OF_DAMAGE =
-            Pattern.compile("damaged|was (cut|truncated) below|cannot be cleaned|does not say to which topic it belongs");
+    private static final Pattern OF_DAMAGE = Pattern.compile(
+            "damaged|was (cut|truncated) below|cannot be cleaned|does not say to which topic it belongs");
     private static final Pattern START = Pattern.compile(Recording.PROCESS_START + "(\\d{1,18})");
 
     /** The highest number of a log's rolled parts, which is the oldest. */
