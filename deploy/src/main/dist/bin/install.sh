@@ -49,7 +49,7 @@ copy_version() {
   if [ ! -e "$prefix/$version" ]; then
     change "copy $version to $prefix" copy_whole
   elif ! diff -rq "${leftovers[@]}" "$home" "$prefix/$version" >&2; then
-    fail 4 "$prefix/$version holds another build of this version, which may be running: give this one a version of its own"
+    fail 4 "$prefix/$version holds a different build of this version, which may be running: give this build a new version"
   fi
 }
 
@@ -109,7 +109,7 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-[ -e "$home/lib/tidemark-server-$version.jar" ] || fail 64 "$home is no unpacked distribution"
+[ -e "$home/lib/tidemark-server-$version.jar" ] || fail 64 "$home is not an unpacked distribution"
 [ -n "$dry_run" ] || [ "$(id -u)" = 0 ] || fail 77 "needs root; --dry-run does not"
 [ -n "$dry_run" ] || command -v systemd-sysusers >/dev/null || fail 69 "needs systemd"
 for unit in /{etc,lib}/systemd/system/{tidemark,zookeeper}.service /etc/init.d/zookeeper; do

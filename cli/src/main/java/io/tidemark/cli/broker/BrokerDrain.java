@@ -1,9 +1,9 @@
 package io.tidemark.cli.broker;
 
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.BrokerStatus;
 import java.util.concurrent.Callable;
@@ -16,8 +16,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "drain",
         description = {
-            "Move leaderships off a broker, and keep them and new replicas away.",
-            "The drain lasts until undrain, across restarts. The broker keeps its replicas, and leads where nobody else can."
+            "Move leadership off a broker and place no new replicas on it.",
+            "The drain lasts until undrain, even across restarts. The broker keeps its replicas, and "
+                    + "leads a partition only if no other replica can."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark broker drain 2 --dry-run", "  tidemark broker drain 2 --wait --timeout 120"})
@@ -31,12 +32,12 @@ public final class BrokerDrain implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Parameters(paramLabel = "ID", description = "id of the broker")
+    @Parameters(paramLabel = "ID", description = "broker id")
     private int brokerId;
 
     @Option(
             names = "--wait",
-            description = "wait until it leads nothing, at most for --timeout; default: answer at once")
+            description = "wait until the broker leads no partitions, up to --timeout; default: return immediately")
     private boolean wait;
 
     @Override
@@ -44,7 +45,7 @@ public final class BrokerDrain implements Callable<Integer> {
         BrokerStatus broker = BrokerSession.talk(cluster, output, this::drain);
         BrokerReport.printChange(output.output(), broker, dryRun, "drained");
         if (!broker.pinned().isEmpty()) {
-            output.output().note("nobody else can lead yet: " + BrokerReport.pinned(broker));
+            output.output().note("no other replica can lead yet: " + BrokerReport.pinned(broker));
         }
         return ExitCode.OK;
     }

@@ -1,10 +1,10 @@
 package io.tidemark.cli.config;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.OutputOption;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.OutputOption;
 import io.tidemark.model.ConfigEntry;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +21,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "diff",
         description = {
-            "Show the settings in which brokers or topics differ; cluster compares all live brokers.",
-            "Ids, racks, listeners and directories are left out. Exit status 0: none differs; 2: some do."
+            "Compare the settings of brokers or topics.",
+            "With cluster, compares all live brokers. Ids, racks, listeners and directories are "
+                    + "ignored. Exit code 2 if any setting differs."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -56,7 +57,7 @@ final class ConfigDiff implements Callable<Integer> {
                 listing = listing.text(name, row -> row.values().getOrDefault(name, "-"));
             }
             output.output().list(listing, rows);
-            return rows.isEmpty() ? ExitCode.OK : ExitCode.ANSWER_IS_NO;
+            return rows.isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
         });
     }
 

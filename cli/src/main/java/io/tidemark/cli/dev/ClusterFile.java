@@ -3,8 +3,8 @@ package io.tidemark.cli.dev;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +24,9 @@ final class ClusterFile {
 
     /** Client addresses of all brokers, separated by commas. */
     String bootstrap = "";
+
+    /** The same for Kafka's clients; empty if the brokers have no Kafka listener. */
+    String kafkaBootstrap = "";
 
     /** ZooKeeper's address; of an ensemble that somebody else runs, the addresses as brokers take them. */
     String zookeeper = "";
@@ -45,6 +48,7 @@ final class ClusterFile {
         String address = "";
         String peerAddress = "";
         String httpAddress = "";
+        String kafkaAddress = "";
         String logDir = "";
     }
 
@@ -86,7 +90,7 @@ final class ClusterFile {
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.FAILED,
-                        "there is no broker " + id + "; there are "
+                        "there is no broker " + id + "; the brokers are "
                                 + brokers.stream().map(each -> each.id).toList()));
     }
 }

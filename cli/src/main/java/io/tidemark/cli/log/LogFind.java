@@ -1,14 +1,14 @@
 package io.tidemark.cli.log;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PointInTime;
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressOption;
-import io.tidemark.cli.ReportOption;
-import io.tidemark.cli.Units;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PointInTime;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.ReportOption;
+import io.tidemark.cli.support.Units;
 import io.tidemark.core.log.offline.FoundRecord;
 import io.tidemark.core.log.offline.LogFiles;
 import io.tidemark.core.log.offline.OfflineTarget;
@@ -33,8 +33,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "find",
         description = {
-            "Find the first record at an offset, at or after a time, or with a key, and where it lies;",
-            "exit code 2 if there is none. Batches are read in order, without an index: a large log takes its time."
+            "Find a record by offset, time or key.",
+            "Prints the first match and its position. Scans without an index, so a large log is slow. "
+                    + "Exit code 2 if none matches."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -43,27 +44,23 @@ import picocli.CommandLine.Parameters;
             "  tidemark log find 00000000000000000000.log --key customer-7 -o json"
         })
 final class LogFind implements Callable<Integer> {
-    @Parameters(paramLabel = "PATH", description = "a partition's directory or a .log file")
+    @Parameters(paramLabel = "PATH", description = "a partition directory or a .log file")
     private Path path = Path.of(".");
 
     @Option(
             names = "--offset",
             paramLabel = "N",
-            description = "the record at this offset, or the next; default: not asked for")
+            description = "find the first record at or after this offset; no default")
     private @Nullable Long offset;
 
     @Option(
             names = "--time",
             paramLabel = "TIME",
-            description =
-                    "the first record not older than this, ISO-8601 (UTC unless it names a zone) or epoch milliseconds;"
-                            + " default: not asked for")
+            description = "find the first record at or after this time, as ISO-8601 (UTC unless a zone is given) or "
+                    + "epoch milliseconds; no default")
     private @Nullable String time;
 
-    @Option(
-            names = "--key",
-            paramLabel = "KEY",
-            description = "the first record with this key, in UTF-8; default: not asked for")
+    @Option(names = "--key", paramLabel = "KEY", description = "find the first record with this UTF-8 key; no default")
     private @Nullable String key;
 
     @Mixin
@@ -78,31 +75,32 @@ final class LogFind implements Callable<Integer> {
         OfflinePath.require(
                 path,
                 EnumSet.of(OfflineTarget.Kind.LOG, OfflineTarget.Kind.PARTITION),
-                "a partition's directory or a .log file");
+                "a partition directory or a .log file");
         Output out = output.output();
-        Heard heard = new Heard();
-        Optional<FoundRecord> found = find(sought, heard, out);
-        heard.findings()
+        FindingCollector collector = new FindingCollector();
+        Optional<FoundRecord> found = find(sought, collector, out);
+        collector
+                .findings()
                 .forEach(damage -> out.note(damage.file() + " position " + damage.position() + ": " + damage.what()
                         + "; " + damage.next()));
-        if (heard.notKept() > 0) {
-            out.note(heard.notKept() + " more damages are not shown");
+        if (collector.notKept() > 0) {
+            out.note(collector.notKept() + " more errors are not shown");
         }
         if (found.isEmpty()) {
             JsonObject json = new JsonObject();
             json.addProperty("found", false);
-            out.sentence(json, "", "there is none");
-            return ExitCode.ANSWER_IS_NO;
+            out.sentence(json, "", "no matching record");
+            return ExitCode.CHECK_FAILED;
         }
         FoundRecord where = found.get();
         out.sentence(json(where), where.file().toString(), sentence(where));
         return ExitCode.OK;
     }
 
-    private Optional<FoundRecord> find(Sought sought, Heard heard, Output out) throws IOException {
+    private Optional<FoundRecord> find(Sought sought, FindingCollector collector, Output out) throws IOException {
         try (Progress line =
-                progress.start(progress.mode(out), () -> "read " + Units.bytes(heard.bytes()) + " of batches")) {
-            Optional<FoundRecord> found = LogFiles.finder(heard).find(path, sought);
+                progress.start(progress.mode(out), () -> "read " + Units.bytes(collector.bytes()) + " of batches")) {
+            Optional<FoundRecord> found = LogFiles.finder(collector).find(path, sought);
             line.end();
             return found;
         }
@@ -122,7 +120,7 @@ final class LogFind implements Callable<Integer> {
         if (asked.size() != 1 || (offset != null && offset < 0)) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "one of --offset (not negative), --time and --key is needed",
+                    "give exactly one of --offset (not negative), --time and --key",
                     "tidemark log find --help");
         }
         return asked.get(0);
@@ -134,8 +132,8 @@ final class LogFind implements Callable<Integer> {
         } catch (DateTimeException e) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "--time is ISO-8601 or epoch milliseconds, not \"" + text + "\"",
-                    "2026-03-01, 2026-03-01T10:00:00Z and 1772359200000 are times");
+                    "--time must be ISO-8601 or epoch milliseconds, not \"" + text + "\"",
+                    "for example 2026-03-01, 2026-03-01T10:00:00Z or 1772359200000");
         }
     }
 

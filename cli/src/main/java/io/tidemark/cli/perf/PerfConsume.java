@@ -1,13 +1,13 @@
 package io.tidemark.cli.perf;
 
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.Progress;
-import io.tidemark.cli.ProgressOption;
-import io.tidemark.cli.ReportOption;
-import io.tidemark.cli.TopicLookup;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.cli.support.ProgressOption;
+import io.tidemark.cli.support.ReportOption;
+import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
@@ -30,10 +30,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tidemark perf consume}. */
 @Command(
         name = "consume",
-        description = {
-            "Measure a consumer that reads a topic from its start: records/s and MB/s.",
-            "Ctrl-C tells what was measured so far."
-        },
+        description = {"Measure consumer throughput from the start of a topic.", "Ctrl-C prints the results so far."},
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark perf consume load --records 1000000",
@@ -63,13 +60,14 @@ final class PerfConsume implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "N",
             defaultValue = "0",
-            description = "records read first and not measured; default ${DEFAULT-VALUE}")
+            description = "warm-up records, excluded from the results; default ${DEFAULT-VALUE}")
     private long warmUp;
 
     @Override
     public Integer call() {
         if (records < 1 || warmUp < 0) {
-            throw new CommandFailure(ExitCode.USAGE, "--records is at least 1, and --warm-up not negative");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--records must be at least 1, and --warm-up must not be negative");
         }
         Metadata.Topic found = new TopicLookup(cluster, "cannot read topic " + topic).find(topic);
         Output out = output.output();

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** OPERATIONS 1.3, plan and check: each goal and each hard rule by an example. */
+/** Plan and check: each goal and each hard rule by an example. */
 final class PlannerTest {
     @Test
     void shouldGiveANewBrokerTheSmallestByCountAndItsShareByBytes() {
@@ -137,7 +137,7 @@ final class PlannerTest {
         Plan plan = whole.limitedTo(2, 5 * GB);
 
         assertThat(lines(plan))
-                .containsExactly("t-1 [2]", "t-3 [2]", "t-0: it alone copies more than the plan's limit of bytes");
+                .containsExactly("t-1 [2]", "t-3 [2]", "t-0: this move alone exceeds the plan's byte limit");
         assertThat(plan.deferred()).isEqualTo(2);
     }
 

@@ -4,7 +4,7 @@ import io.tidemark.coordination.cluster.ClusterEvent.Effect;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicConfigsRequested;
 import io.tidemark.coordination.cluster.ClusterEvent.TopicCreationRequested;
 import io.tidemark.core.config.BatchSizeLimit;
-import io.tidemark.core.config.StoredSettings;
+import io.tidemark.core.config.KafkaConfigs;
 import io.tidemark.core.config.TopicDefaults;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -35,12 +34,12 @@ final class TopicChange {
 
     private final ClusterSettings settings;
     private final TopicRules rules;
-    private final Settlement settlement;
+    private final PartitionReconciler reconciler;
 
-    TopicChange(ClusterSettings settings, TopicRules rules, Settlement settlement) {
+    TopicChange(ClusterSettings settings, TopicRules rules, PartitionReconciler reconciler) {
         this.settings = settings;
         this.rules = rules;
-        this.settlement = settlement;
+        this.reconciler = reconciler;
     }
 
     /** Whether a topic may be called so: {@code [a-zA-Z0-9._-]}, 1 to 249 characters, neither {@code .} nor {@code ..}. */
@@ -102,7 +101,7 @@ final class TopicChange {
             draft.refuse(
                     request.token(),
                     ErrorCode.INVALID_PARTITIONS,
-                    "topic " + topic.name() + " has " + existing.size() + " partitions, and none can be taken away");
+                    "topic " + topic.name() + " has " + existing.size() + " partitions; it cannot shrink");
             return;
         }
         if (topic.partitions().values().stream().anyMatch(each -> RestoreFence.isFenced(each.state()))) {
@@ -172,20 +171,12 @@ final class TopicChange {
             draft.refuse(request.token(), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "no topic " + request.topic());
             return;
         }
-        SortedMap<String, String> configs = new TreeMap<>(topic.configs());
-        configs.keySet().removeAll(request.unset());
-        configs.putAll(request.set());
-        // What a newer version has stored stays as it is, and does not stand in the way of other changes.
-        SortedMap<String, String> checked = new TreeMap<>(configs);
-        checked.entrySet().removeIf(each -> !StoredSettings.isTopicSetting(each.getKey(), each.getValue()));
-        checked.putAll(request.set());
-        Optional<String> refusal = absent(topic, request.unset())
-                .or(() -> TopicRules.refusal(checked))
-                .or(() -> BatchSizeLimit.refusal(request.set()));
-        if (refusal.isPresent()) {
-            draft.refuse(request.token(), ErrorCode.INVALID_CONFIG, refusal.get());
+        Answer answer = TopicOverrides.after(topic, request, draft.policy(), settings.cleanupPolicy());
+        if (!(answer instanceof Answer.TopicConfigs accepted)) {
+            draft.reply(request.token(), answer);
             return;
         }
+        SortedMap<String, String> configs = accepted.configs();
         long growth = ClusterUsage.overrideBytes(configs) - ClusterUsage.overrideBytes(topic.configs());
         Optional<Answer.Refused> excess = new CapacityCheck(draft).of(ClusterLimit.TOPIC_OVERRIDE_BYTES, growth);
         if (excess.isPresent()) {
@@ -196,18 +187,10 @@ final class TopicChange {
             draft.putConfigs(topic, configs);
             if (TopicRules.differForController(topic.configs(), configs)) {
                 rules.applyMinIsr(draft);
-                settlement.settle(draft, new TreeSet<>());
+                reconciler.settle(draft, new TreeSet<>());
             }
         }
-        draft.reply(request.token(), new Answer.TopicConfigs(configs));
-    }
-
-    private static Optional<String> absent(Topic topic, SortedSet<String> unset) {
-        return unset.stream()
-                .filter(key -> !topic.configs().containsKey(key))
-                .findFirst()
-                .map(key -> "topic " + topic.name() + " has no " + TopicRules.brief(key) + " of its own, but "
-                        + topic.configs().keySet());
+        draft.reply(request.token(), answer);
     }
 
     private TopicSpec withDefaults(ClusterDraft draft, TopicSpec spec) {
@@ -221,7 +204,7 @@ final class TopicChange {
                 spec.name(),
                 spec.partitions() == 0 ? partitions : spec.partitions(),
                 spec.replicationFactor() == 0 ? factor : spec.replicationFactor(),
-                spec.configs(),
+                KafkaConfigs.nearest(spec.configs()),
                 given);
     }
 
@@ -250,8 +233,8 @@ final class TopicChange {
         if (wanted.replicationFactor() < 1 || wanted.replicationFactor() > liveBrokers) {
             return refused(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "the replication factor is at least 1 and at most the " + liveBrokers
-                            + " live brokers without a drain, not " + wanted.replicationFactor());
+                    "the replication factor must be at least 1 and at most the " + liveBrokers
+                            + " live brokers that are not drained, not " + wanted.replicationFactor());
         }
         if (creationBytes(wanted) > MAX_CREATION_BYTES) {
             return refused(

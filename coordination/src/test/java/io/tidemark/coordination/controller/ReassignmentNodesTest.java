@@ -67,7 +67,7 @@ final class ReassignmentNodesTest {
         session.connect();
         session.loseReplies(lostReplies);
         List<StateLoader.Loaded> loaded = new ArrayList<>();
-        new StateLoader(session, new Mandate(1, 0), loaded::add).start();
+        new StateLoader(session, new ControllerFence(1, 0), loaded::add).start();
         loops.runAll();
         return loaded.get(0);
     }
@@ -100,6 +100,6 @@ final class ReassignmentNodesTest {
         assertThat(loaded.unreadable().notices())
                 .singleElement()
                 .satisfies(notice ->
-                        assertThat(notice.text()).contains("/admin/reassignments/r", "marks do not fit its moves"));
+                        assertThat(notice.text()).contains("/admin/reassignments/r", "marks do not match its moves"));
     }
 }

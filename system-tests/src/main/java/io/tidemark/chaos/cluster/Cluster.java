@@ -2,7 +2,7 @@ package io.tidemark.chaos.cluster;
 
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.Recording;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.ClusterHealth;
@@ -162,7 +162,7 @@ public final class Cluster implements AutoCloseable {
     private void requireRunning(Host host) {
         if (server(host).pid().isEmpty()) {
             throw new IllegalStateException(
-                    host + " ended while it started: see " + testbed.folder().output(host));
+                    host + " exited during startup: see " + testbed.folder().output(host));
         }
     }
 

@@ -14,7 +14,7 @@ import io.tidemark.chaos.schedule.Fault;
 import io.tidemark.chaos.schedule.Round;
 import io.tidemark.chaos.schedule.Schedule;
 import io.tidemark.chaos.workload.Workload;
-import io.tidemark.cli.dev.Pause;
+import io.tidemark.cli.support.Pause;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
@@ -143,7 +143,7 @@ final class SchedulePlayer {
         }
         String whom = strike.hosts().isEmpty() ? "" : " " + strike.hosts();
         progress.accept(
-                fault.nemesis() + whom + ": " + active.map(ActiveFault::detail).orElse("not possible now, left out"));
+                fault.nemesis() + whom + ": " + active.map(ActiveFault::detail).orElse("skipped: not possible now"));
         return active.map(effect -> new Struck(fault, strike.hosts(), effect, beganNanos));
     }
 

@@ -189,7 +189,7 @@ final class RunCheckTest {
         run.fault("full-disk", ONE, Harm.FAILING_DISK);
         run.fault("bit-flip", TWO, Harm.DAMAGED_FILES);
         String log = """
-                10:00 ERROR [a] LogScrub x cannot be read
+                10:00 ERROR [a] SegmentScrubber x cannot be read
                 java.io.IOException: injected
                 10:01 ERROR [a] LogHealth chaos-events-0 damaged from offset 3
                 10:02 ERROR [a] FailureRouter a task failed
@@ -376,7 +376,7 @@ final class RunCheckTest {
 
         assertThat(illegal(run.finish(), "replica-damaged"))
                 .hasSize(2)
-                .allMatch(text -> text.endsWith("where one at " + offset + " is due"));
+                .allMatch(text -> text.endsWith("where offset " + offset + " was expected"));
     }
 
     // Fails if: a directory that was set aside counts as the replica, or its report is not excused.
@@ -388,7 +388,7 @@ final class RunCheckTest {
                 Files.createDirectory(run.folder.data(ONE).resolve(name)).resolve("0.log"), "torn");
         process(
                 "ERROR chaos-events-0/partition.metadata is damaged",
-                "ERROR chaos-events-0 does not say to which topic it belongs and was set aside as " + name);
+                "ERROR chaos-events-0 has no readable topic id and was moved aside to " + name);
 
         assertThat(run.finish().exitCode()).isZero();
     }

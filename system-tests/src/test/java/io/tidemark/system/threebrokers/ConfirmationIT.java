@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * OPERATIONS 1.1: every destructive command exits 4 without a terminal or when it is declined, and changes nothing then or in a
+ * Every destructive command exits 4 without a terminal or when it is declined, and changes nothing then or in a
  * dry run. The rows run in order on one cluster, which is ever less healthy.
  */
 final class ConfirmationIT extends CommandsIT {
@@ -91,7 +91,7 @@ final class ConfirmationIT extends CommandsIT {
                     for (String typed : List.of("n\n", "\n")) {
                         Result declined = run(row.command(), "012", typed);
                         assertThat(declined.code()).as("%s", declined).isEqualTo(4);
-                        assertThat(declined.err()).containsIgnoringCase("go on");
+                        assertThat(declined.err()).containsIgnoringCase("continue");
                     }
                     ok(row.command() + " --dry-run");
 

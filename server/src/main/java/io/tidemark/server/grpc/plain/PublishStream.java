@@ -9,7 +9,6 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.RequestMeter;
-import io.tidemark.server.grpc.Errors;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenStream;
 import io.tidemark.server.grpc.StreamContext;
@@ -206,7 +205,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
     @Override
     public void onError(Throwable cause) {
         // The caller cancelled or is gone: the cancel handler has done everything.
-        LOG.debug("the caller of {} is gone: {}", meter.rpc(), cause.getMessage());
+        LOG.debug("the caller of {} cancelled or disconnected: {}", meter.rpc(), cause.getMessage());
     }
 
     @Override
@@ -259,7 +258,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
                     .setAcknowledged(published.acknowledged())
                     .build();
             meter.answered(begunAtNs, failure.error());
-            deliver(() -> call.onError(Errors.plain(meter.rpc(), failure, progress)));
+            deliver(() -> call.onError(PlainErrors.status(meter.rpc(), failure, progress)));
         }
     }
 
@@ -320,7 +319,7 @@ final class PublishStream implements StreamObserver<PublishRequest>, OpenStream 
             step.run();
         } catch (RuntimeException e) {
             // Only a call that the transport closed meanwhile refuses its answer.
-            LOG.debug("the answer of {} finds nobody", meter.rpc(), e);
+            LOG.debug("dropped the response to {}: the call is already closed", meter.rpc(), e);
         }
     }
 }

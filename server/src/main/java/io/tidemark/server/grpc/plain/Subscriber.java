@@ -9,7 +9,6 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.RequestMeter;
-import io.tidemark.server.grpc.Errors;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenStream;
 import io.tidemark.server.grpc.OpenStreams;
@@ -108,7 +107,7 @@ public final class Subscriber implements OpenStream {
             return;
         }
         if (number > MAX_READING) {
-            refuse(ErrorCode.THROTTLED, "the broker has " + MAX_READING + " subscribers, and takes no more");
+            refuse(ErrorCode.THROTTLED, "the broker has " + MAX_READING + " subscribers, which is its limit");
             return;
         }
         startTimer = loop.schedule(START_WITHIN, () -> {
@@ -132,7 +131,7 @@ public final class Subscriber implements OpenStream {
             @Override
             public void onError(Throwable cause) {
                 // The caller cancelled or is gone: the cancel handler has done everything.
-                LOG.debug("the caller of {} is gone: {}", meter.rpc(), cause.getMessage());
+                LOG.debug("the caller of {} cancelled or disconnected: {}", meter.rpc(), cause.getMessage());
             }
 
             @Override
@@ -249,7 +248,7 @@ public final class Subscriber implements OpenStream {
     }
 
     private void fail(Plain.Failure failure) {
-        end(failure.error(), () -> call.onError(Errors.plain(meter.rpc(), failure)));
+        end(failure.error(), () -> call.onError(PlainErrors.status(meter.rpc(), failure)));
     }
 
     private void end(ErrorCode error, Runnable last) {

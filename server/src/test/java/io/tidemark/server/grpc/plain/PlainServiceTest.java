@@ -17,6 +17,7 @@ import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.RequestMeters;
+import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.FakeCall;
 import io.tidemark.server.grpc.OpenStreams;
 import io.tidemark.server.grpc.StreamContext;
@@ -66,8 +67,7 @@ final class PlainServiceTest {
     }
 
     private void publish() {
-        Caller.ANONYMOUS
-                .context()
+        CallerContext.with(Caller.ANONYMOUS)
                 .run(() -> service.publish(
                         PublishRequest.newBuilder()
                                 .setTopic("a")
@@ -154,6 +154,6 @@ final class PlainServiceTest {
     void shouldServeNobodyOffACallsThread() {
         assertThatThrownBy(() -> service.publishStream(new FakeCall<>()))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("no call is under way on this thread");
+                .hasMessage("no call is in progress on this thread");
     }
 }

@@ -1,0 +1,92 @@
+package io.tidemark.core.log;
+
+import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.runtime.Scheduler;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Frees the space of the deleted segments of one log directory, one after the other, in small steps with a rest behind each. To
+ * unlink a large file at once keeps the disk busy, for hundreds of milliseconds if it discards, and an append that needs anything from
+ * the disk waits as long.
+ *
+ * <p>Thread-safe; one step runs at a time, on the scheduler, without any lock. If the scheduler closes in between, the next start
+ * sweeps what is left.
+ */
+final class PacedDeleter {
+    private static final long MIN_STEP_BYTES = 1 << 20;
+    private static final Duration REST = Duration.ofMillis(3);
+
+    /** Beyond 8 GiB a step takes this share of what waits, so that no rate of appends outruns it. */
+    private static final int STEPS = 8_192;
+
+    private final Queue<DoomedSegment> waiting = new ArrayDeque<>();
+    private long waitingBytes;
+    private boolean running;
+
+    /** What a step frees while so much waits. */
+    static long stepBytes(long waitingBytes) {
+        return Math.max(MIN_STEP_BYTES, waitingBytes / STEPS);
+    }
+
+    /**
+     * Takes segments whose delay is over; for a task of the scheduler, as it makes the first step itself if none is under way.
+     *
+     * @throws KafkaStorageException as {@link DoomedSegment#free}
+     */
+    void take(Collection<DoomedSegment> segments, Scheduler scheduler) {
+        synchronized (this) {
+            for (DoomedSegment segment : segments) {
+                waiting.add(segment);
+                waitingBytes += segment.leftBytes();
+            }
+            if (running) {
+                return;
+            }
+            running = true;
+        }
+        step(scheduler);
+    }
+
+    private void step(Scheduler scheduler) {
+        long stepBytes = stepBytes();
+        long freedBytes = 0;
+        try {
+            DoomedSegment next = first();
+            while (next != null && freedBytes < stepBytes) {
+                long bytes = next.free(stepBytes);
+                freedBytes += bytes;
+                onFreed(bytes);
+                next = first();
+            }
+        } finally {
+            if (goesOn()) {
+                // A file that had to go whole is followed by the rests of all its steps.
+                scheduler.schedule(REST.multipliedBy(Math.max(1, freedBytes / stepBytes)), () -> step(scheduler));
+            }
+        }
+    }
+
+    private synchronized long stepBytes() {
+        return stepBytes(waitingBytes);
+    }
+
+    private synchronized void onFreed(long bytes) {
+        waitingBytes -= bytes;
+    }
+
+    private synchronized @Nullable DoomedSegment first() {
+        while (!waiting.isEmpty() && waiting.element().isGone()) {
+            waiting.remove();
+        }
+        return waiting.peek();
+    }
+
+    private synchronized boolean goesOn() {
+        running = first() != null;
+        return running;
+    }
+}
