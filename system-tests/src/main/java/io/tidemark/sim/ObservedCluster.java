@@ -70,7 +70,7 @@ final class ObservedCluster implements Observed {
         }
         Running known = seen.get(brokerId - 1);
         if (known == null || known.process() != process) {
-            known = new Running(process, logs, process.identity().processNonce());
+            known = new Running(process, logs, process.broker().identity().processNonce());
             seen.set(brokerId - 1, known);
         }
         return known;

@@ -1,5 +1,6 @@
 package io.tidemark.sim;
 
+import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FaultRule;
@@ -10,6 +11,8 @@ import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.server.broker.NewDirectories;
+import io.tidemark.server.broker.StartFailure;
 import io.tidemark.sim.check.Cleanup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +37,7 @@ public final class SimHost implements NetworkPeer {
     private final int id;
     private final SimSurroundings around;
     private final Watchdog watchdog;
+    private final BrokerConfig config;
     private final FaultPlan faults = new FaultPlan();
     private Duration slowness = Duration.ZERO;
     private SimDisk disk = new SimDisk();
@@ -43,12 +47,14 @@ public final class SimHost implements NetworkPeer {
     private int callsUntilCrash;
     private long fileCalls;
     private boolean powered = true;
+    private boolean acceptsEmptyDirectory = true;
     private @Nullable SimProcess occupant;
 
     SimHost(int id, SimSurroundings around, Watchdog watchdog) {
         this.id = id;
         this.around = around;
         this.watchdog = watchdog;
+        this.config = around.settings().brokerConfig(id, logDirectory());
     }
 
     @Override
@@ -118,11 +124,27 @@ public final class SimHost implements NetworkPeer {
         powered = true;
         lives++;
         ProcessThreads threads = new ProcessThreads(around.world(), id, "process/" + id + "/" + lives);
-        ProcessStorage.Place place =
-                new ProcessStorage.Place(id, logDirectory(), bootId(), files(threads), () -> slowness);
-        SimProcess started = new SimProcess(around, threads, endpoint(), place, new Ends());
+        acceptEmptyDirectory();
+        SimEnvironment.Disk own = new SimEnvironment.Disk(bootId(), files(threads), () -> slowness);
+        SimProcess started = new SimProcess(around, config, threads, endpoint(), own, new Ends());
         occupant = started;
         threads.enter(started::start);
+    }
+
+    /** The operator's part on a new or wiped disk: {@code --accept-empty-log-dir}. */
+    private void acceptEmptyDirectory() {
+        if (acceptsEmptyDirectory && !disk.exists(logDirectory())) {
+            try {
+                new NewDirectories(disk).accept(List.of(logDirectory()));
+            } catch (StartFailure e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    /** From now on its processes start without {@code --accept-empty-log-dir}. */
+    void refuseEmptyDirectory() {
+        acceptsEmptyDirectory = false;
     }
 
     private Files files(ProcessThreads threads) {

@@ -8,27 +8,33 @@ import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.IsrProposal.ProposedMember;
 import io.tidemark.coordination.controller.BrokerCommands;
+import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannel;
 import io.tidemark.replication.LeaderChannels;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.DamageReport;
 import io.tidemark.replication.partition.IsrProposal;
+import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.server.broker.BrokerEpoch;
+import io.tidemark.server.broker.LocalControllerHandle;
+import io.tidemark.server.broker.Transport;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One process's ways to its peers and the controller, as messages. */
-final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommands, PeerProbe, Pinger {
+final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChannel, BrokerCommands, PeerProbe, Pinger {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration OPINION_TIMEOUT = Duration.ofMillis(500);
@@ -37,34 +43,80 @@ final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommand
     private final ProcessThreads threads;
     private final SimNetwork network;
     private final SortedMap<Integer, SimHost> hosts;
-    private final LongSupplier brokerEpoch;
+    private final SimProcess process;
+    private final BrokerEpoch brokerEpoch;
+    private final LocalControllerHandle localController;
+    private final boolean reportsBreaks;
     private final SortedMap<Integer, PushStream> pushes = new TreeMap<>();
-    private StreamBreaks breaks = (brokerId, epoch) -> {};
-    private boolean tellsOfItsEnd;
     private int controller = -1;
 
-    SimPeers(ProcessThreads threads, SimNetwork network, SortedMap<Integer, SimHost> hosts, LongSupplier brokerEpoch) {
-        this.threads = threads;
-        this.network = network;
-        this.hosts = hosts;
+    SimPeers(
+            SimSurroundings around,
+            SimProcess process,
+            BrokerEpoch brokerEpoch,
+            LocalControllerHandle localController) {
+        this.threads = process.threads();
+        this.network = around.network();
+        this.hosts = around.hosts();
+        this.process = process;
         this.brokerEpoch = brokerEpoch;
+        this.localController = localController;
+        this.reportsBreaks = around.settings().detection() == Detection.FAST;
     }
 
-    /** Hears of streams to brokers that broke. */
-    @FunctionalInterface
-    interface StreamBreaks {
-        void brokerStreamBroke(int brokerId, long brokerEpoch);
+    @Override
+    public LeaderChannels leaders() {
+        return this;
     }
 
-    /** Breaks of its push streams are told from now on, here and, when this process ends, to the brokers. */
-    void tellBreaks(StreamBreaks listener) {
-        breaks = listener;
-        tellsOfItsEnd = true;
+    @Override
+    public IsrChannel isrChanges() {
+        return this::propose;
     }
 
-    /** Who the controller is, or -1. */
-    void controllerIs(int brokerId) {
-        controller = brokerId;
+    @Override
+    public DamageChannel damageReports() {
+        return this::reportDamage;
+    }
+
+    @Override
+    public ControllerChannel controller() {
+        return this;
+    }
+
+    @Override
+    public BrokerCommands commands() {
+        return this;
+    }
+
+    @Override
+    public PeerProbe probe() {
+        return this;
+    }
+
+    @Override
+    public Pinger pinger() {
+        return this;
+    }
+
+    @Override
+    public void controllerIs(@Nullable Controller known) {
+        controller = known == null ? -1 : known.brokerId();
+    }
+
+    @Override
+    public void brokersAre(Collection<BrokerRegistration> brokers) {
+        // The network finds a host by its id.
+    }
+
+    @Override
+    public Transport.Listening listen(BrokerAssembly broker) {
+        return process.listen(broker, this::announceStorageFailure);
+    }
+
+    @Override
+    public void close() {
+        // The network ends the streams when the process ends, which is in the same task.
     }
 
     private SimHost host(int id) {
@@ -103,12 +155,11 @@ final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommand
         }
     }
 
-    /** The {@link IsrChannel} of this process. */
-    void propose(IsrProposal proposal, Consumer<IsrChannel.Answer> answer) {
+    private void propose(IsrProposal proposal, Consumer<IsrChannel.Answer> answer) {
         List<ProposedMember> members = proposal.members().stream()
                 .map(member -> new ProposedMember(member.brokerId(), member.brokerEpoch()))
                 .toList();
-        long epoch = brokerEpoch.getAsLong();
+        long epoch = brokerEpoch.current();
         askController(
                 MessageKind.PROPOSE,
                 token -> new ClusterEvent.IsrProposed(
@@ -127,9 +178,8 @@ final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommand
                                 : new IsrChannel.Answer.Failed(error(result))));
     }
 
-    /** The {@link io.tidemark.replication.DamageChannel} of this process. */
-    void reportDamage(DamageReport report, Consumer<ErrorCode> answer) {
-        long epoch = brokerEpoch.getAsLong();
+    private void reportDamage(DamageReport report, Consumer<ErrorCode> answer) {
+        long epoch = brokerEpoch.current();
         askController(
                 MessageKind.DAMAGE,
                 token -> new ClusterEvent.DamageReported(
@@ -137,15 +187,18 @@ final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommand
                 result -> answer.accept(result instanceof Answer.Done ? ErrorCode.NONE : error(result)));
     }
 
-    /** Tells the controller that this broker's disk failed; false if none is known, so that nobody hears of it. */
-    boolean tellStorageFailed() {
+    /** False if no controller is known. */
+    private boolean announceStorageFailure() {
         if (controller < 0) {
             return false;
         }
-        SimHost told = host(controller);
-        long epoch = brokerEpoch.getAsLong();
+        SimHost receiver = host(controller);
+        long epoch = brokerEpoch.current();
         network.tell(
-                MessageKind.STORAGE_FAILED, threads, told, () -> told.running().storageFailedAt(threads.id(), epoch));
+                MessageKind.STORAGE_FAILED,
+                threads,
+                receiver,
+                () -> receiver.running().broker().controller().brokerStorageFailed(threads.id(), epoch));
         return true;
     }
 
@@ -219,7 +272,7 @@ final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommand
         SimHost broker = host(of.id());
         network.<Outcome>call(
                 route(MessageKind.PROBE_PEER, of.id(), OPINION_TIMEOUT),
-                reply -> broker.running().probe(about, reply),
+                reply -> broker.running().broker().peerFailures().probe(about, reply),
                 answer);
     }
 
@@ -228,7 +281,7 @@ final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommand
         SimHost broker = host(to.id());
         network.<Pong>call(
                 route(port == Port.PEER ? MessageKind.PING : MessageKind.CLIENT_PING, to.id(), timeout),
-                reply -> reply.accept(broker.running().health().pong()),
+                reply -> reply.accept(broker.running().pong()),
                 pong -> Optional.ofNullable(pong).ifPresent(response));
     }
 
@@ -245,12 +298,14 @@ final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommand
 
         @Override
         public void broke() {
-            breaks.brokerStreamBroke(broker.id(), brokerEpoch);
+            localController.brokerStreamBroke(broker.id(), brokerEpoch);
         }
 
         @Override
         public Optional<Runnable> callerGone() {
-            return tellsOfItsEnd ? Optional.of(() -> broker.running().controllerStreamEnded()) : Optional.empty();
+            return reportsBreaks
+                    ? Optional.of(() -> broker.running().broker().controller().controllerStreamEnded())
+                    : Optional.empty();
         }
     }
 
@@ -259,7 +314,7 @@ final class SimPeers implements LeaderChannels, ControllerChannel, BrokerCommand
         SimHost broker = host(at.id());
         network.<Identity>call(
                 route(MessageKind.IDENTIFY, at.id(), IDENTIFY_TIMEOUT),
-                reply -> reply.accept(broker.running().identity()),
+                reply -> reply.accept(broker.running().broker().identity()),
                 answer);
     }
 

@@ -1,76 +1,48 @@
 package io.tidemark.sim;
 
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import io.tidemark.coordination.broker.ClusterIdentity;
-import io.tidemark.coordination.broker.ControllerChannel;
-import io.tidemark.coordination.broker.PeerIdentifier;
-import io.tidemark.coordination.broker.PeerProbe;
-import io.tidemark.coordination.broker.ProducerIds;
+import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.broker.Push;
-import io.tidemark.coordination.broker.PushReceiver;
-import io.tidemark.coordination.broker.RefusalCheck;
-import io.tidemark.coordination.broker.RestoreDetector;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
+import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.controller.BrokerCommands;
+import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.log.LogDirectories;
-import io.tidemark.core.log.LogHousekeeping;
-import io.tidemark.core.log.LogRetention;
-import io.tidemark.core.log.LogScrubber;
-import io.tidemark.core.log.cleaner.LogCleaner;
-import io.tidemark.core.metrics.HousekeepingMetrics;
-import io.tidemark.core.metrics.ScrubMetrics;
 import io.tidemark.core.runtime.KafkaStorageException;
-import io.tidemark.core.runtime.StorageLatch;
-import io.tidemark.model.BrokerRegistration;
-import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
-import io.tidemark.replication.HighWatermarkCheckpointer;
-import io.tidemark.replication.ReplicaManager;
 import io.tidemark.replication.ReplicationAssembly;
-import io.tidemark.replication.fetch.FetchSettings;
-import io.tidemark.runtime.EventLoops;
-import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.EventLoop;
+import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.server.broker.BrokerContext;
+import io.tidemark.server.broker.BrokerLifecycle;
+import io.tidemark.server.broker.BrokerObserver;
+import io.tidemark.server.broker.ControllerCommands;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.LifecycleThread;
+import io.tidemark.server.broker.StartFailure;
+import io.tidemark.server.broker.Transport;
 import io.tidemark.server.metadata.MetadataCache;
-import io.tidemark.server.metadata.PushApplication;
-import io.tidemark.server.metadata.TopicSettings;
+import io.tidemark.sim.check.StartsFromRecord;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A broker process in the simulator: the classes that ship, bound to simulated messages, disk and ZooKeeper. Only the composition
- * differs from that of the real process ({@code server.boot.Rooms}), and it starts in the same order: session, cluster's id, log
- * directory, replicas; then it listens, and then it registers. Before that nobody reaches it.
- */
+/** A broker process in the simulator: the shipped {@link BrokerAssembly} on simulated threads, messages, disk and ZooKeeper. */
 public final class SimProcess {
-    private static final int MAX_PRODUCER_ID_WAITERS = 10_000;
-    private static final int MAX_CAUSES = 16;
-
     private final SimSurroundings around;
     private final ProcessThreads threads;
     private final Endpoint endpoint;
     private final Ends ends;
-    private final EventLoops.Loop loop;
-    private final EventLoops.Loop commandLoop;
+    private final SimEnvironment environment;
     private final SimZooKeeperClient zooKeeper;
-    private final SimPeers peers;
-    private final ProcessController controller;
-    private final ProcessHealth health;
-    private final StorageLatch storageFailures;
-    private final ProcessStorage storage;
-    private final ProcessStorage.Place place;
     private final MetadataCache metadata = new MetadataCache();
-    private final TopicSettings topics;
-    private final CompositeMeterRegistry registry = new CompositeMeterRegistry();
-    private final long nonce;
-    private @Nullable ProcessRooms rooms;
-    private @Nullable RestoreDetector restores;
+    private final BrokerLifecycle lifecycle;
+    private @Nullable BrokerAssembly broker;
     private boolean listening;
     private boolean servesClients;
     private boolean stopping;
@@ -88,176 +60,79 @@ public final class SimProcess {
     }
 
     SimProcess(
-            SimSurroundings around, ProcessThreads threads, Endpoint endpoint, ProcessStorage.Place place, Ends ends) {
+            SimSurroundings around,
+            BrokerConfig config,
+            ProcessThreads threads,
+            Endpoint endpoint,
+            SimEnvironment.Disk disk,
+            Ends ends) {
         this.around = around;
         this.threads = threads;
         this.endpoint = endpoint;
-        this.place = place;
         this.ends = ends;
-        this.loop = threads.open("broker-" + threads.id());
-        this.commandLoop = threads.open("commands-" + threads.id());
-        this.nonce = threads.randomness().nextLong();
-        this.zooKeeper =
-                around.zooKeeper().connect(threads, loop, around.settings().sessionTimeout());
-        this.controller = new ProcessController(around.world(), threads, loop, zooKeeper, new Reports());
-        this.health = new ProcessHealth(threads);
-        this.peers = new SimPeers(threads, around.network(), around.hosts(), controller::brokerEpoch);
-        SimHalt halt = new SimHalt(
-                threads, peers::tellStorageFailed, failure -> ends.halted(String.valueOf(failure.getMessage())));
-        this.storageFailures = new StorageLatch(halt);
-        this.storage = new ProcessStorage(place, threads, around.settings(), storageFailures);
-        halt.guard(List.of(storage.epochFile()));
-        this.topics = new TopicSettings(place.brokerId(), around.settings().log(), metadata);
-        threads.onTaskFailure(this::onTaskFailure);
-    }
-
-    /** As in the real process a storage failure ends it, wherever it shows; anything else is a bug, and ends the run. */
-    private void onTaskFailure(RuntimeException failure) {
-        Throwable cause = failure;
-        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
-            if (cause instanceof KafkaStorageException storageFailure) {
-                storageFailures.onStorageFailure(storageFailure);
-                return;
-            }
-            cause = cause.getCause();
-        }
-        throw failure;
+        environment = new SimEnvironment(config, around.settings(), threads, disk, ends);
+        EventLoop loop = environment.loops().open(BrokerContext.ZOOKEEPER_LOOP);
+        zooKeeper = around.zooKeeper().connect(threads, loop, config.zooKeeper().sessionTimeout());
+        BrokerContext context = new BrokerContext(
+                config,
+                environment,
+                new MainThread(threads.open("main")),
+                new BrokerContext.ZooKeeper(zooKeeper, loop, 0),
+                (epoch, controller) -> new SimPeers(around, this, epoch, controller),
+                metadata,
+                new Notes());
+        lifecycle = new BrokerLifecycle(context, started -> {}, this::onStartFailure);
     }
 
     /** The process's first task. */
     void start() {
-        guarded(() -> ClusterIdentity.resolve(zooKeeper, loop, threads.randomness(), storage.clusterId(), resolved -> {
-            String found = resolved.clusterId();
-            if (found == null) {
-                ends.gaveUp(resolved.problem());
-            } else {
-                guarded(() -> open(found));
-            }
-        }));
+        lifecycle.start();
     }
 
-    /** A disk that fails while the process starts ends the start; there is nothing to tell anybody yet. */
-    private void guarded(Runnable step) {
-        try {
-            step.run();
-        } catch (KafkaStorageException e) {
-            ends.halted(String.valueOf(e.getMessage()));
+    private void onStartFailure(Exception failure) {
+        if (failure instanceof StartFailure refused) {
+            environment.halt(refused.status(), String.valueOf(refused.getMessage()));
+        } else if (failure instanceof KafkaStorageException) {
+            environment.halt(ExitStatus.STORAGE_FAILURE, String.valueOf(failure.getMessage()));
+        } else {
+            throw failure instanceof RuntimeException bug ? bug : new IllegalStateException(failure);
         }
     }
 
-    private void open(String clusterId) {
-        Optional<String> refusal = storage.claim(clusterId);
-        if (refusal.isPresent()) {
-            ends.gaveUp(refusal.get());
-            return;
-        }
-        LogDirectories logs = storage.load();
-        ReplicationAssembly replication = replication(logs);
-        PushReceiver receiver = new PushReceiver(around.settings().rules());
-        RestoreDetector.Local local = new RestoreDetector.Local(
-                threads.id(), storage.mark(), storage::storeMark, receiver::zooKeeperRestored);
-        restores = new RestoreDetector(zooKeeper, loop, local, around.settings().rules());
-        PushApplication pushes = new PushApplication(
-                receiver, metadata, replication.replicas(), replication.fetchers(), storageFailures, new Observer());
-        replication.replicas().startup();
-        rooms = rooms(clusterId, logs, replication, pushes);
+    /** Messages reach the broker from now on. */
+    Transport.Listening listen(BrokerAssembly assembled, BooleanSupplier announceStorageFailure) {
+        broker = assembled;
         listening = true;
         servesClients = true;
-        controller.join(clusterId, self(), peers, () -> metadata.view().brokers(), around.settings());
-        Duration timeout = around.settings().unresponsiveTimeout();
-        if (!timeout.isZero()) {
-            controller.monitorHealth(health.start(timeout, peers, replication));
-        }
+        return new Ports(announceStorageFailure);
     }
 
-    /** What tends the logs begins here, in the order of the real process. */
-    private ProcessRooms rooms(
-            String clusterId, LogDirectories logs, ReplicationAssembly replication, PushApplication pushes) {
-        SimUpkeep upkeep = around.settings().upkeep();
-        LogScrubber scrubber = new LogScrubber(
-                logs,
-                upkeep.maintenance().scrubBytesPerSecond(),
-                threads.open("scrubber-" + threads.id()),
-                new ScrubMetrics(registry),
-                (partition, damage) -> replication.replicas().onDamage(partition));
-        scrubber.start();
-        LogHousekeeping housekeeping = new LogHousekeeping(
-                logs,
-                threads.clock(),
-                new HousekeepingMetrics(registry, LogRetention.Reason.labels()),
-                replication.local().signals()::startMoved,
-                threads,
-                upkeep.maintenance().retentionCheckInterval());
-        LogCleaner cleaner = new LogCleaner(
-                upkeep.cleaner(),
-                new LogCleaner.World(threads.clock(), threads, storageFailures),
-                logs::cleanerTargets);
-        cleaner.start();
-        ProducerIds producerIds = new ProducerIds(
-                commandLoop,
-                peers,
-                controller::brokerEpoch,
-                MAX_PRODUCER_ID_WAITERS,
-                Objects.requireNonNull(restores)::gotProducerIds);
-        return new ProcessRooms(clusterId, logs, replication, pushes, producerIds, scrubber, housekeeping, cleaner);
-    }
-
-    private ReplicationAssembly replication(LogDirectories logs) {
-        SimSettings settings = around.settings();
-        return new ReplicationAssembly(
-                new ReplicationAssembly.Self(
-                        threads.id(), controller::brokerEpoch, peers, peers::propose, peers::reportDamage),
-                new ReplicationAssembly.World(
-                        threads.clock(),
-                        threads,
-                        threads,
-                        loop,
-                        threads.randomness().fork("replication"),
-                        (runner, failure) -> onTaskFailure(new IllegalStateException(runner + " failed", failure)),
-                        storageFailures,
-                        registry),
-                new ReplicationAssembly.Data(
-                        logs,
-                        storage.flushers(),
-                        new HighWatermarkCheckpointer(place.files(), logs.directories()),
-                        settings.checkpointInterval(),
-                        topics::of,
-                        topics::of),
-                new ReplicationAssembly.Settings(
-                        settings.replica(),
-                        settings.fetcher(),
-                        FetchSettings.DEFAULTS.withRoundsFor(settings.replica().replicaLagTimeMax())));
-    }
-
-    private BrokerRegistration self() {
-        return new BrokerRegistration(
-                threads.id(),
-                -1,
-                nonce,
-                endpoint,
-                endpoint,
-                endpoint,
-                "",
-                List.of(storage.directoryId()),
-                storage.continuedEpoch());
-    }
-
-    /** Hands leaders over, takes the registration back, and closes everything; ends at once if it has not begun to listen. */
+    /** As after SIGTERM: a clean stop, or an immediate end while it starts. */
     void stop() {
-        ProcessRooms open = rooms;
-        if (open == null) {
+        if (broker == null) {
             ends.stopped();
         } else if (!stopping) {
             stopping = true;
-            ProcessStop.Parts parts =
-                    new ProcessStop.Parts(open, controller, peers, storage, zooKeeper, storageFailures);
-            new ProcessStop(parts, loop, new Stages()).run();
+            lifecycle.stop(this::onStopped);
+        }
+    }
+
+    private void onStopped(List<RuntimeException> failures) {
+        for (RuntimeException failure : failures) {
+            if (!(failure instanceof KafkaStorageException)) {
+                throw failure;
+            }
+        }
+        if (failures.isEmpty()) {
+            ends.stopped();
+        } else {
+            ends.halted(String.valueOf(failures.get(0).getMessage()));
         }
     }
 
     /** Whether it was asked to stop, or its disk has failed, and it is still there. */
     boolean isStopping() {
-        return stopping || storageFailures.isTripped();
+        return stopping || environment.storageFailures().isTripped();
     }
 
     /** The process is gone at once. */
@@ -278,6 +153,11 @@ public final class SimProcess {
         zooKeeper.resume();
     }
 
+    /** The part runs nothing until the returned task is run. */
+    public Runnable hang(HangingPart part) {
+        return threads.hang(part.loopPrefix());
+    }
+
     ProcessThreads threads() {
         return threads;
     }
@@ -286,191 +166,129 @@ public final class SimProcess {
         return zooKeeper;
     }
 
-    /** Its watchdog, and the parts of it that can hang. */
-    public ProcessHealth health() {
-        return health;
-    }
-
     /** Whether others reach it. */
     boolean isListening() {
         return listening;
     }
 
-    /** Whether it takes what clients send; it stops to before it stops to listen. */
+    /** Whether it accepts requests of clients; that ends before it stops listening. */
     public boolean servesClients() {
         return servesClients;
     }
 
-    boolean isRegistered() {
-        return controller.isRegistered();
-    }
-
-    private ProcessRooms rooms() {
-        ProcessRooms open = rooms;
-        if (open == null) {
+    /** Its components, once it has begun to listen. */
+    public BrokerAssembly broker() {
+        if (broker == null) {
             throw new IllegalStateException(threads + " does not listen yet");
         }
-        return open;
+        return broker;
     }
 
-    /** Its replicas and who asks them; for calls from within a process that listens, and for looks from outside. */
+    /** Its replicas and their request handlers. */
     public ReplicationAssembly replication() {
-        return rooms().replication();
+        return broker().replication();
     }
 
     /** The logs on its disk; null until it has loaded them. */
     @Nullable
     LogDirectories logs() {
-        ProcessRooms open = rooms;
-        return open == null ? null : open.logs();
+        return broker == null ? null : broker.logs();
     }
 
-    /** The cluster that it belongs to. */
-    public String clusterId() {
-        return rooms().clusterId();
-    }
-
-    /** What it was told about the cluster. */
+    /** Its view of the cluster. */
     public MetadataCache metadata() {
         return metadata;
     }
 
-    /** What topics' logs run with here. */
-    public TopicSettings topics() {
-        return topics;
+    /** Sends a request to this broker's controller. */
+    public void ask(LongFunction<ClusterEvent.Request> request, Consumer<Answer> response) {
+        broker().controller().request(request, response);
     }
 
-    /** Ids for producers, from the controller's blocks. */
-    public ProducerIds producerIds() {
-        return rooms().producerIds();
+    /** Its response to a health ping. */
+    Pinger.Pong pong() {
+        return environment.watchdog().stall().isPresent() ? Pinger.Pong.STALLED : Pinger.Pong.OK;
     }
 
-    /** Its way to the controller. */
-    public ControllerChannel channel() {
-        return peers;
+    void describeLogEnds(List<BrokerCommands.LogQuery> queries, Consumer<BrokerCommands.LogEnds> response) {
+        ControllerCommands commands = broker().commands();
+        commands.loop().execute(() -> response.accept(commands.logEnds(queries)));
     }
 
-    /** Asks this broker's controller for a decision. */
-    public void ask(LongFunction<ClusterEvent.Request> request, Consumer<Answer> answer) {
-        controller.ask(request, answer);
-    }
-
-    /** A broker that ends says that its disk failed. */
-    void storageFailedAt(int failedBroker, long failedEpoch) {
-        controller.storageFailedAt(failedBroker, failedEpoch);
-    }
-
-    /** A stream by which a controller pushed to this broker ended with that controller's process. */
-    void controllerStreamEnded() {
-        controller.controllerStreamEnded();
-    }
-
-    /** Its opinion about another broker, of which it has to know. */
-    void probe(PeerProbe.Suspect suspect, Consumer<PeerProbe.Outcome> opinion) {
-        BrokerRegistration known = metadata.view().brokers().get(suspect.brokerId());
-        if (known != null && known.peer().equals(suspect.peer())) {
-            new RefusalCheck(peers, threads, threads.clock()).run(suspect.peer(), opinion);
-        } else {
-            opinion.accept(PeerProbe.Outcome.UNKNOWN);
-        }
-    }
-
-    PeerIdentifier.Identity identity() {
-        return new PeerIdentifier.Identity(clusterId(), threads.id(), nonce);
-    }
-
-    void describeLogEnds(List<BrokerCommands.LogQuery> queries, Consumer<BrokerCommands.LogEnds> answer) {
-        commandLoop.execute(() -> answer.accept(logEnds(queries)));
-    }
-
-    private BrokerCommands.LogEnds logEnds(List<BrokerCommands.LogQuery> queries) {
-        List<ReplicaManager.LogEndQuery> asked = queries.stream()
-                .map(query -> new ReplicaManager.LogEndQuery(query.topicId(), query.partition()))
-                .toList();
-        return new BrokerCommands.LogEnds(
-                controller.brokerEpoch(),
-                replication().replicas().logEnds(asked).stream()
-                        .map(end -> new BrokerCommands.LogEndAnswer(
-                                end.partition(), end.present(), end.lastEpoch(), end.endOffset()))
-                        .toList());
-    }
-
-    void onPush(Push.Request push, Consumer<Push.Answer> answer) {
-        commandLoop.execute(() -> {
+    void onPush(Push.Request push, Consumer<Push.Answer> response) {
+        ControllerCommands commands = broker().commands();
+        commands.loop().execute(() -> {
             try {
-                answer.accept(rooms().pushes().onPush(push));
+                response.accept(commands.onPush(push));
             } catch (ProcessEnd end) {
                 // The real thread never comes back from a storage failure, so it confirms no later push.
-                commandLoop.close();
+                commands.loop().close();
                 throw end;
             }
         });
     }
 
-    private final class Reports implements ProcessController.Reports {
+    private record MainThread(EventLoop loop) implements LifecycleThread {
         @Override
-        public void beforeRegister(Runnable done) {
-            Objects.requireNonNull(restores).check(done);
+        public void execute(Runnable task) {
+            loop.execute(task);
         }
 
         @Override
-        public boolean isColdStart() {
-            return metadata.view().controllerId() < 0;
+        public Cancellable schedule(Duration delay, Runnable task) {
+            return loop.schedule(delay, task);
+        }
+    }
+
+    private final class Ports implements Transport.Listening {
+        private final BooleanSupplier announce;
+
+        Ports(BooleanSupplier announce) {
+            this.announce = announce;
         }
 
         @Override
-        public void beforeAnnounce(long brokerEpoch, Runnable done) {
-            commandLoop.execute(() -> {
-                rooms().pushes().registered(brokerEpoch);
-                storage.stamp(brokerEpoch);
-                done.run();
-            });
+        public Transport.Endpoints advertised() {
+            return new Transport.Endpoints(endpoint, endpoint, endpoint);
         }
 
         @Override
-        public void controllerIs(int brokerId) {
-            peers.controllerIs(brokerId);
-            if (brokerId >= 0) {
-                replication().proposals().onNewController();
-            }
+        public boolean announceStorageFailure() {
+            return listening && announce.getAsBoolean();
         }
 
         @Override
-        public void cannotRegister(String problem) {
-            ends.gaveUp(problem);
+        public void closeClients() {
+            servesClients = false;
+        }
+
+        @Override
+        public void close() {
+            listening = false;
+        }
+    }
+
+    /** Feeds the trace and the checks. */
+    private final class Notes implements BrokerObserver {
+        @Override
+        public void registered() {
+            around.world().note(() -> "broker " + threads.id() + " is registered");
+        }
+
+        @Override
+        public void registrationLost() {
+            around.world().note(() -> "broker " + threads.id() + " lost its registration");
+        }
+
+        @Override
+        public void becameController(int controllerEpoch, ClusterState state) {
+            around.world().note(() -> "broker " + threads.id() + " is the controller with epoch " + controllerEpoch);
+            StartsFromRecord.check(state, zooKeeper.tree());
         }
 
         @Override
         public void noticed(Notice notice) {
             around.decisions().accept(notice);
-        }
-    }
-
-    private final class Stages implements ProcessStop.Stages {
-        @Override
-        public void refuseClients() {
-            servesClients = false;
-        }
-
-        @Override
-        public void refuseAll() {
-            listening = false;
-        }
-
-        @Override
-        public void end() {
-            ends.stopped();
-        }
-    }
-
-    /** Connections are the network's: nothing has to learn who there is. */
-    private final class Observer implements PushApplication.Observer {
-        @Override
-        public void onMetadata(ClusterUpdate update) {}
-
-        @Override
-        public void onApplied(ClusterView before, ClusterUpdate update) {
-            Objects.requireNonNull(restores).applied(update, metadata.view().controllerEpoch());
         }
     }
 }

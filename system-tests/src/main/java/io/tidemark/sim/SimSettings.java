@@ -1,13 +1,20 @@
 package io.tidemark.sim;
 
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.core.config.FlushMode;
-import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.config.MaintenanceConfig;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.follower.FetcherConfig;
 import io.tidemark.replication.partition.ReplicaSettings;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * How simulated brokers are configured.
@@ -83,23 +90,42 @@ public record SimSettings(
         return replica.flushMode();
     }
 
-    /** What logs run with. */
-    LogConfig log() {
-        return LogConfig.DEFAULTS.with(LogConfig.DEFAULTS.flush().withMode(flushMode()));
+    /** The configuration file of a broker; what is not set here has the shipped default. */
+    BrokerConfig brokerConfig(int brokerId, Path logDirectory) {
+        MaintenanceConfig maintenance = upkeep.maintenance();
+        long lagMs = replica.replicaLagTimeMax().toMillis();
+        SortedMap<String, String> file = new TreeMap<>();
+        BiConsumer<String, Object> set = (key, value) -> file.put(key, value.toString());
+        set.accept("broker.id", brokerId);
+        set.accept("log.dirs", logDirectory);
+        set.accept("zookeeper.connect", "zookeeper:2181");
+        set.accept("zookeeper.session.timeout.ms", sessionTimeout.toMillis());
+        set.accept("controller.fast.detection", detection == Detection.FAST);
+        set.accept("broker.unresponsive.timeout.ms", unresponsiveTimeout.toMillis());
+        set.accept("default.replication.factor", 3);
+        set.accept("min.insync.replicas", 2);
+        set.accept("replica.lag.time.max.ms", lagMs);
+        // An idle follower has to fetch again well within the lag time.
+        set.accept(
+                "replica.fetch.wait.max.ms",
+                Math.min(lagMs / 2, FetcherConfig.DEFAULTS.maxWait().toMillis()));
+        set.accept("replica.truncation", word(replica.truncation()));
+        set.accept("replica.high.watermark.checkpoint.interval.ms", checkpointInterval.toMillis());
+        set.accept("log.flush.mode", word(flushMode()));
+        set.accept(
+                "log.retention.check.interval.ms",
+                maintenance.retentionCheckInterval().toMillis());
+        set.accept("log.scrub.bytes.per.second", maintenance.scrubBytesPerSecond());
+        set.accept("log.scrub.start.bytes", maintenance.scrubStartBytes());
+        ConfigOutcome<BrokerConfig> parsed = BrokerConfig.parse(file);
+        if (parsed instanceof ConfigOutcome.Valid<BrokerConfig> valid) {
+            return valid.config();
+        }
+        throw new IllegalArgumentException("no broker starts with these settings: " + parsed);
     }
 
-    /** How followers fetch: an idle one has to ask again well within the lag time, as a broker's configuration demands. */
-    FetcherConfig fetcher() {
-        FetcherConfig usual = FetcherConfig.DEFAULTS;
-        Duration half = replica.replicaLagTimeMax().dividedBy(2);
-        return new FetcherConfig(
-                half.compareTo(usual.maxWait()) < 0 ? half : usual.maxWait(),
-                usual.minBytes(),
-                usual.partitionMaxBytes(),
-                usual.responseMaxBytes(),
-                usual.minBackoff(),
-                usual.maxBackoff(),
-                usual.fetchersPerLeader());
+    private static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** How often ZooKeeper looks for sessions that have ended; a real one grants none that is shorter than a few ticks. */

@@ -45,7 +45,7 @@ final class FileCrashTest {
     }
 
     // DESIGN 9: crashes between any two steps; here of a first start
-    // Fails if: ProcessStorage.claim refuses a directory that a broken start has left behind
+    // Fails if: Storage.claim refuses a directory that a broken start has left behind
     @Test
     void shouldStartAgainAfterACrashInAnyFileCallOfItsFirstStart() {
         // given
@@ -130,7 +130,7 @@ final class FileCrashTest {
     }
 
     // S13, S15, I8: with three copies, whatever disks and processes do but lose what was written
-    // Fails if: SimHalt keeps the broker-epoch file, or a new process takes over what an unwound one half did
+    // Fails if: StorageHalt keeps the broker-epoch file, or a new process takes over what an unwound one half did
     @Test
     void shouldLoseNothingAcknowledgedWhateverDisksAndProcessesDo() {
         int acknowledged = 0;

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.io.FaultRule;
+import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.model.ErrorCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +60,7 @@ final class SimProcessTest {
     }
 
     // I11: a disk that is empty under the same path is another one
-    // Fails if: ProcessStorage.claim gives a new directory the id of the one before
+    // Fails if: Storage.claim gives a new directory the id of the one before
     @Test
     void shouldBeANewIncarnationAfterAWipeAndCopyEverythingAgain() {
         // given
@@ -73,7 +77,7 @@ final class SimProcessTest {
     }
 
     // DESIGN 6: an unclean exit on the same boot proves that the logs are the same
-    // Fails if: ProcessStorage.stamp leaves out the boot id
+    // Fails if: Storage.stamp leaves out the boot id
     @Test
     void shouldStayTheSameIncarnationAfterACrashAndNotAfterAPowerLoss() {
         // given
@@ -93,7 +97,7 @@ final class SimProcessTest {
     }
 
     // DESIGN 6: leaders move before the process is gone, and the marker of a clean stop outlives the page cache
-    // Fails if: ProcessStop.close leaves out the storage
+    // Fails if: Logs.close does not close the logs cleanly
     @Test
     void shouldHandOverAndStayTheSameIncarnationAfterACleanStop() {
         // given
@@ -114,7 +118,7 @@ final class SimProcessTest {
     }
 
     // I11: what a power loss took stays unproven, also after the clean stop of a process that never registered
-    // Fails if: ProcessStorage.load leaves a stamp that proved nothing (as Rooms.openStorage must not)
+    // Fails if: Storage.load leaves a stamp that proved nothing
     @Test
     void shouldProveNothingByACleanStopBeforeItRegistered() {
         // given
@@ -136,7 +140,7 @@ final class SimProcessTest {
     }
 
     // S13, S15: a failed append ends the process; nothing is acknowledged from then on
-    // Fails if: SimHalt.onStorageFailure comes back without ending the process
+    // Fails if: StorageHalt.halt comes back without ending the process
     @Test
     void shouldEndAfterAFailedAppendAndAcknowledgeNothingMore() {
         // given
@@ -160,7 +164,7 @@ final class SimProcessTest {
     }
 
     // S15: the failure may show on another thread than that of the requests
-    // Fails if: SimProcess gives the replicas the halt without the latch
+    // Fails if: StorageHalt.latch returns a new latch each time
     @Test
     void shouldAcknowledgeNothingAfterACheckpointFailed() {
         // given
@@ -183,7 +187,7 @@ final class SimProcessTest {
     }
 
     // DESIGN 5: the controller hears of it on the open stream, before the process is gone
-    // Fails if: SimPeers.tellStorageFailed tells nobody
+    // Fails if: SimPeers.announceStorageFailure sends nothing
     @Test
     void shouldTellTheControllerSoThatAnotherLeadsAtOnce() {
         // given
@@ -249,7 +253,59 @@ final class SimProcessTest {
         assertThat(traced("broker " + leader + " halts")).isGreaterThan(1);
     }
 
-    // Fails if: SimProcess listens before its logs are loaded
+    // Fails if: BrokerAssembly does not start the DiskSpaceMonitor
+    @Test
+    void shouldRefuseWritesBelowTheDiskFloorAndAcceptThemAgainAboveIt() throws IOException {
+        // given: enough for the checkpoints, and less than the floor
+        fillDisk(leader, 1 << 20);
+        cluster.machine(leader).diskFull(20_000);
+        cluster.run(SECOND);
+
+        // when
+        cluster.produce(leader, "m1");
+        cluster.run(SECOND);
+
+        // then
+        assertThat(traced("refused m1: " + ErrorCode.DISK_LOW)).isEqualTo(1);
+        assertThat(traced("broker " + leader + " halts")).isZero();
+        cluster.machine(leader).roomOnDisk();
+        cluster.run(SECOND);
+        produceAndAwait(leader, "m2");
+    }
+
+    private void fillDisk(int id, int bytes) throws IOException {
+        try (FileHandle file = cluster.machine(id).disk().openForAppend(Path.of("/sim/other"))) {
+            file.append(ByteBuffer.allocate(bytes));
+        }
+    }
+
+    // Fails if: BrokerLifecycle.join does not ask whether the cluster knows the broker
+    @Test
+    void shouldRefuseAWipedDiskUnlessTheOperatorAcceptsIt() {
+        cluster.wipe(follower);
+        cluster.machine(follower).refuseEmptyDirectory();
+
+        cluster.start(follower);
+        awaitEnd(follower);
+
+        assertThat(traced("broker " + follower + " gives up: log directory")).isEqualTo(1);
+        assertThat(incarnations(follower)).isEqualTo(1);
+    }
+
+    // Fails if: BrokerLifecycle.start waits for ZooKeeper without a limit
+    @Test
+    void shouldEndAStartThatGetsNoResponseFromZooKeeper() {
+        cluster.crash(follower);
+        cluster.start(follower);
+        cluster.cutFromZooKeeper(follower);
+
+        cluster.run(Duration.ofSeconds(61));
+
+        assertThat(traced("broker " + follower + " halts: no response from ZooKeeper"))
+                .isEqualTo(1);
+    }
+
+    // Fails if: BrokerAssembly listens before its logs are loaded
     @Test
     void shouldNotBeReachedBeforeItHasLoadedItsLogs() {
         cluster.crash(follower);
@@ -261,7 +317,7 @@ final class SimProcessTest {
         assertThat(cluster.machine(follower).process()).isNotNull();
     }
 
-    // Fails if: SimProcess gives each call of producerIds a new allocator
+    // Fails if: BrokerAssembly gives each call of producerIds a new allocator
     @Test
     void shouldGiveProducerIdsThatNobodyElseGets() {
         List<Long> given = new ArrayList<>();
@@ -269,7 +325,9 @@ final class SimProcessTest {
             SimProcess process = cluster.machine(id).running();
             for (int i = 0; i < 3; i++) {
                 process.threads()
-                        .enter(() -> process.producerIds().allocate(allocated -> given.add(allocated.producerId())));
+                        .enter(() -> process.broker()
+                                .producerIds()
+                                .allocate(allocated -> given.add(allocated.producerId())));
             }
         }
 

@@ -2,29 +2,54 @@ package io.tidemark.server.boot;
 
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.runtime.KafkaStorageException;
-import io.tidemark.core.runtime.Lifecycle;
+import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.server.broker.BrokerContext;
+import io.tidemark.server.broker.BrokerLifecycle;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.StartFailure;
+import io.tidemark.server.broker.Transport;
+import io.tidemark.server.metadata.MetadataCache;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One broker, put together. The start is a list of steps, the stop runs them backwards: listen first, then register;
- * hand leaders over and deregister, then close.
- */
+/** A running broker: a {@link BrokerAssembly} on real threads, disks, ZooKeeper and gRPC. Its methods wait; the assembly never does. */
 public final class Broker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
-    private final Lifecycle lifecycle;
+    /** Leaves the first moments to the start itself. */
+    private static final Duration CONTROLLER_WARMUP_DELAY = Duration.ofSeconds(2);
+
+    private final BrokerRuntime runtime;
+    private final ZooKeeperConnection zooKeeper;
+    private final BrokerLifecycle lifecycle;
+    private final CallerThread thread = new CallerThread();
+    private final CompletableFuture<BrokerAssembly> assembly = new CompletableFuture<>();
+    private final CompletableFuture<Listeners> listeners = new CompletableFuture<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final BrokerAssembly rooms;
     private boolean stoppedCleanly;
 
-    private Broker(Lifecycle lifecycle, BrokerAssembly rooms) {
-        this.lifecycle = lifecycle;
-        this.rooms = rooms;
+    private Broker(BrokerConfig config, Optional<Path> file, BrokerRuntime runtime) throws StartFailure {
+        this.runtime = runtime;
+        MetadataCache metadata = new MetadataCache();
+        Telemetry telemetry = new Telemetry(config, runtime, metadata);
+        Security security = new Security(config, runtime);
+        zooKeeper = new ZooKeeperConnection(config, runtime);
+        GrpcTransport.Host host = new GrpcTransport.Host(
+                config, file, runtime, security, zooKeeper, metadata, telemetry, listeners::complete);
+        Transport transport = (epoch, controller) -> new GrpcTransport(host, epoch, controller);
+        lifecycle = new BrokerLifecycle(
+                new BrokerContext(config, runtime, thread, zooKeeper.access(), transport, metadata, telemetry),
+                assembly::complete,
+                assembly::completeExceptionally);
     }
 
     /**
@@ -45,41 +70,58 @@ public final class Broker {
     /** @param file that {@code config} was read from, if any */
     static Broker start(BrokerConfig config, Optional<Path> file, Platform platform, IntConsumer halt)
             throws StartFailure, InterruptedException {
-        BrokerAssembly rooms = new BrokerAssembly(config, file, platform, halt);
-        Lifecycle lifecycle = new Lifecycle()
-                .step("foundation", () -> {}, rooms::closeFoundation)
-                .step("ZooKeeper session", rooms::openSession, rooms::closeSession)
-                .step("log directories", rooms::openStorage, rooms::closeStorage)
-                .step("replicas", rooms::openReplicas, rooms::closeReplicas)
-                .step("scrubber", rooms::startScrubber, rooms::stopScrubber)
-                .step("housekeeping", rooms::openHousekeeping, rooms::closeHousekeeping)
-                .step("log cleaner", rooms::openCleaner, rooms::closeCleaner)
-                .step("listeners", rooms::openDoors, rooms::closeDoors)
-                .step("controller", rooms::startController, rooms::stopController)
-                .step("registration", rooms::register, rooms::deregister)
-                .step("leaderships", () -> {}, rooms::handOver);
+        BrokerRuntime runtime = new BrokerRuntime(config, platform, halt);
+        Broker broker;
+        try {
+            broker = new Broker(config, file, runtime);
+        } catch (StartFailure | RuntimeException e) {
+            runtime.close();
+            throw startFailure(e);
+        }
+        broker.awaitStart();
+        LOG.info("broker {} is started", config.brokerId());
+        return broker;
+    }
+
+    private void awaitStart() throws StartFailure, InterruptedException {
         try {
             lifecycle.start();
-        } catch (StartFailure | InterruptedException e) {
+            thread.runUntil(assembly);
+            zooKeeper
+                    .access()
+                    .loop()
+                    .schedule(CONTROLLER_WARMUP_DELAY, assembly.get().controller()::warmUp);
+        } catch (ExecutionException e) {
+            close();
+            if (e.getCause() instanceof InterruptedException interrupted) {
+                throw interrupted;
+            }
+            throw startFailure(Objects.requireNonNull(e.getCause()));
+        } catch (InterruptedException | Error e) {
+            close();
             throw e;
-        } catch (KafkaStorageException e) {
-            throw new StartFailure(ExitStatus.STORAGE_FAILURE, String.valueOf(e.getMessage()));
-        } catch (Exception e) {
-            LOG.error("the start failed", e);
-            throw new StartFailure(ExitStatus.FAILED, "cannot start: " + e);
         }
-        LOG.info("broker {} is started", config.brokerId());
-        return new Broker(lifecycle, rooms);
     }
 
-    /** Where clients can reach this broker; the port is the one that was taken. */
+    private static StartFailure startFailure(Throwable cause) {
+        if (cause instanceof StartFailure failure) {
+            return failure;
+        }
+        if (cause instanceof KafkaStorageException) {
+            return new StartFailure(ExitStatus.STORAGE_FAILURE, String.valueOf(cause.getMessage()));
+        }
+        LOG.error("the start failed", cause);
+        return new StartFailure(ExitStatus.FAILED, "cannot start: " + cause);
+    }
+
+    /** The port that the client listener is bound to. */
     public int clientPort() {
-        return rooms.clientPort();
+        return listeners.join().clientPort();
     }
 
-    /** Where metrics and the status page are; the port is the one that was taken. */
+    /** The port of the metrics and the status page. */
     public int httpPort() {
-        return rooms.httpPort();
+        return listeners.join().httpPort();
     }
 
     /** Hands leaders over, deregisters, and closes everything; returns when that is done. Idempotent. */
@@ -88,14 +130,34 @@ public final class Broker {
             return;
         }
         try {
-            lifecycle.stop();
-            stoppedCleanly = true;
-            LOG.info("the broker is stopped");
-        } catch (Exception e) {
-            LOG.error("the stop was not orderly", e);
+            stoppedCleanly = close();
+            if (stoppedCleanly) {
+                LOG.info("the broker is stopped");
+            } else {
+                LOG.error("the broker did not stop cleanly");
+            }
         } finally {
             stopped.countDown();
         }
+    }
+
+    /** Stops whatever has started; false if any of it failed. */
+    private boolean close() {
+        CompletableFuture<List<RuntimeException>> failures = new CompletableFuture<>();
+        boolean clean = true;
+        while (!failures.isDone()) {
+            try {
+                lifecycle.stop(failures::complete);
+                thread.runUntil(failures);
+                zooKeeper.awaitClosed();
+            } catch (InterruptedException | RuntimeException | Error e) {
+                // The next round goes on with the next step: the logs must still be closed.
+                LOG.error("a step of the stop was aborted", e);
+                clean = false;
+            }
+        }
+        runtime.close();
+        return clean && failures.join().isEmpty();
     }
 
     /** Whether every step of {@link #stop} has succeeded. */
@@ -103,9 +165,11 @@ public final class Broker {
         return stoppedCleanly;
     }
 
-    /** Waits until the broker is registered and told the cluster's state for the first time. */
+    /** Waits until the broker is registered and has received the cluster's state for the first time. */
     void awaitReady() throws InterruptedException {
-        rooms.standing().firstReady().await();
+        CountDownLatch ready = new CountDownLatch(1);
+        assembly.join().readiness().whenFirstReady(ready::countDown);
+        ready.await();
     }
 
     /** Waits for the end of {@link #stop}. */

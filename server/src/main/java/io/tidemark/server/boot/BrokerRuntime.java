@@ -3,8 +3,11 @@ package io.tidemark.server.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.tidemark.coordination.broker.StallWatchdog;
+import io.tidemark.core.checkpoint.BootId;
+import io.tidemark.core.checkpoint.KernelBootId;
 import io.tidemark.core.config.BrokerConfig;
-import io.tidemark.core.config.FlushMode;
+import io.tidemark.core.config.CleanerConfig;
 import io.tidemark.core.config.StorageConfig;
 import io.tidemark.core.io.FaultFiles;
 import io.tidemark.core.io.FaultPlan;
@@ -14,35 +17,48 @@ import io.tidemark.core.metrics.LogMetrics;
 import io.tidemark.core.metrics.LoopMetrics;
 import io.tidemark.core.metrics.MeteredFiles;
 import io.tidemark.core.runtime.FailureRouter;
-import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.core.runtime.SystemEventLoops;
 import io.tidemark.core.runtime.SystemScheduler;
+import io.tidemark.core.runtime.TaskFailureHandler;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.Randomness;
+import io.tidemark.runtime.Scheduler;
 import io.tidemark.runtime.SystemRandomness;
+import io.tidemark.server.broker.BrokerEnvironment;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.HealthWatchdog;
+import io.tidemark.server.broker.ProcessExit;
+import io.tidemark.server.broker.ReplicaBudget;
+import io.tidemark.server.broker.StorageHalt;
 import io.tidemark.server.grpc.EndOfLoopExecutor;
 import io.tidemark.server.health.Vitals;
-import java.util.ArrayList;
-import java.util.List;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What everything else stands on: clock, chance, threads, files, meters, and what happens when a task fails. */
-final class BrokerRuntime implements AutoCloseable {
+/** The clock, threads, files and meters of a broker process, and what happens when one of its tasks fails. */
+public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRuntime.class);
     private static final int SCHEDULER_THREADS = 2;
+    private static final int CREATING_THREADS = 8;
     private static final long MAX_HELD_BYTES_PER_FILE = 1L << 30;
 
-    private final Clock clock;
-    private final SafetyRules replicaRules;
+    private final BrokerConfig config;
+    private final Platform platform;
     private final Randomness randomness = new SystemRandomness();
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final ProcessExit exit;
     private final StorageHalt storageHalt;
-    private final StorageLatch storageFailures;
     private final FailureRouter failures;
     private final SystemScheduler scheduler;
     private final SystemScheduler logScheduler;
@@ -50,37 +66,34 @@ final class BrokerRuntime implements AutoCloseable {
     private final Vitals vitals = new Vitals();
     private final EventLoops watchedLoops;
     private final Files files;
+    private final ReplicaBudget budget;
     private final EndOfLoopExecutor passes = new EndOfLoopExecutor();
 
-    BrokerRuntime(BrokerConfig config, Platform platform, IntConsumer halt) {
-        clock = platform.clock();
-        replicaRules = platform.replicaRules();
-        storageHalt = new StorageHalt(halt);
-        storageFailures = new StorageLatch(storageHalt);
-        failures = new FailureRouter(storageFailures, broken -> {
-            LOG.error("the process is not to be trusted any more: halting", broken);
-            System.err.println("tidemark-server: " + broken + "; halting with status " + ExitStatus.FAILED);
-            halt.accept(ExitStatus.FAILED);
+    /** @param halt ends the process at once with a status */
+    public BrokerRuntime(BrokerConfig config, Platform platform, IntConsumer halt) {
+        this.config = config;
+        this.platform = platform;
+        exit = new SystemExit(halt);
+        storageHalt = new StorageHalt(exit);
+        failures = new FailureRouter(storageFailures(), fatal -> {
+            LOG.error("fatal error: the broker halts", fatal);
+            exit.halt(ExitStatus.FAILED, fatal + "; halting with status " + ExitStatus.FAILED);
         });
         scheduler = new SystemScheduler("tidemark-scheduler", SCHEDULER_THREADS, failures);
         logScheduler = new SystemScheduler("tidemark-log-scheduler", SCHEDULER_THREADS, failures);
-        loops = new SystemEventLoops(clock, failures, new LoopMetrics(registry));
-        watchedLoops = vitals.watch(loops, vitalLoops(config));
+        loops = new SystemEventLoops(platform.clock(), failures, new LoopMetrics(registry));
+        watchedLoops = vitals.watch(loops, HealthWatchdog.vitalLoops(config));
         Files watched = vitals.watch(
-                files(config.storage(), platform.disk()), config.storage().logDirectories());
-        files = new MeteredFiles(watched, new LogMetrics(registry), clock);
+                withFaults(config.storage(), platform.disk()), config.storage().logDirectories());
+        files = new MeteredFiles(watched, new LogMetrics(registry), platform.clock());
+        budget = ReplicaBudget.of(
+                ProcessLimits.openFiles(),
+                ProcessLimits.memoryMaps(Path.of("/proc")).orElse(Long.MAX_VALUE),
+                Runtime.getRuntime().maxMemory(),
+                config.maxPartitionsPerBroker());
     }
 
-    /** Beginnings of the names of loops without which this broker cannot serve. Requests wait for a flusher in sync mode only. */
-    private static List<String> vitalLoops(BrokerConfig config) {
-        List<String> names = new ArrayList<>(List.of("tidemark-agreement", "tidemark-commands", "cold-reads-"));
-        if (config.log().flush().mode() == FlushMode.SYNC) {
-            names.add("log-flusher-");
-        }
-        return names;
-    }
-
-    private static Files files(StorageConfig config, Files disk) {
+    private static Files withFaults(StorageConfig config, Files disk) {
         Files files = disk;
         if (config.holdUnforcedWrites()) {
             files = new HoldingFiles(files, MAX_HELD_BYTES_PER_FILE);
@@ -91,64 +104,119 @@ final class BrokerRuntime implements AutoCloseable {
                         files, FaultPlan.parse(config.fileFaults()), delay -> LockSupport.parkNanos(delay.toNanos()));
     }
 
-    Clock clock() {
-        return clock;
+    /** Its threads end when they are idle, so it needs no closing. */
+    private static Executor pool(String name, int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> new Thread(task, name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
-    SafetyRules replicaRules() {
-        return replicaRules;
-    }
-
-    Randomness randomness() {
-        return randomness;
+    /** Puts the listeners' loops and the scheduler under the watchdog, once the listeners are open. */
+    void watchRequestThreads() {
+        passes.loops().forEach(loop -> vitals.watch("clients-io or peers-io", loop));
+        vitals.watch("tidemark-scheduler", task -> scheduler.schedule(Duration.ZERO, task));
     }
 
     PrometheusMeterRegistry prometheus() {
         return registry;
     }
 
-    MeterRegistry registry() {
-        return registry;
+    @Override
+    public Clock clock() {
+        return platform.clock();
     }
 
-    /** What ends the process; whoever meets a failure reports it to {@link #storageFailures}. */
-    StorageHalt storageHalt() {
-        return storageHalt;
-    }
-
-    /** To be told of every storage failure, by every part of the process. */
-    StorageLatch storageFailures() {
-        return storageFailures;
-    }
-
-    FailureRouter failures() {
-        return failures;
-    }
-
-    SystemScheduler scheduler() {
+    @Override
+    public SystemScheduler scheduler() {
         return scheduler;
     }
 
-    /** For what logs put off. After a failover thousands force their epoch files, and no timeout may wait behind that. */
-    SystemScheduler logScheduler() {
+    @Override
+    public Scheduler logScheduler() {
         return logScheduler;
     }
 
-    EventLoops loops() {
+    @Override
+    public EventLoops loops() {
         return watchedLoops;
     }
 
-    Vitals vitals() {
-        return vitals;
-    }
-
-    /** Of the listeners' loops, once they are open. */
-    EndOfLoopExecutor passes() {
+    @Override
+    public EndOfLoopExecutor passes() {
         return passes;
     }
 
-    Files files() {
+    @Override
+    public Executor logLoaders() {
+        StorageConfig storage = config.storage();
+        return pool(
+                "log-loader",
+                Math.max(
+                        1,
+                        storage.recoveryThreadsPerDirectory()
+                                * storage.logDirectories().size()));
+    }
+
+    @Override
+    public Executor logCreators() {
+        return vitals.delegated(pool("log-creator", CREATING_THREADS));
+    }
+
+    @Override
+    public StallWatchdog watchdog() {
+        return vitals.watchdog();
+    }
+
+    @Override
+    public Randomness randomness(String purpose) {
+        return randomness;
+    }
+
+    @Override
+    public Files files() {
         return files;
+    }
+
+    @Override
+    public BootId bootId() {
+        // Writes that die with the process do not outlive it on the same boot: then the boot proves nothing.
+        return config.storage().holdUnforcedWrites() ? Optional::empty : new KernelBootId(files);
+    }
+
+    @Override
+    public ReplicaBudget budget() {
+        return budget;
+    }
+
+    @Override
+    public CleanerConfig cleaner() {
+        return config.cleaner();
+    }
+
+    @Override
+    public MeterRegistry registry() {
+        return registry;
+    }
+
+    @Override
+    public SafetyRules rules() {
+        return platform.rules();
+    }
+
+    @Override
+    public TaskFailureHandler taskFailures() {
+        return failures;
+    }
+
+    @Override
+    public StorageHalt storageHalt() {
+        return storageHalt;
+    }
+
+    @Override
+    public ProcessExit exit() {
+        return exit;
     }
 
     @Override

@@ -2,6 +2,9 @@ package io.tidemark.server.boot;
 
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.DiskFiles;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.NewDirectories;
+import io.tidemark.server.broker.StartFailure;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +59,7 @@ public final class Main {
             }
             if (checkOnly) {
                 Security.readFiles(config);
-                ZkCoordination.sessionSettings(config.zooKeeper());
+                ZooKeeperConnection.settings(config.zooKeeper());
                 System.out.println(file + " is valid for broker " + config.brokerId());
                 return ExitStatus.STOPPED;
             }

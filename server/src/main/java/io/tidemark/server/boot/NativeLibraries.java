@@ -1,6 +1,8 @@
 package io.tidemark.server.boot;
 
 import io.tidemark.record.Codec;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.StartFailure;
 import io.tidemark.server.grpc.NettyLoops;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

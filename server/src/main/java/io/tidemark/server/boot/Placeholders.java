@@ -1,5 +1,7 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.StartFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -12,9 +12,9 @@ import io.tidemark.runtime.SystemClock;
  *
  * @param disk below the faults and the metering that the configuration asks for
  * @param clock of all parts of the broker
- * @param replicaRules the rules that its replicas keep
+ * @param rules the safety rules that it keeps
  */
-public record Platform(Files disk, Clock clock, SafetyRules replicaRules) {
+public record Platform(Files disk, Clock clock, SafetyRules rules) {
     /** The disk and the clock of this machine. */
     public static Platform system() {
         return over(new DiskFiles());

@@ -1,11 +1,16 @@
 package io.tidemark.server.boot;
 
 import io.tidemark.client.tls.Credentials;
+import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.SecurityConfig;
+import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Endpoint;
+import io.tidemark.server.broker.BrokerContext;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.StartFailure;
 import io.tidemark.server.grpc.ListenerGuard;
 import io.tidemark.server.metrics.CapacityMeters;
 import io.tidemark.server.security.BrokerCredentials;
@@ -20,26 +25,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** This broker's credentials and the cluster's ACLs, both kept current until the foundation and the session close. */
+/** This broker's credentials and the cluster's ACLs, both kept current until the runtime and the session close. */
 final class Security {
-    private static final Duration ACL_PATIENCE = Duration.ofSeconds(60);
+    private static final Duration ACL_TIMEOUT = Duration.ofSeconds(60);
 
     private final SecurityConfig config;
-    private final BrokerRuntime foundation;
+    private final BrokerRuntime runtime;
     private final Optional<BrokerCredentials> credentials;
     private final CountDownLatch aclsRead = new CountDownLatch(1);
     private volatile AclPolicy policy;
     private volatile int aclCount;
 
-    Security(BrokerConfig broker, BrokerRuntime foundation) throws StartFailure {
+    Security(BrokerConfig broker, BrokerRuntime runtime) throws StartFailure {
         this.config = broker.security();
-        this.foundation = foundation;
+        this.runtime = runtime;
         this.policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), List.of());
         this.credentials = readFiles(broker);
-        CapacityMeters.ofAcls(foundation.registry(), () -> aclCount);
+        CapacityMeters.ofAcls(runtime.registry(), () -> aclCount);
         credentials.ifPresent(own -> {
-            own.meter(foundation.registry());
-            foundation.loops().open("tls-reload").scheduleEvery(config.reloadInterval(), own::reload);
+            own.meter(runtime.registry());
+            runtime.loops().open("tls-reload").scheduleEvery(config.reloadInterval(), own::reload);
         });
     }
 
@@ -64,18 +69,22 @@ final class Security {
                 .toList();
     }
 
-    void adopt(List<Acl> acls) {
+    /** Watches the ACLs. Waits until they are read: a refusal is final for a client, so none may come from missing ACLs. */
+    AclStore watchAcls(BrokerContext.ZooKeeper zooKeeper) throws StartFailure, InterruptedException {
+        AclStore store = new AclStore(zooKeeper.session(), zooKeeper.loop(), this::adopt);
+        UnreadableItems.register(runtime.registry(), "acl", store::unreadable);
+        store.start();
+        if (config.aclsEnforced() && !aclsRead.await(ACL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            throw new StartFailure(
+                    ExitStatus.FAILED, "cannot read the ACLs in ZooKeeper within " + ACL_TIMEOUT.toSeconds() + " s");
+        }
+        return store;
+    }
+
+    private void adopt(List<Acl> acls) {
         policy = new AclPolicy(config.aclsEnforced(), config.superUsers(), acls);
         aclCount = acls.size();
         aclsRead.countDown();
-    }
-
-    /** Before the listeners open: a refusal is final for a client, so none may come from ACLs that are not read yet. */
-    void awaitAcls() throws StartFailure, InterruptedException {
-        if (config.aclsEnforced() && !aclsRead.await(ACL_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-            throw new StartFailure(
-                    ExitStatus.FAILED, "cannot read the ACLs in ZooKeeper within " + ACL_PATIENCE.toSeconds() + " s");
-        }
     }
 
     AclPolicy policy() {
@@ -98,6 +107,6 @@ final class Security {
     }
 
     private Refusals refusals(String listener) {
-        return new Refusals(listener, foundation.registry(), foundation.clock());
+        return new Refusals(listener, runtime.registry(), runtime.clock());
     }
 }

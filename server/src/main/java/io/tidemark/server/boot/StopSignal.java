@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.broker.ExitStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,20 +2,20 @@ package io.tidemark.server.boot;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
-import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.ReassignmentReport;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.core.config.BrokerConfig;
-import io.tidemark.core.log.LogScrubber;
 import io.tidemark.core.metrics.InvalidBatches;
 import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
 import io.tidemark.replication.ReplicaManager;
+import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.server.broker.BrokerObserver;
+import io.tidemark.server.grpc.Health;
 import io.tidemark.server.http.PageSource;
 import io.tidemark.server.http.Pages;
 import io.tidemark.server.metadata.ClusterView;
@@ -33,66 +33,84 @@ import io.tidemark.server.status.StatusSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.Consumer;
+import java.util.concurrent.locks.Condition;
 import java.util.function.Supplier;
 
-/** What is measured and shown of a broker: its meters, and the pages of its HTTP port. */
-final class Telemetry {
+/** What is measured and shown of a broker: its meters, its gRPC health status, and the pages of its HTTP port. */
+final class Telemetry implements BrokerObserver {
     private final BrokerConfig config;
-    private final BrokerRuntime foundation;
+    private final BrokerRuntime runtime;
     private final MetadataCache metadata;
     private final ElectionHistory elections;
     private final IsrMeters isr;
     private final TopicMeters topics;
     private final ControllerMeters controller;
+    private final Counter corruptBatches;
+    private final Health health = new Health();
 
-    /**
-     * What the pages show.
-     *
-     * @param controller what this broker knows as the controller; empty when it is not in office
-     */
-    record Seen(
-            String clusterId,
-            BrokerEpoch epoch,
-            BrokerReadiness standing,
-            ReplicaManager replicas,
-            Supplier<ZkSession.State> zooKeeper,
-            Supplier<Optional<ClusterState>> controller) {}
-
-    Telemetry(BrokerConfig config, BrokerRuntime foundation, MetadataCache metadata) {
+    Telemetry(BrokerConfig config, BrokerRuntime runtime, MetadataCache metadata) {
         this.config = config;
-        this.foundation = foundation;
+        this.runtime = runtime;
         this.metadata = metadata;
-        this.elections = new ElectionHistory(foundation.clock());
-        this.isr = new IsrMeters(foundation.registry(), config.brokerId());
+        this.elections = new ElectionHistory(runtime.clock());
+        this.isr = new IsrMeters(runtime.registry(), config.brokerId());
         this.topics = new TopicMeters(
-                foundation.registry(), topic -> metadata.view().topics().containsKey(topic));
-        this.controller = new ControllerMeters(foundation.registry());
-        UnreadableItems.register(foundation.registry(), "setting", metadata::skippedSettings);
+                runtime.registry(), topic -> metadata.view().topics().containsKey(topic));
+        this.controller = new ControllerMeters(runtime.registry());
+        this.corruptBatches = InvalidBatches.counter(runtime.registry(), "disk", ErrorCode.CORRUPT_MESSAGE);
+        UnreadableItems.register(runtime.registry(), "setting", metadata::skippedSettings);
     }
 
-    void applied(ClusterView before, ClusterUpdate update) {
+    @Override
+    public void conditionIs(Condition condition, boolean holds) {
+        Health.Condition shown = switch (condition) {
+            case READY -> Health.Condition.READY;
+            case IN_SYNC -> Health.Condition.IN_SYNC;
+            case WRITABLE -> Health.Condition.WRITABLE;
+            case RESPONSIVE -> Health.Condition.RESPONSIVE;
+        };
+        if (holds) {
+            health.holds(shown);
+        } else {
+            health.fails(shown);
+        }
+    }
+
+    @Override
+    public void stopping() {
+        health.stopping();
+    }
+
+    @Override
+    public void logsLoaded(int done, int total) {
+        ServiceManager.recovering(done, total);
+    }
+
+    @Override
+    public void applied(ClusterView before, ClusterUpdate update) {
         elections.observe(before, update);
         isr.observe(before, update);
         topics.observe(before, update);
     }
 
-    void noticed(Notice notice) {
+    @Override
+    public void noticed(Notice notice) {
         controller.noticed(notice);
     }
 
-    Runnable electing() {
+    @Override
+    public Runnable electing() {
         return controller.electing();
     }
 
-    LogScrubber.Listener damages(Consumer<TopicPartition> listener) {
-        Counter found = InvalidBatches.counter(foundation.registry(), "disk", ErrorCode.CORRUPT_MESSAGE);
-        return (partition, damage) -> {
-            found.increment();
-            listener.accept(partition);
-        };
+    @Override
+    public void corruptionFound() {
+        corruptBatches.increment();
+    }
+
+    Health health() {
+        return health;
     }
 
     TopicMeters topics() {
@@ -107,68 +125,72 @@ final class Telemetry {
         return isr.metered(channel);
     }
 
-    SortedMap<String, PageSource> pages(Seen seen) {
-        StatusSource status = status(seen);
-        BrokerMeters meters = meters(seen);
-        Gauge.builder("tidemark.replica.strays", seen.replicas()::strayCount)
+    SortedMap<String, PageSource> pages(BrokerAssembly broker, Supplier<ZkSession.State> zooKeeper) {
+        ReplicaManager replicas = broker.replication().replicas();
+        StatusSource status = status(broker, zooKeeper);
+        BrokerMeters meters = meters(broker, zooKeeper);
+        Gauge.builder("tidemark.replica.strays", replicas::strayCount)
                 .description("logs on this broker's disks that the cluster does not assign to it")
-                .register(foundation.registry());
+                .register(runtime.registry());
         ReassignmentMeters.register(
-                foundation.registry(),
-                () -> seen.controller().get().map(ReassignmentReport::underWay).orElse(List.of()));
+                runtime.registry(),
+                () -> broker.controller()
+                        .state()
+                        .map(ReassignmentReport::underWay)
+                        .orElse(List.of()));
         new BytesLeftMeter(
-                        seen.replicas()::partitions,
-                        foundation.clock(),
-                        foundation.loops().open("bytes-left"))
-                .register(foundation.registry());
-        LoadMeters.sampleThreads(foundation.registry(), foundation.scheduler(), foundation.clock());
+                        replicas::partitions, runtime.clock(), runtime.loops().open("bytes-left"))
+                .register(runtime.registry());
+        LoadMeters.sampleThreads(runtime.registry(), runtime.scheduler(), runtime.clock());
         return Pages.of(new Pages.Sources(
                 status::report,
                 () -> scrape(meters),
-                topic -> PartitionDetail.of(topic, seen.replicas().partitions()),
-                seen.standing(),
-                seen.standing()::state));
+                topic -> PartitionDetail.of(topic, replicas.partitions()),
+                broker.readiness(),
+                broker.readiness()::state));
     }
 
     private String scrape(BrokerMeters meters) {
         topics.retain(metadata.view().topics().keySet());
         meters.refresh();
-        return foundation.prometheus().scrape();
+        return runtime.prometheus().scrape();
     }
 
-    private StatusSource status(Seen seen) {
+    private StatusSource status(BrokerAssembly broker, Supplier<ZkSession.State> zooKeeper) {
+        ReplicaManager replicas = broker.replication().replicas();
         return new StatusSource(
-                new StatusSource.Fixed(config.brokerId(), seen.clusterId(), version()),
+                new StatusSource.Fixed(config.brokerId(), broker.identity().clusterId(), version()),
                 new StatusSource.Own(
-                        seen.epoch()::current,
-                        seen.standing()::state,
-                        () -> seen.zooKeeper().get().name(),
-                        seen.standing()::missing,
-                        seen.replicas()::partitions,
-                        () -> seen.replicas().strays().size()),
+                        broker.epoch()::current,
+                        broker.readiness()::state,
+                        () -> zooKeeper.get().name(),
+                        broker.readiness()::missing,
+                        replicas::partitions,
+                        () -> replicas.strays().size()),
                 metadata,
                 elections,
-                seen.controller(),
-                foundation.clock());
+                broker.controller()::state,
+                runtime.clock());
     }
 
-    private BrokerMeters meters(Seen seen) {
+    private BrokerMeters meters(BrokerAssembly broker, Supplier<ZkSession.State> zooKeeper) {
+        ReplicaManager replicas = broker.replication().replicas();
         return new BrokerMeters(
-                foundation.registry(),
+                runtime.registry(),
                 new BrokerMeters.Sources(
                         version(),
-                        seen.standing()::state,
-                        seen.zooKeeper(),
-                        seen.replicas()::partitions,
+                        broker.readiness()::state,
+                        zooKeeper,
+                        replicas::partitions,
                         metadata::view,
-                        seen.controller(),
+                        broker.controller()::state,
                         config.storage().logDirectories(),
                         this::freeBytes));
     }
 
     private long freeBytes(Path directory) {
         try {
-            return foundation.files().freeSpaceBytes(directory);
+            return runtime.files().freeSpaceBytes(directory);
         } catch (IOException e) {
             return -1;
         }

@@ -1,2 +1,2 @@
-/** The broker process: the only place where everything is put together, started and stopped. */
+/** The broker process: its configuration file, threads, ZooKeeper client and listeners, around a {@code BrokerAssembly}. */
 package io.tidemark.server.boot;

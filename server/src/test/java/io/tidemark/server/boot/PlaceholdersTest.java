@@ -3,6 +3,7 @@ package io.tidemark.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.server.broker.StartFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -156,11 +156,13 @@ final class ClientDoor {
 
     Metadata metadata(Wire.MetadataCall call) {
         SimProcess process = host.running();
-        return MetadataAnswers.of(process.metadata().view(), call, process.clusterId(), host.id());
+        return MetadataAnswers.of(
+                process.metadata().view(), call, process.broker().identity().clusterId(), host.id());
     }
 
     void initProducerId(Consumer<@Nullable Reply<Wire.ProducerIdentity>> answer) {
         host.running()
+                .broker()
                 .producerIds()
                 .allocate(given -> answer.accept(
                         given.error() == ErrorCode.NONE

@@ -2,8 +2,8 @@ package io.tidemark.sim.plan;
 
 import io.tidemark.core.io.FileOperation;
 import io.tidemark.model.BrokerAction;
+import io.tidemark.sim.HangingPart;
 import io.tidemark.sim.MessageKind;
-import io.tidemark.sim.ProcessHealth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -94,8 +94,7 @@ public final class FaultText {
         readers.put("pause", w -> new ProcessFault.Pause(w.target(), lasts(w)));
         readers.put(
                 "hang",
-                w -> new ProcessFault.Hang(
-                        w.target(), w.oneOf(ProcessHealth.Part.values(), ProcessHealth.Part::text), lasts(w)));
+                w -> new ProcessFault.Hang(w.target(), w.oneOf(HangingPart.values(), HangingPart::text), lasts(w)));
         readers.put("stop", w -> new ProcessFault.StopCleanly(w.target(), down(w)));
     }
 

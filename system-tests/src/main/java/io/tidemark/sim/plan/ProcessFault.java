@@ -1,6 +1,6 @@
 package io.tidemark.sim.plan;
 
-import io.tidemark.sim.ProcessHealth;
+import io.tidemark.sim.HangingPart;
 
 /** What happens to a broker's process; its machine and its page cache are well. */
 public sealed interface ProcessFault extends SimFault {
@@ -48,7 +48,7 @@ public sealed interface ProcessFault extends SimFault {
     }
 
     /** One part of it makes no progress, while the process and its ZooKeeper session live on. */
-    record Hang(Target who, ProcessHealth.Part part, int lastsMs) implements ProcessFault {
+    record Hang(Target who, HangingPart part, int lastsMs) implements ProcessFault {
         @Override
         public Hang lasting(int otherMs) {
             return new Hang(who, part, otherMs);

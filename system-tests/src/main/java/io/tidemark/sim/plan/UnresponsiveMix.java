@@ -1,7 +1,7 @@
 package io.tidemark.sim.plan;
 
 import io.tidemark.core.testkit.SeededRandomness;
-import io.tidemark.sim.ProcessHealth;
+import io.tidemark.sim.HangingPart;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,7 +66,7 @@ final class UnresponsiveMix {
             case 1, 2 ->
                 new NetworkFault.Unreachable(
                         who, draw.chance().pick(List.of(NetworkFault.Listeners.values())), lastsMs);
-            default -> new ProcessFault.Hang(who, draw.chance().pick(List.of(ProcessHealth.Part.values())), lastsMs);
+            default -> new ProcessFault.Hang(who, draw.chance().pick(List.of(HangingPart.values())), lastsMs);
         };
     }
 

@@ -203,10 +203,7 @@ final class FaultStriker {
         } else if (fault instanceof ProcessFault.Pause pause) {
             lasting(fault, pause.who(), levers::pause);
         } else if (fault instanceof ProcessFault.Hang hang) {
-            lasting(
-                    fault,
-                    hang.who(),
-                    id -> cluster.machine(id).running().health().hang(hang.part()));
+            lasting(fault, hang.who(), id -> cluster.machine(id).running().hang(hang.part()));
         }
     }
 

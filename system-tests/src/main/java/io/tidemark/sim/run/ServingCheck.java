@@ -129,7 +129,7 @@ final class ServingCheck {
                 "broker " + broker + " is the controller",
                 state);
         require(
-                process(broker).health().isUnready(),
+                !process(broker).broker().readiness().missing().isEmpty(),
                 "LeaderServes",
                 "broker " + broker + " says that it is ready",
                 state);

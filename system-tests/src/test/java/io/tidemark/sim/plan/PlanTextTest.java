@@ -11,8 +11,8 @@ import io.tidemark.model.Acks;
 import io.tidemark.model.BrokerAction;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.sim.HangingPart;
 import io.tidemark.sim.MessageKind;
-import io.tidemark.sim.ProcessHealth;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ final class PlanTextTest {
             new NetworkFault.Reorder(LINK, 0, 9),
             new NetworkFault.Isolate(Target.Role.CONTROLLER, 50),
             new NetworkFault.Unreachable(Target.Role.LEADER, NetworkFault.Listeners.CLIENT, 900),
-            new ProcessFault.Hang(Target.Role.CONTROLLER, ProcessHealth.Part.DISK, 900),
+            new ProcessFault.Hang(Target.Role.CONTROLLER, HangingPart.DISK, 900),
             new NetworkFault.Hold(MessageKind.FETCH_ANSWER, LINK, 90),
             new ProcessFault.Crash(LEADER, 700),
             new ProcessFault.CrashInFileCall(TWO, 17),

@@ -1,0 +1,254 @@
+package io.tidemark.server.boot;
+
+import io.tidemark.coordination.broker.AclStore;
+import io.tidemark.coordination.broker.ControllerChannel;
+import io.tidemark.coordination.broker.PeerProbe;
+import io.tidemark.coordination.broker.Pinger;
+import io.tidemark.coordination.controller.BrokerCommands;
+import io.tidemark.coordination.zookeeper.ZkContent.Controller;
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.replication.DamageChannel;
+import io.tidemark.replication.IsrChannel;
+import io.tidemark.replication.LeaderChannels;
+import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.runtime.Randomness;
+import io.tidemark.runtime.Scheduler;
+import io.tidemark.server.api.LocalController;
+import io.tidemark.server.api.LocalLeader;
+import io.tidemark.server.api.StrayCalls;
+import io.tidemark.server.api.Suspicions;
+import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.server.broker.BrokerEpoch;
+import io.tidemark.server.broker.ControllerCommands;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.LocalControllerHandle;
+import io.tidemark.server.broker.StartFailure;
+import io.tidemark.server.broker.Transport;
+import io.tidemark.server.grpc.StreamContext;
+import io.tidemark.server.grpc.control.BrokerCommandService;
+import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.peer.GrpcBrokerCommands;
+import io.tidemark.server.peer.GrpcControllerChannel;
+import io.tidemark.server.peer.GrpcLeaderChannels;
+import io.tidemark.server.peer.GrpcLeaderRoute;
+import io.tidemark.server.peer.GrpcPeerProbe;
+import io.tidemark.server.peer.GrpcPinger;
+import io.tidemark.server.peer.PeerConnections;
+import io.tidemark.server.peer.PeerSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A broker's connections to its peers and its listeners, over gRPC. */
+final class GrpcTransport implements Transport.Peers {
+    private final Host host;
+    private final PeerConnections connections;
+    private final GrpcPeerProbe probe;
+    private final GrpcPinger pinger;
+    private final GrpcBrokerCommands commands;
+    private final LocalController localController;
+    private final GrpcControllerChannel channel;
+    private final LeaderChannels leaders;
+    private final IsrChannel isrChanges;
+
+    /**
+     * The parts of the process that the transport uses.
+     *
+     * @param onListening gets the listeners once they are open
+     */
+    record Host(
+            BrokerConfig config,
+            Optional<Path> configFile,
+            BrokerRuntime runtime,
+            Security security,
+            ZooKeeperConnection zooKeeper,
+            MetadataCache metadata,
+            Telemetry telemetry,
+            Consumer<Listeners> onListening) {}
+
+    GrpcTransport(Host host, BrokerEpoch epoch, LocalControllerHandle controller) {
+        this.host = host;
+        BrokerConfig config = host.config();
+        Scheduler scheduler = host.runtime().scheduler();
+        Randomness randomness = host.runtime().randomness("transport");
+        PeerSettings settings = PeerSettings.of(Listeners.messageLimits(config)).withOverrides(config.peerOverrides());
+        connections = new PeerConnections(
+                settings, scheduler, randomness, host.security().credentials());
+        probe = new GrpcPeerProbe(connections, settings);
+        pinger = new GrpcPinger(connections);
+        commands = new GrpcBrokerCommands(connections, settings, scheduler, new BrokerFailures(controller));
+        localController =
+                new LocalController(controller::request, host.runtime().clock(), randomness);
+        channel = new GrpcControllerChannel(
+                new GrpcControllerChannel.Self(config.brokerId(), epoch::current),
+                localController,
+                connections,
+                settings,
+                scheduler);
+        leaders = host.telemetry().leaders(new GrpcLeaderChannels(connections, settings, scheduler));
+        isrChanges = host.telemetry().proposals(channel);
+    }
+
+    @Override
+    public Transport.Listening listen(BrokerAssembly broker) throws StartFailure, InterruptedException {
+        AclStore acls = host.security().watchAcls(host.zooKeeper().access());
+        StreamContext peerContext = Listeners.peerContext(host.config(), host.runtime());
+        ControllerCommands target = broker.commands();
+        BrokerCommandService commandService = new BrokerCommandService(
+                new BrokerCommandService.Targets(
+                        target::onPush, target::logEnds, broker.identity(), target.loop(), new PeerSuspicions(broker)),
+                peerContext);
+        try {
+            Listeners listeners = new Listeners(
+                    host.config(),
+                    host.configFile(),
+                    host.runtime(),
+                    inside(broker, acls, commandService, peerContext));
+            host.onListening().accept(listeners);
+            if (!host.config().unresponsiveTimeout().isZero()) {
+                host.runtime().watchRequestThreads();
+            }
+            return new OpenListeners(host.config(), listeners, commandService, pinger);
+        } catch (IOException e) {
+            throw new StartFailure(ExitStatus.FAILED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Listeners.Inside inside(
+            BrokerAssembly broker, AclStore acls, BrokerCommandService commandService, StreamContext peerContext) {
+        ReplicationAssembly replicas = broker.replication();
+        LocalLeader leader = new LocalLeader(replicas.deletions()::delete);
+        return new Listeners.Inside(
+                broker.identity().clusterId(),
+                host.security(),
+                acls,
+                replicas,
+                host.metadata(),
+                broker.producerIds(),
+                channel,
+                new GrpcLeaderRoute(host.config().brokerId(), leader, host.metadata(), connections),
+                leader,
+                localController,
+                commandService,
+                new StrayCalls(
+                        replicas.replicas()::describeStrays,
+                        replicas.replicas()::removeStrays,
+                        broker.commands().loop()),
+                peerContext,
+                host.telemetry().health(),
+                host.telemetry().topics(),
+                host.telemetry().pages(broker, host.zooKeeper()::state));
+    }
+
+    @Override
+    public LeaderChannels leaders() {
+        return leaders;
+    }
+
+    @Override
+    public IsrChannel isrChanges() {
+        return isrChanges;
+    }
+
+    @Override
+    public DamageChannel damageReports() {
+        return channel;
+    }
+
+    @Override
+    public ControllerChannel controller() {
+        return channel;
+    }
+
+    @Override
+    public BrokerCommands commands() {
+        return commands;
+    }
+
+    @Override
+    public PeerProbe probe() {
+        return probe;
+    }
+
+    @Override
+    public Pinger pinger() {
+        return pinger;
+    }
+
+    @Override
+    public void controllerIs(@Nullable Controller controller) {
+        if (controller == null) {
+            channel.noController();
+        } else {
+            channel.controllerIs(controller.brokerId(), controller.peer());
+        }
+    }
+
+    @Override
+    public void brokersAre(Collection<BrokerRegistration> brokers) {
+        connections.brokersAre(brokers);
+    }
+
+    @Override
+    public void close() {
+        commands.close();
+        probe.close();
+        connections.close();
+    }
+
+    private record OpenListeners(
+            BrokerConfig config, Listeners listeners, BrokerCommandService commands, GrpcPinger pinger)
+            implements Transport.Listening {
+        @Override
+        public Transport.Endpoints advertised() {
+            return new Transport.Endpoints(
+                    config.clientListener().advertisedWith(listeners.clientPort()),
+                    config.peerListener().advertisedWith(listeners.peerPort()),
+                    config.httpListener().advertisedWith(listeners.httpPort()));
+        }
+
+        @Override
+        public boolean announceStorageFailure() {
+            return commands.announceStorageFailure() > 0;
+        }
+
+        @Override
+        public void closeClients() {
+            listeners.closeClients();
+        }
+
+        @Override
+        public void close() {
+            pinger.close();
+            listeners.close();
+        }
+    }
+
+    private record BrokerFailures(LocalControllerHandle controller) implements GrpcBrokerCommands.Listener {
+        @Override
+        public void brokerStorageFailed(int brokerId, long brokerEpoch) {
+            controller.brokerStorageFailed(brokerId, brokerEpoch);
+        }
+
+        @Override
+        public void brokerStreamBroke(int brokerId, long brokerEpoch) {
+            controller.brokerStreamBroke(brokerId, brokerEpoch);
+        }
+    }
+
+    private record PeerSuspicions(BrokerAssembly broker) implements Suspicions {
+        @Override
+        public void controllerStreamEnded() {
+            broker.controller().controllerStreamEnded();
+        }
+
+        @Override
+        public void probe(PeerProbe.Suspect suspect, Consumer<PeerProbe.Outcome> opinion) {
+            broker.peerFailures().probe(suspect, opinion);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.tidemark.server.broker;
+
+import io.tidemark.coordination.broker.PeerIdentifier;
+import io.tidemark.coordination.broker.ProducerIds;
+import io.tidemark.core.log.LogDirectories;
+import io.tidemark.model.BrokerCapacity;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.replication.ReplicationAssembly;
+
+/**
+ * The components of one broker, started in the order of this file and stopped in reverse: it listens before it registers, and hands
+ * over its leaderships before it closes anything. The process and the simulator run the same wiring. Accessors are thread-safe.
+ */
+public final class BrokerAssembly {
+    private static final int MAX_PRODUCER_ID_WAITERS = 10_000;
+
+    private final BrokerContext context;
+    private final PeerIdentifier.Identity identity;
+    private final BrokerEpoch epoch = new BrokerEpoch();
+    private final LocalControllerHandle controller = new LocalControllerHandle();
+    private final BrokerReadiness readiness;
+    private final Logs logs;
+    private final Transport.Peers peers;
+    private final Replicas replicas;
+    private final ControllerCommands commands;
+    private final DiskSpaceMonitor diskSpace;
+    private final HealthWatchdog watchdog;
+    private final PeerFailureListener peerFailures;
+    private final ProducerIds producerIds;
+
+    /** Starts what requests are served from. */
+    BrokerAssembly(BrokerContext context, Steps steps, Storage storage, String clusterId)
+            throws StartFailure, InterruptedException {
+        BrokerEnvironment environment = context.environment();
+        this.context = context;
+        identity = new PeerIdentifier.Identity(
+                clusterId,
+                context.config().brokerId(),
+                environment.randomness("process nonce").nextLong());
+        readiness = new BrokerReadiness(context.observer());
+
+        logs = steps.start("log directories", () -> new Logs(context, storage, clusterId), Logs::close);
+        peers = steps.start(
+                "peer connections", () -> context.transport().connect(epoch, controller), Transport.Peers::close);
+        replicas = steps.start("replicas", () -> new Replicas(context, logs, epoch, peers), Replicas::close);
+        commands = steps.start(
+                "controller commands",
+                () -> new ControllerCommands(context, logs, replicas, peers, epoch, readiness),
+                ControllerCommands::close);
+        steps.start("scrubber", () -> new Scrubber(context, logs, replicas), Scrubber::close);
+        diskSpace = steps.start(
+                "housekeeping", () -> DiskSpaceMonitor.start(context, logs, replicas), DiskSpaceMonitor::close);
+        steps.startAsync("log cleaner", () -> new Cleaner(context, logs), Cleaner::stop);
+
+        // A coordinator that keeps its state in partitions is one more step here, with an accessor for the request
+        // layer.
+        producerIds = new ProducerIds(
+                commands.loop(),
+                peers.controller(),
+                epoch::current,
+                MAX_PRODUCER_ID_WAITERS,
+                logs.restores()::gotProducerIds);
+        peerFailures = new PeerFailureListener(
+                peers.probe(), environment.scheduler(), environment.clock(), context.metadata());
+        watchdog = new HealthWatchdog(context, readiness);
+    }
+
+    /** Listens, and joins the cluster. */
+    void serve(Steps steps) throws StartFailure, InterruptedException {
+        Transport.Listening listening = steps.start("listeners", () -> peers.listen(this), Transport.Listening::close);
+        context.environment().storageHalt().announceBy(listening::announceStorageFailure);
+        BrokerRegistration self = registration(listening.advertised());
+
+        ControllerCandidate candidate = steps.start(
+                "controller",
+                () -> new ControllerCandidate(context, this, peers, self.peer()),
+                ControllerCandidate::close);
+        steps.start(
+                "health watchdog",
+                () -> watchdog.start(candidate.loop(), peers.pinger(), replication()),
+                Runnable::run);
+        steps.startAsync(
+                "registration",
+                () -> new Registration(context, this, logs, diskSpace, self, peers.commands()),
+                Registration::stop);
+        steps.start("client service", () -> listening, Transport.Listening::closeClients);
+        steps.startAsync(
+                "leaderships",
+                () -> new ControlledShutdown(
+                        context.config().controlledShutdown(), context.lifecycle(), peers.controller(), epoch),
+                (shutdown, done) -> {
+                    readiness.stopping();
+                    shutdown.run(done);
+                });
+    }
+
+    private BrokerRegistration registration(Transport.Endpoints advertised) {
+        Storage storage = logs.storage();
+        return new BrokerRegistration(
+                identity.brokerId(),
+                -1,
+                identity.processNonce(),
+                advertised.client(),
+                advertised.peer(),
+                advertised.http(),
+                context.config().rack(),
+                storage.directoryIds(),
+                storage.continuedEpoch(),
+                new BrokerCapacity(context.environment().budget().maxReplicas(), false));
+    }
+
+    /** The cluster, the broker and this process. */
+    public PeerIdentifier.Identity identity() {
+        return identity;
+    }
+
+    public BrokerEpoch epoch() {
+        return epoch;
+    }
+
+    public BrokerReadiness readiness() {
+        return readiness;
+    }
+
+    public LogDirectories logs() {
+        return logs.directories();
+    }
+
+    public ReplicationAssembly replication() {
+        return replicas.replication();
+    }
+
+    public ProducerIds producerIds() {
+        return producerIds;
+    }
+
+    public ControllerCommands commands() {
+        return commands;
+    }
+
+    public LocalControllerHandle controller() {
+        return controller;
+    }
+
+    public PeerFailureListener peerFailures() {
+        return peerFailures;
+    }
+}

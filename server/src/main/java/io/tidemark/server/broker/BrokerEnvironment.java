@@ -1,0 +1,70 @@
+package io.tidemark.server.broker;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.coordination.broker.StallWatchdog;
+import io.tidemark.core.checkpoint.BootId;
+import io.tidemark.core.config.CleanerConfig;
+import io.tidemark.core.io.Files;
+import io.tidemark.core.runtime.StorageLatch;
+import io.tidemark.core.runtime.TaskFailureHandler;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.EventLoops;
+import io.tidemark.runtime.Randomness;
+import io.tidemark.runtime.Scheduler;
+import java.util.concurrent.Executor;
+
+/** The time, threads, randomness and disks that a broker runs on: those of a machine, or of the simulator. */
+public interface BrokerEnvironment {
+    Clock clock();
+
+    Scheduler scheduler();
+
+    /** Runs deferred log I/O, separately, so that epoch-file fsyncs after a failover cannot delay timeouts. */
+    Scheduler logScheduler();
+
+    /** The loops that {@link HealthWatchdog#vitalLoops} names are watched by {@link #watchdog}. */
+    EventLoops loops();
+
+    /** Runs a task at the end of the current pass of the calling network loop. */
+    Executor passes();
+
+    /** Recovers logs at the start. */
+    Executor logLoaders();
+
+    /** Creates the logs of new partitions. */
+    Executor logCreators();
+
+    /** Not started yet. */
+    StallWatchdog watchdog();
+
+    /** The simulator has one sequence for each purpose, so that a change in one component leaves the others' draws alone. */
+    Randomness randomness(String purpose);
+
+    Files files();
+
+    BootId bootId();
+
+    ReplicaBudget budget();
+
+    /** The cleaner's threads and buffers. */
+    CleanerConfig cleaner();
+
+    MeterRegistry registry();
+
+    /** All of them, unless a test plants a fault. */
+    SafetyRules rules();
+
+    /** Receives what a task throws. */
+    TaskFailureHandler taskFailures();
+
+    /** Ends the process after a storage failure. */
+    StorageHalt storageHalt();
+
+    /** Every component reports its storage failures here. */
+    default StorageLatch storageFailures() {
+        return storageHalt().latch();
+    }
+
+    ProcessExit exit();
+}

@@ -1,0 +1,97 @@
+package io.tidemark.server.broker;
+
+import io.tidemark.coordination.cluster.ClusterSettings;
+import io.tidemark.coordination.cluster.Notice;
+import io.tidemark.coordination.controller.ControllerLoop;
+import io.tidemark.coordination.controller.ControllerPorts;
+import io.tidemark.coordination.zookeeper.ZkContent.Controller;
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.model.Endpoint;
+import io.tidemark.replication.IsrProposals;
+import io.tidemark.server.metrics.CapacityMeters;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This broker's controller: it stands for election, and keeps the broker connected to whichever broker wins. */
+final class ControllerCandidate implements ControllerLoop.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerCandidate.class);
+    private static final Duration RECOVERY_RETRY = Duration.ofSeconds(1);
+    private static final int MAX_PARTITIONS_PER_TOPIC = 1_000;
+
+    private final BrokerContext context;
+    private final Transport.Peers peers;
+    private final IsrProposals proposals;
+    private final ControllerLoop loop;
+
+    ControllerCandidate(BrokerContext context, BrokerAssembly broker, Transport.Peers peers, Endpoint peerEndpoint) {
+        BrokerConfig config = context.config();
+        BrokerEnvironment environment = context.environment();
+        this.context = context;
+        this.peers = peers;
+        proposals = broker.replication().proposals();
+        ControllerPorts ports = new ControllerPorts(
+                config.brokerId(),
+                peerEndpoint,
+                context.zooKeeper().loop(),
+                environment.clock(),
+                context.zooKeeper().session(),
+                peers.commands(),
+                broker.identity().clusterId(),
+                config.fastDetection() ? broker.peerFailures().detection() : null);
+        ClusterSettings settings = new ClusterSettings(
+                config.zooKeeper().sessionTimeout(),
+                RECOVERY_RETRY,
+                MAX_PARTITIONS_PER_TOPIC,
+                config.topicDefaults(),
+                environment.rules(),
+                context.zooKeeper().chrootBytes());
+        loop = new ControllerLoop(ports, settings, this);
+        broker.controller().bind(loop);
+        CapacityMeters.ofCluster(environment.registry(), loop::state);
+        loop.start();
+        config.leaderRebalanceInterval()
+                .ifPresent(period -> environment.scheduler().scheduleEvery(period, loop::preferredElectionDue));
+    }
+
+    ControllerLoop loop() {
+        return loop;
+    }
+
+    void close() {
+        loop.stop();
+    }
+
+    @Override
+    public void controllerIs(@Nullable Controller controller) {
+        peers.controllerIs(controller);
+        if (controller != null) {
+            proposals.onNewController();
+        }
+    }
+
+    @Override
+    public void tookOffice(int controllerEpoch) {
+        LOG.info(
+                "broker {} is the active controller with controller epoch {}",
+                context.config().brokerId(),
+                controllerEpoch);
+        context.observer().becameController(controllerEpoch, loop.state().orElseThrow());
+    }
+
+    @Override
+    public boolean isColdStart() {
+        return context.metadata().view().controllerId() < 0;
+    }
+
+    @Override
+    public void noticed(Notice notice) {
+        context.observer().noticed(notice);
+    }
+
+    @Override
+    public Runnable electing() {
+        return context.observer().electing();
+    }
+}

@@ -1,0 +1,92 @@
+package io.tidemark.server.broker;
+
+import io.tidemark.coordination.broker.Push;
+import io.tidemark.coordination.controller.BrokerCommands;
+import io.tidemark.model.ClusterUpdate;
+import io.tidemark.replication.ReplicaManager;
+import io.tidemark.runtime.EventLoops;
+import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.metadata.PushApplication;
+import io.tidemark.server.metadata.RefusedLeaderships;
+import java.util.List;
+
+/** Carries out what the controller sends to this broker. Confined to its {@link #loop}. */
+public final class ControllerCommands {
+    /** It is a metric label. */
+    public static final String LOOP = "tidemark-commands";
+
+    private final EventLoops.Loop loop;
+    private final ReplicaManager replicas;
+    private final BrokerEpoch epoch;
+    private final PushApplication pushes;
+
+    ControllerCommands(
+            BrokerContext context,
+            Logs logs,
+            Replicas local,
+            Transport.Peers peers,
+            BrokerEpoch epoch,
+            BrokerReadiness readiness) {
+        int brokerId = context.config().brokerId();
+        MetadataCache metadata = context.metadata();
+        this.loop = context.environment().loops().open(LOOP);
+        this.replicas = local.replication().replicas();
+        this.epoch = epoch;
+        RefusedLeaderships refusals = new RefusedLeaderships(brokerId, metadata, replicas::find);
+        InSyncCensus inSync = new InSyncCensus(brokerId);
+        PushApplication.Observer observer = new PushApplication.Observer() {
+            @Override
+            public void onMetadata(ClusterUpdate update) {
+                peers.brokersAre(update.brokers().values());
+            }
+
+            @Override
+            public void onApplied(ClusterView before, ClusterUpdate update) {
+                logs.restores().applied(update, metadata.view().controllerEpoch());
+                readiness.refusesToLead(refusals.observe(update));
+                context.observer().applied(before, update);
+                readiness.stateReceived(inSync.observe(update));
+            }
+        };
+        this.pushes = new PushApplication(
+                logs.pushes(),
+                metadata,
+                replicas,
+                local.replication().fetchers(),
+                context.environment().storageFailures(),
+                observer);
+    }
+
+    /** Callable from any thread. */
+    public EventLoops.Loop loop() {
+        return loop;
+    }
+
+    /** As {@link PushApplication#onPush}. */
+    public Push.Answer onPush(Push.Request push) {
+        return pushes.onPush(push);
+    }
+
+    /** The ends of these logs, under the current broker epoch. */
+    public BrokerCommands.LogEnds logEnds(List<BrokerCommands.LogQuery> queries) {
+        List<ReplicaManager.LogEndAnswer> ends = replicas.logEnds(queries.stream()
+                .map(query -> new ReplicaManager.LogEndQuery(query.topicId(), query.partition()))
+                .toList());
+        return new BrokerCommands.LogEnds(
+                epoch.current(),
+                ends.stream()
+                        .map(end -> new BrokerCommands.LogEndAnswer(
+                                end.partition(), end.present(), end.lastEpoch(), end.endOffset()))
+                        .toList());
+    }
+
+    /** Pushes for this registration are accepted from now on. */
+    void registered(long brokerEpoch) {
+        pushes.registered(brokerEpoch);
+    }
+
+    void close() {
+        loop.close();
+    }
+}

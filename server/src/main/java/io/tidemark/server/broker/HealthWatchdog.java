@@ -1,0 +1,67 @@
+package io.tidemark.server.broker;
+
+import io.micrometer.core.instrument.Gauge;
+import io.tidemark.coordination.broker.Pinger;
+import io.tidemark.coordination.broker.StallWatchdog;
+import io.tidemark.coordination.controller.ControllerLoop;
+import io.tidemark.coordination.controller.HealthMonitor;
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.FlushMode;
+import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.runtime.EventLoops;
+import io.tidemark.server.metadata.LedReplicas;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs the stall watchdog and the cluster's health monitor, and shows their findings in readiness and metrics. */
+public final class HealthWatchdog {
+    private final BrokerConfig config;
+    private final BrokerEnvironment environment;
+    private final BrokerReadiness readiness;
+    private volatile int unresponsiveBrokers;
+
+    HealthWatchdog(BrokerContext context, BrokerReadiness readiness) {
+        this.config = context.config();
+        this.environment = context.environment();
+        this.readiness = readiness;
+        Gauge.builder("tidemark.unresponsive.brokers", () -> unresponsiveBrokers)
+                .description("registered brokers that cannot serve, as this broker sees the cluster")
+                .register(environment.registry());
+        Gauge.builder("tidemark.stalled", () -> environment.watchdog().stall().isPresent() ? 1 : 0)
+                .description("1 while a thread or a log directory of this broker makes no progress")
+                .register(environment.registry());
+    }
+
+    /** Name prefixes of the loops without which a broker cannot serve. Requests wait for a flusher in sync mode only. */
+    public static List<String> vitalLoops(BrokerConfig config) {
+        List<String> names =
+                new ArrayList<>(List.of(BrokerContext.ZOOKEEPER_LOOP, ControllerCommands.LOOP, "cold-reads-"));
+        if (config.log().flush().mode() == FlushMode.SYNC) {
+            names.add("log-flusher-");
+        }
+        return names;
+    }
+
+    /** Returns the task that stops it. Starts nothing if {@code broker.unresponsive.timeout.ms} is zero. */
+    Runnable start(ControllerLoop controller, Pinger pinger, ReplicationAssembly replicas) {
+        Duration timeout = config.unresponsiveTimeout();
+        if (timeout.isZero()) {
+            return () -> {};
+        }
+        StallWatchdog watchdog = environment.watchdog();
+        EventLoops.Loop checks = environment.loops().open("tidemark-watchdog");
+        EventLoops.Loop stepDowns = environment.loops().open("step-down");
+        watchdog.start(checks, timeout, readiness::stalled);
+        controller.monitorHealth(new HealthMonitor.Setup(
+                timeout, pinger, watchdog, new LedReplicas(replicas, stepDowns), reasons -> {
+                    unresponsiveBrokers = reasons.size();
+                    readiness.unresponsive(Optional.ofNullable(reasons.get(config.brokerId())));
+                }));
+        return () -> {
+            checks.close();
+            stepDowns.close();
+        };
+    }
+}

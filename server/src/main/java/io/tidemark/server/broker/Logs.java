@@ -1,0 +1,75 @@
+package io.tidemark.server.broker;
+
+import io.tidemark.coordination.broker.PushReceiver;
+import io.tidemark.coordination.broker.RestoreDetector;
+import io.tidemark.core.config.BatchSizeLimit;
+import io.tidemark.core.log.LogDirectories;
+import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.core.runtime.StorageLatch;
+import io.tidemark.server.metrics.LimitMeters;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The loaded logs of a broker, and the detection of a ZooKeeper that was restored to a state older than theirs. */
+final class Logs {
+    private static final Logger LOG = LoggerFactory.getLogger(Logs.class);
+
+    private final Storage storage;
+    private final StorageLatch storageFailures;
+    private final LogDirectories directories;
+    private final PushReceiver pushes;
+    private final RestoreDetector restores;
+
+    /** Claims the directories for the cluster, and recovers their logs. */
+    Logs(BrokerContext context, Storage storage, String clusterId) throws StartFailure {
+        BrokerEnvironment environment = context.environment();
+        this.storage = storage;
+        storageFailures = environment.storageFailures();
+        storage.claim(clusterId);
+        environment.storageHalt().guard(storage.epochFiles());
+        directories = storage.load(context.observer());
+        LimitMeters.register(environment.registry(), directories.limits());
+        BatchSizeLimit.refusal(
+                        "message.max.bytes", context.config().log().messages().maxBytes())
+                .ifPresent(why -> LOG.warn("{}; larger batches are refused", why));
+        pushes = new PushReceiver(environment.rules());
+        restores = new RestoreDetector(
+                context.zooKeeper().session(),
+                context.zooKeeper().loop(),
+                new RestoreDetector.Local(
+                        context.config().brokerId(),
+                        storage.marks().read(),
+                        storage::storeMark,
+                        pushes::zooKeeperRestored),
+                environment.rules());
+    }
+
+    Storage storage() {
+        return storage;
+    }
+
+    LogDirectories directories() {
+        return directories;
+    }
+
+    /** Decides which pushes may be applied; it accepts lower epochs after a restore. */
+    PushReceiver pushes() {
+        return pushes;
+    }
+
+    RestoreDetector restores() {
+        return restores;
+    }
+
+    /** Halts the process if acknowledged records cannot be made durable. */
+    void close() {
+        restores.stop();
+        storage.marks().close();
+        storage.flushers().close();
+        try {
+            directories.closeCleanly();
+        } catch (KafkaStorageException e) {
+            storageFailures.onStorageFailure(e);
+        }
+    }
+}

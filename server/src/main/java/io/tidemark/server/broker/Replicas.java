@@ -1,0 +1,79 @@
+package io.tidemark.server.broker;
+
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.FlushMode;
+import io.tidemark.core.config.ReplicationConfig;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.replication.HighWatermarkCheckpointer;
+import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.replication.fetch.FetchSettings;
+import io.tidemark.replication.follower.FetcherConfig;
+import io.tidemark.replication.partition.ReplicaSettings;
+import io.tidemark.server.metadata.TopicSettings;
+import io.tidemark.server.metrics.CapacityMeters;
+import java.time.Duration;
+
+/** The replicas of a broker and their fetchers, bound to its configuration, logs and peers. */
+final class Replicas {
+    private static final Duration FIRST_FETCH_BACKOFF = Duration.ofMillis(20);
+
+    private final ReplicationAssembly replication;
+
+    Replicas(BrokerContext context, Logs logs, BrokerEpoch epoch, Transport.Peers peers) {
+        BrokerConfig config = context.config();
+        BrokerEnvironment environment = context.environment();
+        TopicSettings topics = new TopicSettings(config.brokerId(), config.log(), context.metadata());
+        replication = new ReplicationAssembly(
+                new ReplicationAssembly.Self(
+                        config.brokerId(), epoch::current, peers.leaders(), peers.isrChanges(), peers.damageReports()),
+                new ReplicationAssembly.World(
+                        environment.clock(),
+                        environment.scheduler(),
+                        environment.loops(),
+                        environment.passes(),
+                        environment.randomness("replication"),
+                        environment.taskFailures(),
+                        environment.storageFailures(),
+                        environment.registry()),
+                new ReplicationAssembly.Data(
+                        logs.directories(),
+                        logs.storage().flushers(),
+                        new HighWatermarkCheckpointer(
+                                environment.files(), logs.directories().directories()),
+                        config.replication().highWatermarkCheckpointInterval(),
+                        topics::of,
+                        topics::of),
+                settings(config.replication(), config.log().flush().mode(), environment.rules()));
+        CapacityMeters.ofBroker(
+                environment.registry(),
+                config.brokerId(),
+                environment.budget().maxReplicas(),
+                context.metadata()::view,
+                logs.directories());
+        replication.replicas().startup();
+    }
+
+    private static ReplicationAssembly.Settings settings(
+            ReplicationConfig config, FlushMode flushMode, SafetyRules rules) {
+        return new ReplicationAssembly.Settings(
+                new ReplicaSettings(config.lagTimeMax(), config.truncation(), flushMode, rules),
+                new FetcherConfig(
+                        config.fetchWaitMax(),
+                        config.fetchMinBytes(),
+                        config.fetchMaxBytes(),
+                        config.fetchResponseMaxBytes(),
+                        FIRST_FETCH_BACKOFF,
+                        config.fetchBackoff(),
+                        config.fetchersPerLeader()),
+                FetchSettings.DEFAULTS.withRoundsFor(config.lagTimeMax()));
+    }
+
+    ReplicationAssembly replication() {
+        return replication;
+    }
+
+    void close() {
+        replication.fetchers().close();
+        replication.replicas().shutdown();
+    }
+}

@@ -1,0 +1,65 @@
+package io.tidemark.server.broker;
+
+import io.tidemark.coordination.broker.ControllerChannel;
+import io.tidemark.coordination.broker.PeerProbe;
+import io.tidemark.coordination.broker.Pinger;
+import io.tidemark.coordination.controller.BrokerCommands;
+import io.tidemark.coordination.zookeeper.ZkContent.Controller;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.Endpoint;
+import io.tidemark.replication.DamageChannel;
+import io.tidemark.replication.IsrChannel;
+import io.tidemark.replication.LeaderChannels;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/** How a broker reaches others and is reached: gRPC in the process, messages in the simulator. Opened and closed on the lifecycle thread. */
+@FunctionalInterface
+public interface Transport {
+    /** Called once, when the logs are loaded. */
+    Peers connect(BrokerEpoch epoch, LocalControllerHandle controller);
+
+    /** The outgoing side. */
+    interface Peers {
+        LeaderChannels leaders();
+
+        IsrChannel isrChanges();
+
+        DamageChannel damageReports();
+
+        ControllerChannel controller();
+
+        BrokerCommands commands();
+
+        PeerProbe probe();
+
+        Pinger pinger();
+
+        /** The controller has changed; null while none is known. */
+        void controllerIs(@Nullable Controller controller);
+
+        /** The registered brokers, before replicas connect to them. */
+        void brokersAre(Collection<BrokerRegistration> brokers);
+
+        /** Starts to accept requests for the broker. */
+        Listening listen(BrokerAssembly broker) throws StartFailure, InterruptedException;
+
+        void close();
+    }
+
+    /** The incoming side. */
+    interface Listening {
+        Endpoints advertised();
+
+        /** Queues a notice to the controller that this broker's storage has failed; false if no controller is connected. */
+        boolean announceStorageFailure();
+
+        /** Stops serving clients; peers are still served. */
+        void closeClients();
+
+        void close();
+    }
+
+    /** The addresses in the broker's registration. */
+    record Endpoints(Endpoint client, Endpoint peer, Endpoint http) {}
+}
