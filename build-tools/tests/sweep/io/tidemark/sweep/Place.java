@@ -20,7 +20,7 @@ record Place(List<String> frames) {
 
     /** The scrubber passes over what it cannot read (decision 0007), and a broker can do without its ballast. */
     boolean mayFail() {
-        return isIn(LOG + "LogScrub.") || isIn("io.tidemark.server.boot.Ballast.");
+        return isIn(LOG + "LogScrub.") || isIn("io.tidemark.server.broker.Ballast.");
     }
 
     /** Whether a failure here changes nothing of the log, and so is a storage failure without a fence (docs/storage-format.md). */
