@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -39,6 +40,11 @@ public abstract class ArchitectureContract {
 
     /** The classes of this module that may name generated messages. */
     protected abstract DescribedPredicate<JavaClass> mappers();
+
+    /** The classes of this module that may interrupt threads or cancel futures, since those threads touch no log. */
+    protected DescribedPredicate<JavaClass> interrupters() {
+        return nobody();
+    }
 
     @Test
     final void shouldSeeOnlyWhatLiesBelow() {
@@ -92,7 +98,6 @@ public abstract class ArchitectureContract {
                 .because("a simulated run is replayed byte for byte from its seed"));
     }
 
-    /** The threads of the HTTP port and of probes touch no log; the scheduler cancels without an interrupt. */
     @Test
     final void shouldInterruptNoThreadOfABroker() {
         check(noClasses()
@@ -101,7 +106,7 @@ public abstract class ArchitectureContract {
                                 "io.tidemark.replication..",
                                 "io.tidemark.coordination..",
                                 "io.tidemark.server..")
-                        .and(not(named("HttpEndpoint", "GrpcPeerProbe", "SystemScheduler"))))
+                        .and(not(interrupters())))
                 .should()
                 .accessTargetWhere(Bans.INTERRUPT)
                 .because("an interrupt closes the channel that a thread reads or writes, for all its users"));
@@ -199,8 +204,22 @@ public abstract class ArchitectureContract {
         return DescribedPredicate.<JavaClass>alwaysFalse().as("nobody");
     }
 
-    /** The classes with one of these simple names, and what is declared inside them. */
+    /** Checks that no packages below {@code root} depend on each other in a cycle; a subpackage counts as a package of its own. */
+    protected static void checkNoPackageCycles(String root) {
+        slices().matching(root + ".(**)").should().beFreeOfCycles().check(MAIN);
+    }
+
+    /**
+     * The classes with one of these simple names, and what is declared inside them.
+     *
+     * @throws AssertionError if this module's main code has no class of one of the names: a rename must not switch a rule off
+     */
     protected static DescribedPredicate<JavaClass> named(String... simpleNames) {
+        for (String name : simpleNames) {
+            if (MAIN.stream().noneMatch(Bans.outermostNamed(name, name::equals))) {
+                throw new AssertionError("an architecture rule names " + name + ", but this module has no such class");
+            }
+        }
         return Bans.outermostNamed("named " + String.join(", ", simpleNames), Set.of(simpleNames)::contains);
     }
 

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -30,6 +31,11 @@ final class ArchitectureTest extends ArchitectureContract {
         return resideInAnyPackage("io.tidemark.server.api..", "io.tidemark.server.grpc..", "io.tidemark.server.peer..");
     }
 
+    @Override
+    protected DescribedPredicate<JavaClass> interrupters() {
+        return named("HttpEndpoint", "GrpcPeerProbe");
+    }
+
     @Test
     void shouldSeeTheLogNotItsSegments() {
         checkAbsent("Log is the public face of a partition's files", "io.tidemark.core.log.segment..");
@@ -47,6 +53,33 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Test
     void shouldDecideWithoutDoing() {
-        checkDeciders(named("GroupMachine"));
+        checkDeciders(named("InSyncCensus", "ElectionReason", "Troubles"));
+    }
+
+    @Test
+    void shouldHaveNoPackageCycle() {
+        checkNoPackageCycles("io.tidemark.server");
+    }
+
+    @Test
+    void shouldAssembleABrokerWithoutATransportOrAThread() {
+        check(noClasses()
+                .that()
+                .resideInAPackage("io.tidemark.server.broker..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.grpc..", "io.netty..", "..server.grpc..", "..server.peer..", "..server.kafka..", "..server.boot..")
+                .orShould()
+                .dependOnClassesThat()
+                .haveNameMatching("java.lang.Thread|java.util.concurrent.(Executors|.*PoolExecutor|CountDownLatch|.*BlockingQueue)")
+                .because("the simulator runs the same assembly, on one thread and its own network"));
+    }
+
+    @Test
+    void shouldRefuseARuleAboutAClassThatDoesNotExist() {
+        assertThatThrownBy(() -> named("BrokerAssembly", "NoSuchClass"))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("NoSuchClass");
     }
 }
