@@ -20,6 +20,12 @@ final class ArchitectureTest extends ArchitectureContract {
         return nobody();
     }
 
+    /** It cancels without an interrupt. */
+    @Override
+    protected DescribedPredicate<JavaClass> interrupters() {
+        return named("SystemScheduler");
+    }
+
     @Test
     void shouldKnowNoOtherBroker() {
         checkAbsent(
