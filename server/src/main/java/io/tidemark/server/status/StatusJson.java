@@ -1,5 +1,7 @@
 package io.tidemark.server.status;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.PartitionState;
 import java.util.LinkedHashMap;
@@ -8,6 +10,9 @@ import java.util.Map;
 
 /** The status as JSON: stable names in lower camel case, times in milliseconds, {@code office} only on the controller. */
 public final class StatusJson {
+    /** Gson escapes HTML characters, so the text does no harm where a browser takes it for a page. */
+    private static final Gson GSON = new GsonBuilder().serializeNulls().create();
+
     private StatusJson() {}
 
     public static String of(StatusReport report) {
@@ -26,7 +31,7 @@ public final class StatusJson {
         if (office != null) {
             json.put("office", office(office));
         }
-        return JsonText.of(json);
+        return GSON.toJson(json) + "\n";
     }
 
     private static Map<String, Object> self(StatusReport.Self self) {
@@ -119,6 +124,6 @@ public final class StatusJson {
         json.put("ready", missing.isEmpty());
         json.put("state", state.name());
         json.put("missing", missing);
-        return JsonText.of(json);
+        return GSON.toJson(json) + "\n";
     }
 }

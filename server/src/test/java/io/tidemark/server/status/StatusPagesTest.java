@@ -5,16 +5,13 @@ import static io.tidemark.server.status.States.partition;
 import static io.tidemark.server.status.States.topic;
 import static io.tidemark.server.status.States.update;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -127,13 +124,9 @@ final class StatusPagesTest {
     }
 
     @Test
-    void shouldWriteJsonOfEveryKind() {
-        Map<String, Object> map = new LinkedHashMap<>();
-        map.put("a\"\\b", "x\n\t\u0001\u2028");
-        map.put("list", List.of(1, 2L, true));
-        map.put("none", null);
-        assertThat(JsonText.of(map))
-                .isEqualTo("{\"a\\\"\\\\b\":\"x\\u000a\\u0009\\u0001\\u2028\",\"list\":[1,2,true],\"none\":null}\n");
-        assertThatThrownBy(() -> JsonText.of(List.of(1.5))).isInstanceOf(IllegalArgumentException.class);
+    void shouldEscapeControlCharactersAndHtmlInJson() {
+        assertThat(StatusJson.readiness(BrokerState.STARTING, List.of("a\"\\b\n\u0001\u2028<&>")))
+                .isEqualTo("{\"ready\":false,\"state\":\"STARTING\","
+                        + "\"missing\":[\"a\\\"\\\\b\\n\\u0001\\u2028\\u003c\\u0026\\u003e\"]}\n");
     }
 }
