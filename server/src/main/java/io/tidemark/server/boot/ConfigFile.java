@@ -25,7 +25,7 @@ final class ConfigFile {
     /** For clients. What is wrong with the content is not told: such errors quote it, and a secret may have strayed there. */
     static ConfigOutcome<BrokerConfig> readAgain(Optional<Path> startedWith) {
         if (startedWith.isEmpty()) {
-            return invalid("the broker was not started with a file");
+            return invalid("the broker was not started from a configuration file");
         }
         Path file = startedWith.get().toAbsolutePath();
         Properties written;
@@ -37,7 +37,7 @@ final class ConfigFile {
         try {
             return new ConfigOutcome.Valid<>(parse(file, written));
         } catch (StartFailure e) {
-            return invalid(file + " is not valid, so a restart would fail; tidemark-server --check-config says why");
+            return invalid(file + " is not valid, so a restart would fail; tidemark-server --check-config shows the errors");
         }
     }
 

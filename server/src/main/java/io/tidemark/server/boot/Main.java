@@ -81,7 +81,7 @@ public final class Main {
     }
 
     private static String describe(List<String> arguments) {
-        return arguments.isEmpty() ? "--config is missing" : "cannot understand: " + String.join(" ", arguments);
+        return arguments.isEmpty() ? "--config is missing" : "invalid arguments: " + String.join(" ", arguments);
     }
 
     /** Starts the broker; it stops when the process is asked to. Its threads are daemons, so this one stays. */

@@ -56,7 +56,7 @@ final class Placeholders {
     private static String variable(String name, Map<String, String> environment) {
         String value = environment.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("the environment has no variable " + name);
+            throw new IllegalArgumentException("environment variable " + name + " is not set");
         }
         return value;
     }

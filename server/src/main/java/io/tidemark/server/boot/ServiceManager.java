@@ -26,7 +26,7 @@ final class ServiceManager {
     }
 
     static void registering() {
-        send("STATUS=waiting for its registration and the controller");
+        send("STATUS=waiting for registration and the controller");
     }
 
     static void ready() {

@@ -28,7 +28,7 @@ final class StopSignal {
         Broker started = broker;
         if (started == null) {
             // A recovery may take an hour, and the next start repeats it.
-            LOG.info("asked to stop during the start");
+            LOG.info("stop requested during startup");
             Runtime.getRuntime().halt(ExitStatus.STOPPED);
         } else {
             started.stop();

@@ -36,7 +36,7 @@ final class Ballast {
         try {
             long missingBytes = config.ballastBytes() - (files.exists(file) ? files.size(file) : 0);
             if (missingBytes > 0 && missingBytes > spareBytes(directory)) {
-                LOG.warn("there is no room for {}; a later start will write it", file);
+                LOG.warn("not enough free space for {}; the next start will try again", file);
             } else if (missingBytes != 0) {
                 resize(file);
             }

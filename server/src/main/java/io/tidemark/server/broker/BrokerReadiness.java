@@ -77,7 +77,7 @@ public final class BrokerReadiness implements Readiness {
             missing.add("not registered in ZooKeeper");
         }
         if (!hasState) {
-            missing.add("not told the cluster's state by a controller yet");
+            missing.add("no cluster state received from a controller yet");
         }
         stall.ifPresent(missing::add);
         unresponsive.ifPresent(reason -> missing.add("the broker " + reason));

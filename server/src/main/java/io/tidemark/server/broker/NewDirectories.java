@@ -86,8 +86,8 @@ public final class NewDirectories {
                 throw new StartFailure(
                         ExitStatus.CONFIGURATION,
                         "log directory " + path + " is refused: it holds " + trace + " but no "
-                                + MetaPropertiesFile.FILE_NAME + ", so it was in use and cannot be told whose it is;"
-                                + " restore that file, or move what the directory holds away and have it copied again");
+                                + MetaPropertiesFile.FILE_NAME + ", so it was in use, and its owner is unknown;"
+                                + " restore that file, or empty the directory to have its replicas re-replicated");
             }
         }
     }

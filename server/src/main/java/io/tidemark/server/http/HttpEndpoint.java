@@ -101,7 +101,7 @@ public final class HttpEndpoint implements AutoCloseable {
             String method = exchange.getRequestMethod();
             PageSource source = pages.get(exchange.getRequestURI().getPath());
             if (source == null) {
-                send(exchange, Page.text(404, "no such page; there are " + String.join(" ", pages.keySet()) + "\n"));
+                send(exchange, Page.text(404, "no such page; the pages are " + String.join(" ", pages.keySet()) + "\n"));
             } else if (!method.equals("GET") && !method.equals("HEAD")) {
                 exchange.getResponseHeaders().set("Allow", "GET, HEAD");
                 send(exchange, Page.text(405, "GET and HEAD only\n"));
@@ -121,8 +121,8 @@ public final class HttpEndpoint implements AutoCloseable {
         try {
             return source.page(query);
         } catch (RuntimeException e) {
-            LOG.error("a page failed", e);
-            return Page.text(500, "the page failed; the log says why\n");
+            LOG.error("could not render an HTTP page", e);
+            return Page.text(500, "internal error; see the broker's log\n");
         }
     }
 

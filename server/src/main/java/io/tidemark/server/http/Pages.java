@@ -62,14 +62,14 @@ public final class Pages {
         return switch (format) {
             case "html" -> Page.html(StatusHtml.of(report));
             case "json" -> Page.json(200, StatusJson.of(report));
-            default -> Page.text(400, "format is html or json\n");
+            default -> Page.text(400, "format must be html or json\n");
         };
     }
 
     private static Page detail(Sources sources, Query query) {
         Optional<String> topic = query.value("topic").filter(name -> !name.isEmpty());
         if (topic.isEmpty()) {
-            return Page.text(400, "which topic? /metrics/detail?topic=NAME\n");
+            return Page.text(400, "a topic is required: /metrics/detail?topic=NAME\n");
         }
         return topic.flatMap(sources.detail())
                 .map(Page::metrics)

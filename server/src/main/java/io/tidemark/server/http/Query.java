@@ -25,7 +25,7 @@ public final class Query {
             return query;
         }
         if (raw.length() > MAX_LENGTH) {
-            throw new IllegalArgumentException("a query of more than " + MAX_LENGTH + " characters");
+            throw new IllegalArgumentException("the query is longer than " + MAX_LENGTH + " characters");
         }
         for (String part : raw.split("&", -1)) {
             int equals = part.indexOf('=');

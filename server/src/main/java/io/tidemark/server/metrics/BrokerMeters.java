@@ -59,7 +59,7 @@ public final class BrokerMeters {
 
     private void broker() {
         Gauge.builder("tidemark.build.info", () -> 1)
-                .description("1; the label says which version runs")
+                .description("always 1; the label is the running version")
                 .tag("version", sources.version())
                 .register(registry);
         for (BrokerState state : BrokerState.values()) {
@@ -85,7 +85,7 @@ public final class BrokerMeters {
                 c -> c.underReplicated);
         counted(
                 "tidemark.replica.reassigning.partitions",
-                "led partitions that a reassignment moves now",
+                "led partitions that are being reassigned",
                 c -> c.reassigning);
         counted(
                 "tidemark.replica.under.min.isr.partitions",
@@ -93,11 +93,11 @@ public final class BrokerMeters {
                 c -> c.underMinIsr);
         counted(
                 "tidemark.replica.at.min.isr.partitions",
-                "led partitions with just as many in-sync replicas as the effective min ISR",
+                "led partitions whose ISR size equals the effective min ISR",
                 c -> c.atMinIsr);
         counted(
                 "tidemark.log.corrupt.partitions",
-                "replicas whose log is known to be damaged somewhere",
+                "replicas whose log is known to be corrupt",
                 c -> c.corrupt);
     }
 
@@ -105,11 +105,11 @@ public final class BrokerMeters {
         Gauge.builder("tidemark.controller.active", () -> office.isPresent() ? 1 : 0)
                 .description("1 on the controller")
                 .register(registry);
-        inOffice("tidemark.controller.offline.partitions", "partitions without a leader", c -> c.offlinePartitions);
-        inOffice("tidemark.controller.offline.replicas", "replicas on brokers that are away", c -> c.offlineReplicas);
-        inOffice(
+        onController("tidemark.controller.offline.partitions", "partitions without a leader", c -> c.offlinePartitions);
+        onController("tidemark.controller.offline.replicas", "replicas on offline brokers", c -> c.offlineReplicas);
+        onController(
                 "tidemark.controller.preferred.imbalance",
-                "partitions that another than their first replica leads",
+                "partitions whose leader is not the preferred replica",
                 c -> c.notPreferred);
         Gauge.builder(
                         "tidemark.controller.pending.deletions",
@@ -137,7 +137,7 @@ public final class BrokerMeters {
                 .register(registry);
         Gauge.builder("tidemark.log.dir.free", () -> sources.freeBytes().applyAsLong(directory))
                 .description(
-                        "bytes that can still be written to a log directory's file system; -1 if that cannot be told")
+                        "bytes that can still be written to a log directory's file system; -1 if unknown")
                 .baseUnit("bytes")
                 .tag("dir", directory.toString())
                 .register(registry);
@@ -149,7 +149,7 @@ public final class BrokerMeters {
                 .register(registry);
     }
 
-    private void inOffice(String name, String description, ToDoubleFunction<Census> value) {
+    private void onController(String name, String description, ToDoubleFunction<Census> value) {
         Gauge.builder(name, this, meters -> meters.office.isPresent() ? value.applyAsDouble(meters.census) : 0)
                 .description(description + "; 0 except on the controller")
                 .register(registry);

@@ -69,11 +69,11 @@ public final class CapacityMeters {
 
     private static void register(MeterRegistry registry, String resource, int limit, Supplier<Number> used) {
         Gauge.builder("tidemark.capacity.used", used)
-                .description("how much of a limited resource is taken")
+                .description("amount of a limited resource in use")
                 .tag("resource", resource)
                 .register(registry);
         Gauge.builder("tidemark.capacity.limit", () -> limit)
-                .description("how much of a limited resource there is")
+                .description("capacity of a limited resource")
                 .tag("resource", resource)
                 .register(registry);
     }

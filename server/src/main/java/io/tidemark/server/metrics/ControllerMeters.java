@@ -27,12 +27,12 @@ public final class ControllerMeters {
             notices.put(
                     kind,
                     Counter.builder("tidemark.controller.notices")
-                            .description("what the controller did out of the ordinary")
+                            .description("notable controller events, by kind")
                             .tag("kind", kind.name())
                             .register(registry));
         }
         unclean = Counter.builder("tidemark.controller.unclean.elections")
-                .description("replicas that lead though they may lack acknowledged records (I14)")
+                .description("elections of a leader that may lack acknowledged records")
                 .register(registry);
     }
 

@@ -15,7 +15,7 @@ public final class DiskMeters {
     /** The disk is asked at every scrape, on its thread. */
     public static void register(MeterRegistry registry, Files files, DiskLevels levels, Path directory) {
         Gauge.builder("tidemark.log.dir.capacity.bytes", () -> capacityBytes(files, directory))
-                .description("size of a log directory's file system; -1 if that cannot be told")
+                .description("size of a log directory's file system; -1 if unknown")
                 .tag("dir", directory.toString())
                 .register(registry);
         for (DiskLevel level : DiskLevel.values()) {

@@ -19,13 +19,13 @@ public final class IsrMeters {
     public IsrMeters(MeterRegistry registry, int brokerId) {
         this.brokerId = brokerId;
         shrinks = Counter.builder("tidemark.replica.isr.shrinks")
-                .description("in-sync sets of led partitions that lost a member")
+                .description("ISR shrinks of led partitions")
                 .register(registry);
         expands = Counter.builder("tidemark.replica.isr.expands")
-                .description("in-sync sets of led partitions that got a member")
+                .description("ISR expansions of led partitions")
                 .register(registry);
         failures = Counter.builder("tidemark.replica.isr.update.failures")
-                .description("proposals of in-sync sets that no controller answered with a state")
+                .description("ISR change requests that failed or timed out")
                 .register(registry);
     }
 

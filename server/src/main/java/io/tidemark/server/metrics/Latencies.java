@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.stream.LongStream;
 
-/** Histograms for what the cluster's agreement takes: milliseconds as a rule, seconds in trouble. */
+/** Histograms for ZooKeeper and controller latencies: usually milliseconds, seconds under stress. */
 final class Latencies {
     private Latencies() {}
 

@@ -37,7 +37,7 @@ public final class LimitMeters {
                 .tag(RESOURCE, resource)
                 .register(registry);
         Gauge.builder("tidemark.limit.used", limit, used)
-                .description("how much of it is used")
+                .description("how much of a resource clients are using")
                 .tag(RESOURCE, resource)
                 .strongReference(true)
                 .register(registry);

@@ -44,7 +44,7 @@ public final class LoadMeters {
         LoadMeters meters = new LoadMeters(clock);
         for (String pool : POOLS) {
             Gauge.builder("tidemark.executor.busy.ratio", () -> meters.busiest.getOrDefault(pool, 0.0))
-                    .description("part of the time in which the pool's busiest thread was on a processor")
+                    .description("fraction of time that the pool's busiest thread used a CPU")
                     .tag("pool", pool)
                     .register(registry);
         }

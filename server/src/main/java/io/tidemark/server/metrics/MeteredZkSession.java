@@ -24,7 +24,7 @@ public final class MeteredZkSession implements ZkSession {
         this.session = session;
         this.registry = registry;
         this.requests =
-                Latencies.histogram(registry, "tidemark.zk.request", "time until ZooKeeper's answer is handled");
+                Latencies.histogram(registry, "tidemark.zk.request", "time until ZooKeeper's response is handled");
         Gauge.builder("tidemark.zk.znode.bytes.max", largestNode::get)
                 .description("largest node that this process has read or written")
                 .register(registry);

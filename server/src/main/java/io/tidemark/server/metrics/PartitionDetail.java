@@ -24,7 +24,7 @@ public final class PartitionDetail {
                     p -> p.log().startOffset()),
             new Series(
                     "log_end_offset",
-                    "offset that is appended next",
+                    "offset of the next record to be appended",
                     p -> p.log().end().offset()),
             new Series(
                     "high_watermark",

@@ -15,15 +15,15 @@ public final class ReassignmentMeters {
     /** @param underWay asked at every scrape, on its thread */
     public static void register(MeterRegistry registry, Supplier<List<ReassignmentStatus>> underWay) {
         Gauge.builder("tidemark.reassignment.active", () -> underWay.get().size())
-                .description("reassignments that have not ended")
+                .description("reassignments in progress")
                 .register(registry);
         Gauge.builder(
                         "tidemark.reassignment.partitions",
                         () -> moves(underWay.get(), step -> step != Step.DONE && step != Step.CANCELLED))
-                .description("moves that have not ended, queued ones too")
+                .description("partition moves in progress or queued")
                 .register(registry);
         Gauge.builder("tidemark.reassignment.blocked.partitions", () -> moves(underWay.get(), Step.BLOCKED::equals))
-                .description("moves that cannot go on")
+                .description("partition moves that are blocked")
                 .register(registry);
     }
 

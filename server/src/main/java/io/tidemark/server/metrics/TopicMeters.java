@@ -68,12 +68,12 @@ public final class TopicMeters {
         Meters(MeterRegistry registry, String topic) {
             bytesIn = counter(registry, "bytes.in", topic, "bytes of batches that producers wrote");
             recordsIn = counter(registry, "records.in", topic, "records that producers wrote");
-            bytesOut = counter(registry, "bytes.out", topic, "bytes of batches that consumers were given");
+            bytesOut = counter(registry, "bytes.out", topic, "bytes of batches sent to consumers");
             replicationBytesIn =
                     counter(registry, "replication.bytes.in", topic, "bytes of batches fetched from leaders");
             replicationBytesOut =
-                    counter(registry, "replication.bytes.out", topic, "bytes of batches that followers were given");
-            rejected = counter(registry, "rejected", topic, "parts of produces that were answered with an error");
+                    counter(registry, "replication.bytes.out", topic, "bytes of batches sent to followers");
+            rejected = counter(registry, "rejected", topic, "partitions of produce requests that failed");
         }
 
         private static Counter counter(MeterRegistry registry, String name, String topic, String description) {

@@ -42,7 +42,7 @@ public final class StatusHtml {
         troubles(page, report.troubles());
         elections(page, report);
         page.markup("<footer><p>");
-        page.text("As this broker knew it at " + time(report.atMs()) + ". Read-only; ");
+        page.text("This broker's view at " + time(report.atMs()) + ". Read-only; ");
         page.markup("<a href=\"/status.json\">the same as JSON</a>, <a href=\"/metrics\">metrics</a>, "
                 + "<a href=\"/readyz?verbose\">readiness</a>.</p></footer>\n</body></html>\n");
         return page.toString();
@@ -57,7 +57,7 @@ public final class StatusHtml {
         badge(
                 page,
                 troubles == 0 ? "good" : "bad",
-                troubles + " of " + report.troubles().partitions() + " partitions in trouble");
+                troubles + " of " + report.troubles().partitions() + " partitions with problems");
         page.markup("</p>\n");
         missing.forEach(reason -> page.paragraph("Not ready: " + reason + "."));
     }
@@ -80,10 +80,10 @@ public final class StatusHtml {
                 "Stray logs", String.valueOf(self.strays()),
                 "Controller",
                         told.controllerId() < 0
-                                ? "none has spoken yet"
+                                ? "unknown"
                                 : "broker " + told.controllerId() + ", controller epoch " + told.controllerEpoch(),
-                "Last told",
-                        told.ageMs() < 0 ? "never" : age(told.ageMs()) + " ago (silence means that nothing changed)"));
+                "Last update",
+                        told.ageMs() < 0 ? "never" : age(told.ageMs()) + " ago (updates are sent only on changes)"));
     }
 
     private static void office(HtmlText page, StatusReport report) {
@@ -91,13 +91,13 @@ public final class StatusHtml {
         if (office == null) {
             return;
         }
-        page.heading("In office as the controller");
+        page.heading("Active controller");
         page.facts(List.of(
                 "Controller epoch", String.valueOf(office.controllerEpoch()),
-                "Deciding", office.starting() ? "not yet: it asks brokers who they are" : "yes",
+                "Initialised", office.starting() ? "not yet: identifying brokers" : "yes",
                 "Not registered", ids(office.missing()),
-                "In question", ids(office.inQuestion()),
-                "On their way out", ids(office.departing()),
+                "Suspected of failure", ids(office.inQuestion()),
+                "Shutting down", ids(office.departing()),
                 "Recovery elections", String.valueOf(office.recoveries()),
                 "Topics being deleted", String.valueOf(office.deletions())));
     }
@@ -125,7 +125,7 @@ public final class StatusHtml {
     }
 
     private static void troubles(HtmlText page, Troubles troubles) {
-        page.heading("Partitions in trouble");
+        page.heading("Partitions with problems");
         if (troubles.total() == 0) {
             page.paragraph("None of " + troubles.partitions() + ".");
             return;
@@ -146,7 +146,7 @@ public final class StatusHtml {
                     ids(state.isrIds()),
                     String.valueOf(state.effectiveMinIsr())));
         }
-        page.table(List.of("Partition", "Trouble", "Leader", "Epoch", "Replicas", "In sync", "Min ISR"), rows);
+        page.table(List.of("Partition", "Problem", "Leader", "Epoch", "Replicas", "In sync", "Min ISR"), rows);
         if (rows.size() < troubles.total()) {
             page.paragraph("The first " + rows.size() + " of " + troubles.total() + " are shown.");
         }
@@ -165,9 +165,9 @@ public final class StatusHtml {
                     election.reason()));
         }
         if (rows.isEmpty()) {
-            page.paragraph("This broker has heard of none since it started.");
+            page.paragraph("None since this broker started.");
         } else {
-            page.table(List.of("Told at", "Partition", "From", "To", "Epoch", "Reason"), rows);
+            page.table(List.of("Received at", "Partition", "From", "To", "Epoch", "Reason"), rows);
         }
     }
 

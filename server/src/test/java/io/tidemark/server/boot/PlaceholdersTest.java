@@ -38,7 +38,7 @@ final class PlaceholdersTest {
                         StartFailure.class,
                         failure -> assertThat(failure.status()).isEqualTo(78))
                 .hasMessageContainingAll(
-                        "\"a\": the environment has no variable UNSET",
+                        "\"a\": environment variable UNSET is not set",
                         "\"b\": cannot read",
                         "\"c\": /dev/zero is larger than 65536 bytes",
                         "\"d\": a placeholder is",

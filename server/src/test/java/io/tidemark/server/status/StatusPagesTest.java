@@ -100,7 +100,7 @@ final class StatusPagesTest {
         StatusReport.Office office = new StatusReport.Office(3, true, List.of(3, 9), List.of(9), List.of(), 2, 1);
         String html = StatusHtml.of(report(view(), List.of(), office));
         String json = StatusJson.of(report(view(), List.of(), office));
-        assertThat(html).contains("In office as the controller").contains("<td>3, 9</td>");
+        assertThat(html).contains("Active controller").contains("<td>3, 9</td>");
         assertThat(json)
                 .contains("\"office\":{\"controllerEpoch\":3,\"starting\":true,\"missingBrokers\":[3,9],"
                         + "\"brokersInQuestion\":[9],\"departingBrokers\":[],\"recoveryElections\":2,"
