@@ -177,6 +177,11 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
     }
 
     @Override
+    public Duration unresponsiveTimeout() {
+        return settings.unresponsiveTimeout();
+    }
+
+    @Override
     public MeterRegistry registry() {
         return registry;
     }

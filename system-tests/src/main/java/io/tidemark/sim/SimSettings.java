@@ -101,7 +101,6 @@ public record SimSettings(
         set.accept("zookeeper.connect", "zookeeper:2181");
         set.accept("zookeeper.session.timeout.ms", sessionTimeout.toMillis());
         set.accept("controller.fast.detection", detection == Detection.FAST);
-        set.accept("broker.unresponsive.timeout.ms", unresponsiveTimeout.toMillis());
         set.accept("default.replication.factor", 3);
         set.accept("min.insync.replicas", 2);
         set.accept("replica.lag.time.max.ms", lagMs);

@@ -195,6 +195,11 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
     }
 
     @Override
+    public Duration unresponsiveTimeout() {
+        return config.unresponsiveTimeout();
+    }
+
+    @Override
     public MeterRegistry registry() {
         return registry;
     }

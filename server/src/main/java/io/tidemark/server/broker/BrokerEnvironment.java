@@ -12,6 +12,7 @@ import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.runtime.Scheduler;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /** The time, threads, randomness and disks that a broker runs on: those of a machine, or of the simulator. */
@@ -47,8 +48,11 @@ public interface BrokerEnvironment {
 
     ReplicaBudget budget();
 
-    /** The cleaner's threads and buffers. */
+    /** As configured. The simulator has smaller buffers than a configuration file may set. */
     CleanerConfig cleaner();
+
+    /** As configured. The simulator has shorter timeouts than a configuration file may set. */
+    Duration unresponsiveTimeout();
 
     MeterRegistry registry();
 

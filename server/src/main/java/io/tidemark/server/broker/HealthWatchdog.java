@@ -46,7 +46,7 @@ public final class HealthWatchdog {
 
     /** Returns the task that stops it. Starts nothing if {@code broker.unresponsive.timeout.ms} is zero. */
     Runnable start(ControllerLoop controller, Pinger pinger, ReplicationAssembly replicas) {
-        Duration timeout = config.unresponsiveTimeout();
+        Duration timeout = environment.unresponsiveTimeout();
         if (timeout.isZero()) {
             return () -> {};
         }
