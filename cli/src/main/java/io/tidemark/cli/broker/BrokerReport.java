@@ -2,10 +2,10 @@ package io.tidemark.cli.broker;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.PartitionName;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
 import io.tidemark.model.BrokerStatus;
 import java.util.List;
 
@@ -50,8 +50,8 @@ public final class BrokerReport {
                 "broker " + broker.id() + (dryRun.isAsked() ? " would be " : " is ") + done
                         + (broker.replicas() == 0
                                 ? ""
-                                : "; it leads " + broker.leaders() + " of its " + broker.replicas()
-                                        + " partitions now"));
+                                : "; it currently leads " + broker.leaders() + " of its " + broker.replicas()
+                                        + " partitions"));
     }
 
     static String state(BrokerStatus broker) {

@@ -1,9 +1,9 @@
 package io.tidemark.cli.log;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Output;
-import io.tidemark.cli.ReportOption;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.ReportOption;
 import io.tidemark.core.log.offline.IndexEntry;
 import io.tidemark.core.log.offline.LogFileReader;
 import io.tidemark.core.log.offline.LogFiles;
@@ -22,8 +22,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "dump",
         description = {
-            "Print the batches of a .log file, or the entries of an .index file; exit code 2 if the file is damaged.",
-            "Two replicas are equal where base, last, epoch and crc of each batch are."
+            "Print the batches of a .log file or the entries of an .index file.",
+            "Two replicas match if base, last, epoch and crc match for every batch. Exit code 2 if the "
+                    + "file is damaged."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -35,7 +36,7 @@ final class LogDump implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "a .log or .index file")
     private Path file = Path.of(".");
 
-    @Option(names = "--records", description = "print the records of each batch too; default: batches only")
+    @Option(names = "--records", description = "also print the records in each batch; default: batches only")
     private boolean records;
 
     @Mixin
@@ -54,7 +55,7 @@ final class LogDump implements Callable<Integer> {
         throw new CommandFailure(
                 ExitCode.USAGE,
                 "expected a .log or .index file, not " + file,
-                "they are in the directories that log.dirs names, one directory per partition");
+                "these files are in the partition directories under log.dirs");
     }
 
     private int dumpLog(Output out) throws IOException {
@@ -76,7 +77,7 @@ final class LogDump implements Callable<Integer> {
             fault.ifPresent(what -> out.note(file + ": " + what));
             damaged |= fault.isPresent();
         }
-        return damaged ? ExitCode.ANSWER_IS_NO : ExitCode.OK;
+        return damaged ? ExitCode.CHECK_FAILED : ExitCode.OK;
     }
 
     private int dumpIndex(Output out) throws IOException {

@@ -1,8 +1,8 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.CommandFailure;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.PointInTime;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.PointInTime;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.runtime.Clock;
 import java.time.DateTimeException;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param offset the offset that is given, else -1
  */
 public record StartOffset(@Nullable LogPosition position, long offset) {
-    static final String USAGE = "start, end, an offset, @TIME (ISO-8601 or epoch milliseconds), or an age as -5m";
+    static final String USAGE = "start, end, an offset, @TIME (ISO-8601 or epoch milliseconds), or an age such as -5m";
 
     private static final Pattern OFFSET = Pattern.compile("\\d{1,19}");
     private static final Pattern AGE = Pattern.compile("@?-(\\d{1,9})(ms|s|m|h|d)");
@@ -88,7 +88,7 @@ public record StartOffset(@Nullable LogPosition position, long offset) {
     private static CommandFailure refused(String text) {
         return new CommandFailure(
                 ExitCode.USAGE,
-                "-o is " + USAGE + ", not \"" + text + "\"",
+                "-o must be " + USAGE + ", not \"" + text + "\"",
                 "tidemark consume TOPIC -o start reads from the beginning");
     }
 }

@@ -1,13 +1,13 @@
 package io.tidemark.cli.topic;
 
 import com.google.gson.JsonObject;
-import io.tidemark.cli.ClusterOptions;
-import io.tidemark.cli.Confirmation;
-import io.tidemark.cli.DryRun;
-import io.tidemark.cli.ExitCode;
-import io.tidemark.cli.Listing;
-import io.tidemark.cli.OutputOption;
-import io.tidemark.cli.TopicLookup;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.net.Metadata;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -85,7 +85,7 @@ public final class TopicCommand {
     /** Deletes a topic. */
     @Command(
             name = "delete",
-            description = "Delete a topic and its records. Asks on a terminal; elsewhere it needs --yes.",
+            description = {"Delete a topic and its records.", "Prompts on a terminal; otherwise requires --yes."},
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark topic delete orders", "  tidemark topic delete orders --yes"})
     static final class Delete implements Callable<Integer> {
@@ -101,7 +101,7 @@ public final class TopicCommand {
         @Mixin
         private DryRun dryRun = new DryRun();
 
-        @Parameters(paramLabel = "NAME", description = "name of the topic")
+        @Parameters(paramLabel = "NAME", description = "topic name")
         private String name = "";
 
         @Override
@@ -110,7 +110,7 @@ public final class TopicCommand {
             String id = new TopicLookup(cluster, what).find(name).topicId();
             if (!dryRun.isAsked()) {
                 confirmation.require(
-                        name, "All records of " + name + " will be gone.", "topic " + name + " is not deleted");
+                        name, "All records of " + name + " will be deleted.", "topic " + name + " was not deleted");
                 cluster.ask(what, admin -> admin.deleteTopic(name, id));
             }
             JsonObject json = new JsonObject();
