@@ -28,7 +28,11 @@ final class ArchitectureTest extends ArchitectureContract {
 
     @Override
     protected DescribedPredicate<JavaClass> mappers() {
-        return resideInAnyPackage("io.tidemark.server.api..", "io.tidemark.server.grpc..", "io.tidemark.server.peer..", "io.tidemark.server.kafka..");
+        return resideInAnyPackage(
+                "io.tidemark.server.api..",
+                "io.tidemark.server.grpc..",
+                "io.tidemark.server.peer..",
+                "io.tidemark.server.kafka..");
     }
 
     @Override
@@ -69,10 +73,16 @@ final class ArchitectureTest extends ArchitectureContract {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.grpc..", "io.netty..", "..server.grpc..", "..server.peer..", "..server.kafka..", "..server.boot..")
+                        "io.grpc..",
+                        "io.netty..",
+                        "..server.grpc..",
+                        "..server.peer..",
+                        "..server.kafka..",
+                        "..server.boot..")
                 .orShould()
                 .dependOnClassesThat()
-                .haveNameMatching("java.lang.Thread|java.util.concurrent.(Executors|.*PoolExecutor|CountDownLatch|.*BlockingQueue)")
+                .haveNameMatching(
+                        "java.lang.Thread|java.util.concurrent.(Executors|.*PoolExecutor|CountDownLatch|.*BlockingQueue)")
                 .because("the simulator runs the same assembly, on one thread and its own network"));
     }
 

@@ -37,7 +37,8 @@ final class ConfigFile {
         try {
             return new ConfigOutcome.Valid<>(parse(file, written));
         } catch (StartFailure e) {
-            return invalid(file + " is not valid, so a restart would fail; tidemark-server --check-config shows the errors");
+            return invalid(
+                    file + " is not valid, so a restart would fail; tidemark-server --check-config shows the errors");
         }
     }
 

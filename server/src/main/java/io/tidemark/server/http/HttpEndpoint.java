@@ -101,7 +101,9 @@ public final class HttpEndpoint implements AutoCloseable {
             String method = exchange.getRequestMethod();
             PageSource source = pages.get(exchange.getRequestURI().getPath());
             if (source == null) {
-                send(exchange, Page.text(404, "no such page; the pages are " + String.join(" ", pages.keySet()) + "\n"));
+                send(
+                        exchange,
+                        Page.text(404, "no such page; the pages are " + String.join(" ", pages.keySet()) + "\n"));
             } else if (!method.equals("GET") && !method.equals("HEAD")) {
                 exchange.getResponseHeaders().set("Allow", "GET, HEAD");
                 send(exchange, Page.text(405, "GET and HEAD only\n"));

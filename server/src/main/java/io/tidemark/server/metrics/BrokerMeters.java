@@ -95,10 +95,7 @@ public final class BrokerMeters {
                 "tidemark.replica.at.min.isr.partitions",
                 "led partitions whose ISR size equals the effective min ISR",
                 c -> c.atMinIsr);
-        counted(
-                "tidemark.log.corrupt.partitions",
-                "replicas whose log is known to be corrupt",
-                c -> c.corrupt);
+        counted("tidemark.log.corrupt.partitions", "replicas whose log is known to be corrupt", c -> c.corrupt);
     }
 
     private void controller() {
@@ -136,8 +133,7 @@ public final class BrokerMeters {
                 .tag("dir", directory.toString())
                 .register(registry);
         Gauge.builder("tidemark.log.dir.free", () -> sources.freeBytes().applyAsLong(directory))
-                .description(
-                        "bytes that can still be written to a log directory's file system; -1 if unknown")
+                .description("bytes that can still be written to a log directory's file system; -1 if unknown")
                 .baseUnit("bytes")
                 .tag("dir", directory.toString())
                 .register(registry);
