@@ -50,7 +50,7 @@ final class ConfigFileTest {
     // Fails if: a file that is not there counts as an empty one
     @Test
     void shouldSayWhyThereIsNothingToRead() throws IOException {
-        assertThat(error(Optional.empty())).contains("not started with a file");
+        assertThat(error(Optional.empty())).contains("not started from a configuration file");
         assertThat(error(Optional.of(file))).isEqualTo("there is no configuration file " + file);
         Files.write(file, new byte[] {(byte) 0xff});
         assertThat(error(Optional.of(file))).startsWith("cannot read " + file);
