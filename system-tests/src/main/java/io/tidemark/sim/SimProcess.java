@@ -27,6 +27,7 @@ import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.sim.check.StartsFromRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -249,7 +250,7 @@ public final class SimProcess {
 
         @Override
         public Transport.Endpoints advertised() {
-            return new Transport.Endpoints(endpoint, endpoint, endpoint);
+            return new Transport.Endpoints(endpoint, endpoint, endpoint, Optional.empty());
         }
 
         @Override

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The scrubber finds what nobody reads, slowly, and stands in nobody's way (DESIGN section 3). */
+/** The scrubber finds what nobody reads, slowly, and stands in nobody's way. */
 final class LogScrubberTest {
     private static final int BATCH_BYTES = 200;
     private static final LogConfig CONFIG =
@@ -71,8 +71,8 @@ final class LogScrubberTest {
         return registry.get("tidemark.log.scrubbed.bytes").counter().count();
     }
 
-    // S5, DESIGN 3: found without a reader, told once, and known to the log
-    // Fails if: LogScrub.settled does not add what it found
+    // S5: found without a reader, told once, and known to the log
+    // Fails if: SegmentScrubber.settled does not add what it found
     @Test
     void shouldFindEveryDamageAndTellOfItOnce() throws Exception {
         // given
@@ -94,7 +94,7 @@ final class LogScrubberTest {
                 .isInstanceOf(ReadResult.Corrupt.class);
     }
 
-    // DESIGN 3: also where a sealed segment is shorter than it was; the round goes on behind it
+    // also where a sealed segment is shorter than it was; the round goes on behind it
     // Fails if: SegmentExaminer takes as given that the file has what was published
     @Test
     void shouldGoOnBehindASegmentThatHasLostItsEnd() throws Exception {
@@ -204,7 +204,7 @@ final class LogScrubberTest {
     }
 
     // S43, S44: segments and logs that vanish between two slices, and one that becomes active again
-    // Fails if: LogScrub.sealedFrom asks for the segment it was in and nothing else
+    // Fails if: SegmentScrubber.sealedFrom asks for the segment it was in and nothing else
     @Test
     void shouldSurviveSegmentsThatVanish() {
         // given: in the middle of the first segment
@@ -231,7 +231,7 @@ final class LogScrubberTest {
     }
 
     // S15: the scrubber stops nothing: a segment that it cannot read is for whoever needs it
-    // Fails if: LogScrub lets an IOException pass
+    // Fails if: SegmentScrubber lets an IOException pass
     @Test
     void shouldPassOverASegmentThatCannotBeRead() throws Exception {
         // given

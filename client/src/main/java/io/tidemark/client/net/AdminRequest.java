@@ -17,14 +17,14 @@ public record AdminRequest<Q, A extends Message, T>(MethodDescriptor<Q, A> metho
         ErrorCode error = AdminMapper.error(response);
         if (error != ErrorCode.NONE) {
             return new Reply.Failure<>(
-                    error, AdminMapper.errorMessage(response) + " (said broker " + broker + ")", true);
+                    error, AdminMapper.errorMessage(response) + " (reported by broker " + broker + ")", true);
         }
         try {
             return Reply.of(value.apply(response));
         } catch (IllegalArgumentException e) {
             return Reply.failed(
                     ErrorCode.UNKNOWN_SERVER_ERROR,
-                    "the answer of broker " + broker + " is not understood: " + e.getMessage());
+                    "cannot decode the response of broker " + broker + ": " + e.getMessage());
         }
     }
 }

@@ -2,10 +2,12 @@ package io.tidemark.server.api;
 
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.OffsetLookup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,9 @@ public final class OffsetsApi {
             OffsetLookup known = withoutSearch(caller, query);
             if (known == null) {
                 order.accepted();
-                long timestampMs = query.position() == OffsetQuery.Position.TIMESTAMP ? query.timestampMs() : TimeOffsetsPort.Question.LARGEST;
+                long timestampMs = query.position() == OffsetQuery.Position.TIMESTAMP
+                        ? query.timestampMs()
+                        : TimeOffsetsPort.Question.LARGEST;
                 searches.add(new TimeOffsetsPort.Question(
                         query.partition(), timestampMs, query.leaderEpoch(), query.topicId()));
             } else {
@@ -51,6 +55,11 @@ public final class OffsetsApi {
         }
     }
 
+    /** The high watermark, as {@link #list} gives it. Needs DESCRIBE on the topic. */
+    public OffsetLookup latest(Caller caller, TopicPartition partition, @Nullable TopicId topicId) {
+        return Objects.requireNonNull(withoutSearch(caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0)));
+    }
+
     /**
      * Finds where a leader epoch ends. Needs DESCRIBE on the topic.
      *
@@ -60,7 +69,9 @@ public final class OffsetsApi {
         if (caller.refusal(Access.Operation.DESCRIBE, partition.topic()).isPresent()) {
             return refused(ErrorCode.AUTHORIZATION_FAILED);
         }
-        return clientLeaderEpoch < -1 ? refused(ErrorCode.INVALID_REQUEST) : epochs.endOf(partition, epoch, clientLeaderEpoch);
+        return clientLeaderEpoch < -1
+                ? refused(ErrorCode.INVALID_REQUEST)
+                : epochs.endOf(partition, epoch, clientLeaderEpoch);
     }
 
     /** For a protocol that refuses the whole request if {@link #list} would refuse one of its topics. */
@@ -78,8 +89,10 @@ public final class OffsetsApi {
             return refused(ErrorCode.INVALID_REQUEST);
         }
         return switch (query.position()) {
-            case EARLIEST -> ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
-            case LATEST -> ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.LATEST, query.leaderEpoch());
+            case EARLIEST ->
+                ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
+            case LATEST ->
+                ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.LATEST, query.leaderEpoch());
             case TIMESTAMP, MAX_TIMESTAMP -> null;
         };
     }

@@ -208,7 +208,8 @@ final class GrpcTransport implements Transport.Peers {
             return new Transport.Endpoints(
                     config.clientListener().advertisedWith(listeners.clientPort()),
                     config.peerListener().advertisedWith(listeners.peerPort()),
-                    config.httpListener().advertisedWith(listeners.httpPort()));
+                    config.httpListener().advertisedWith(listeners.httpPort()),
+                    listeners.kafkaAddress());
         }
 
         @Override

@@ -63,7 +63,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The three listeners: clients, peers and control, HTTP. */
+/** The listeners: clients by gRPC and by Kafka's protocol, peers and control, HTTP. */
 final class Listeners {
     private static final Duration GRACE = Duration.ofSeconds(2);
     /** Records of plain publishes between their receipt and their answer. */
@@ -76,6 +76,7 @@ final class Listeners {
     private final BrokerApi api;
     private final Health health;
     private final GrpcListeners listeners;
+    private final KafkaEndpoint kafka;
     private final HttpEndpoint http;
     private final JvmMeters jvmMeters;
     private final TimeSearches timeSearches;
@@ -108,7 +109,10 @@ final class Listeners {
                 new InFlightBytes(config.requests().clientBudgetBytes()),
                 meters(foundation),
                 foundation.storageFailures()::isTripped);
-        budgets = new ClientBudgets(ClientBudgets.Sizes.ofThisProcess(NettyLoops.maxDirectMemory()), clients.streams().unsentBytes(), foundation.clock());
+        budgets = new ClientBudgets(
+                ClientBudgets.Sizes.ofThisProcess(NettyLoops.maxDirectMemory()),
+                clients.streams().unsentBytes(),
+                foundation.clock());
         timeSearches = timeSearches(foundation, inside);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = foundation.loops().open("describe-replicas");
@@ -133,6 +137,7 @@ final class Listeners {
         plainAccess.listening(
                 new Endpoint(config.clientListener().bind().host(), listeners.clientPort()),
                 config.clientListener().advertisedWith(listeners.clientPort()));
+        kafka = new KafkaEndpoint(config, foundation, inside, api, budgets);
         jvmMeters = new JvmMeters(foundation.registry());
         LoadMeters.sampleBackpressure(
                 foundation.registry(), foundation.scheduler(), "clients", clients.budget()::hasRoom);
@@ -158,9 +163,16 @@ final class Listeners {
         ReplicationAssembly replicas = inside.replicas();
         return new BrokerApi(
                 new ProduceApi(inside.topics().produces(replicas.produces()::produce), inside.producerIds()::allocate),
-                new FetchApi(inside.topics().fetches(budgets.fetches(replicas.fetches()::fetch)), config.requests().fetchMaxBytes()),
+                new FetchApi(
+                        inside.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
+                        config.requests().fetchMaxBytes()),
                 new OffsetsApi(OffsetsPort.of(replicas.local()), timeSearches, EpochEndsPort.of(replicas.local())),
-                new MetadataApi(inside.metadata()::view, inside.clusterId(), config.brokerId(), config.texts(), fileComparisons),
+                new MetadataApi(
+                        inside.metadata()::view,
+                        inside.clusterId(),
+                        config.brokerId(),
+                        config.texts(),
+                        fileComparisons),
                 new AdminApi(
                         inside.route(),
                         inside.leaders(),
@@ -197,7 +209,8 @@ final class Listeners {
         ControllerService controller = new ControllerService(inside.controller(), peers);
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(
-                new ReplicaFetchService(inside.topics().replicaFetches(inside.replicas().fetches()::fetchAsReplica), peers),
+                new ReplicaFetchService(
+                        inside.topics().replicaFetches(inside.replicas().fetches()::fetchAsReplica), peers),
                 inside.commands(),
                 controller,
                 controller.adminCalls(),
@@ -252,6 +265,11 @@ final class Listeners {
         return listeners.peerPort();
     }
 
+    /** What Kafka's clients connect to; empty if that listener is off. */
+    Optional<Endpoint> kafkaAddress() {
+        return kafka.advertised();
+    }
+
     int httpPort() {
         return http.port();
     }
@@ -261,9 +279,11 @@ final class Listeners {
      */
     void closeClients() {
         health.stopping();
+        kafka.beginStop();
         plain.stopPublishing(GRACE);
         publishes.stop();
         listeners.stopClients(GRACE);
+        kafka.stop(GRACE);
         plainAccess.close();
     }
 

@@ -96,7 +96,7 @@ public final class BrokerAssembly {
 
     private BrokerRegistration registration(Transport.Endpoints advertised) {
         Storage storage = logs.storage();
-        return new BrokerRegistration(
+        BrokerRegistration self = new BrokerRegistration(
                 identity.brokerId(),
                 -1,
                 identity.processNonce(),
@@ -107,6 +107,7 @@ public final class BrokerAssembly {
                 storage.directoryIds(),
                 storage.continuedEpoch(),
                 new BrokerCapacity(context.environment().budget().maxReplicas(), false));
+        return advertised.kafka().map(self::withKafka).orElse(self);
     }
 
     /** The cluster, the broker and this process. */

@@ -41,12 +41,10 @@ final class ControllerCandidate implements ControllerLoop.Listener {
                 broker.identity().clusterId(),
                 config.fastDetection() ? broker.peerFailures().detection() : null);
         ClusterSettings settings = new ClusterSettings(
-                config.zooKeeper().sessionTimeout(),
-                RECOVERY_RETRY,
-                MAX_PARTITIONS_PER_TOPIC,
-                config.topicDefaults(),
-                environment.rules(),
-                context.zooKeeper().chrootBytes());
+                        config.zooKeeper().sessionTimeout(), RECOVERY_RETRY, MAX_PARTITIONS_PER_TOPIC, config.topicDefaults())
+                .withRules(environment.rules())
+                .withChrootBytes(context.zooKeeper().chrootBytes())
+                .withCleanupPolicy(config.log().compaction().policy());
         loop = new ControllerLoop(ports, settings, this);
         broker.controller().bind(loop);
         CapacityMeters.ofCluster(environment.registry(), loop::state);

@@ -11,6 +11,7 @@ import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
 import java.util.Collection;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** How a broker reaches others and is reached: gRPC in the process, messages in the simulator. Opened and closed on the lifecycle thread. */
@@ -61,5 +62,5 @@ public interface Transport {
     }
 
     /** The addresses in the broker's registration. */
-    record Endpoints(Endpoint client, Endpoint peer, Endpoint http) {}
+    record Endpoints(Endpoint client, Endpoint peer, Endpoint http, Optional<Endpoint> kafka) {}
 }

@@ -138,7 +138,7 @@ final class SecurityIT {
             case "Produce", "Fetch", "ListOffsets" -> "partitions { topic: 'secret' }";
             case "Publish", "PublishStream", "DescribeConfigs" -> "topic: 'secret'";
             case "Subscribe" -> "start { topic: 'secret' from { offset: 0 } }";
-            case "CreateTopic", "AddPartitions", "AlterTopic", "DeleteTopic" -> "name: 'secret'";
+            case "CreateTopic", "AddPartitions", "AlterTopic", "ReconfigureTopic", "DeleteTopic" -> "name: 'secret'";
             case "DeleteRecords" -> "partition { topic: 'secret' }";
             default -> "";
         };
@@ -321,8 +321,8 @@ final class SecurityIT {
         for (MethodDescriptor<?, ?> method : EveryRpc.of(channel)) {
             if (method.getFullMethodName().startsWith("tidemark.")) {
                 String outcome = EveryRpc.outcome(channel, method, "");
-                assertThat(outcome).doesNotContain("has no rule");
-                if (!outcome.equals("PERMISSION_DENIED: broker-9 may not speak for broker 0 []")) {
+                assertThat(outcome).doesNotContain("has no access rule");
+                if (!outcome.equals("PERMISSION_DENIED: broker-9 may not send requests as broker 0 []")) {
                     withoutSender.add(method.getBareMethodName());
                 }
             }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The command line against real brokers (OPERATIONS 1.1, 1.2). Broker 3 is down. It alone was in sync for the topics "lost" and
+ * The command line against real brokers. Broker 3 is down. It alone was in sync for the topics "lost" and
  * "offline", and it follows "behind". Tests that change something have a topic of their own.
  */
 final class OperatorCommandsIT extends CommandsIT {
@@ -38,7 +38,7 @@ final class OperatorCommandsIT extends CommandsIT {
         "topic create kept -r 1, 1, TOPIC_ALREADY_EXISTS",
         "topic create kept --if-not-exists, 0, already exists",
         "topic create other --replica-assignment 1:3 --if-not-exists, 1, INVALID_REPLICA_ASSIGNMENT",
-        "topic add-partitions kept --total 0, 1, none can be taken away",
+        "topic add-partitions kept --total 0, 1, it cannot shrink",
         "topic add-partitions other --total 2, 1, no topic other",
         "topic describe kept --health, 0, 0 of 1",
         "topic describe behind --health, 2, under-replicated",
