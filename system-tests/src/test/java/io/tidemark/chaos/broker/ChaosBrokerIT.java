@@ -114,11 +114,11 @@ final class ChaosBrokerIT {
 
     @Test
     void shouldKeepAllRulesUnlessToldToAcknowledgeEarly() {
-        assertThat(broker.platform().replicaRules()).isEqualTo(SafetyRules.ALL);
+        assertThat(broker.platform().rules()).isEqualTo(SafetyRules.ALL);
 
         disks.switches(HOST).acknowledgeEarly();
 
-        assertThat(broker.platform().replicaRules().waived()).containsExactly(SafetyRule.ACK_WHEN_COMMITTED);
+        assertThat(broker.platform().rules().waived()).containsExactly(SafetyRule.ACK_WHEN_COMMITTED);
     }
 
     private void restart() {
