@@ -41,7 +41,10 @@ final class ControllerCandidate implements ControllerLoop.Listener {
                 broker.identity().clusterId(),
                 config.fastDetection() ? broker.peerFailures().detection() : null);
         ClusterSettings settings = new ClusterSettings(
-                        config.zooKeeper().sessionTimeout(), RECOVERY_RETRY, MAX_PARTITIONS_PER_TOPIC, config.topicDefaults())
+                        config.zooKeeper().sessionTimeout(),
+                        RECOVERY_RETRY,
+                        MAX_PARTITIONS_PER_TOPIC,
+                        config.topicDefaults())
                 .withRules(environment.rules())
                 .withChrootBytes(context.zooKeeper().chrootBytes())
                 .withCleanupPolicy(config.log().compaction().policy());
