@@ -18,6 +18,10 @@ tidemark_packages: [openjdk-17-jre-headless, openssl]
 tidemark_update_apt_cache: true
 
 tidemark_bind_address: 0.0.0.0
+# The port for Kafka's clients, such as 9095; 0 for none. The first release refuses it, so set it only after upgrading.
+tidemark_kafka_port: 0
+# SASL_SSL for passwords. Empty: client certificates with tidemark_tls, else plaintext.
+tidemark_kafka_protocol: ""
 tidemark_rack: ""
 tidemark_log_dirs: [/var/lib/tidemark/data]
 # Further keys of server.properties; they win over the template's.

@@ -192,7 +192,7 @@ groups:
   - name: tidemark-resources
     rules:
       - alert: TidemarkSlowProduce
-        expr: histogram_quantile(0.99, rate(tidemark_request_seconds_bucket{rpc="Produce",phase="total"}[5m])) > 0.5
+        expr: histogram_quantile(0.99, rate(tidemark_request_seconds_bucket{rpc=~"(Kafka)?Produce",phase="total"}[5m])) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
