@@ -351,6 +351,8 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${tidemark.test.jvm}</argLine>
+            <!-- Unit tests own their clocks, so two JVMs side by side cannot disturb each other. Integration tests run alone. -->
+            <forkCount>2</forkCount>
             <excludedGroups>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
