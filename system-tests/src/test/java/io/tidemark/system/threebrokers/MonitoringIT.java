@@ -172,6 +172,8 @@ final class MonitoringIT extends CommandsIT {
                 "peer://127.0.0.1:0",
                 "http.listeners",
                 "http://127.0.0.1:0",
+                "kafka.listeners",
+                "kafka://127.0.0.1:0",
                 "controlled.shutdown.enable",
                 "false",
                 "security.protocol",
