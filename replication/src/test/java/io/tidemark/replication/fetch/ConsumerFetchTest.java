@@ -335,7 +335,11 @@ final class ConsumerFetchTest {
             broker.fetchHandler().fetch(new ConsumerFetch.Request(0, 1, 1, entries, true), answers::add);
         }
 
-        assertThat(answers).hasSize(20).allSatisfy(results -> assertThat(results).extracting(result -> result.batches().hasRemaining()).containsExactly(true, false, false, false, false));
+        assertThat(answers)
+                .hasSize(20)
+                .allSatisfy(results -> assertThat(results)
+                        .extracting(result -> result.batches().hasRemaining())
+                        .containsExactly(true, false, false, false, false));
     }
 
     @Test

@@ -57,7 +57,8 @@ public final class OffsetsApi {
 
     /** The high watermark, as {@link #list} gives it. Needs DESCRIBE on the topic. */
     public OffsetLookup latest(Caller caller, TopicPartition partition, @Nullable TopicId topicId) {
-        return Objects.requireNonNull(withoutSearch(caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0)));
+        return Objects.requireNonNull(
+                withoutSearch(caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0)));
     }
 
     /**

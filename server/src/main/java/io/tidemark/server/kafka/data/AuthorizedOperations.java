@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.data;
 
-import io.tidemark.model.Access.Operation;
 import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
 import io.tidemark.model.Acl;
 import io.tidemark.server.api.Caller;
 
@@ -34,7 +34,9 @@ final class AuthorizedOperations {
         if (!caller.may(Access.toCluster(Operation.DESCRIBE))) {
             return 0;
         }
-        return DESCRIBE | DESCRIBE_CONFIGS | IDEMPOTENT_WRITE
+        return DESCRIBE
+                | DESCRIBE_CONFIGS
+                | IDEMPOTENT_WRITE
                 | bits(caller, Access.toTopic(Operation.CREATE, Acl.ANY), CREATE)
                 | bits(caller, Access.toCluster(Operation.ALTER), ALTER | ALTER_CONFIGS)
                 | bits(caller, Access.toCluster(Operation.ALL), CLUSTER_ACTION);

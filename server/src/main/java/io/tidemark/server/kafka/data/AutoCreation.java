@@ -53,7 +53,8 @@ final class AutoCreation {
             }
             attempts.put(name, KafkaError.LEADER_NOT_AVAILABLE);
         }
-        CreateTopicRequest request = CreateTopicRequest.newBuilder().setName(name).build();
+        CreateTopicRequest request =
+                CreateTopicRequest.newBuilder().setName(name).build();
         admin.call(exchange.caller(), AdminRequest.CREATE_TOPIC, request, new Attempt(name, exchange::isStopping));
         return KafkaError.LEADER_NOT_AVAILABLE;
     }

@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.data;
 
 import io.tidemark.kafka.wire.KafkaError;
-import io.tidemark.kafka.wire.messages.FindCoordinatorMessages.Coordinator;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
+import io.tidemark.kafka.wire.messages.FindCoordinatorMessages.Coordinator;
 import io.tidemark.kafka.wire.messages.InitProducerIdMessages;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.NotAuthorizedException;
@@ -49,11 +49,13 @@ final class Coordinators {
         }
         try {
             // Every failure to get a block of ids from the controller is temporary.
-            produce.initProducerId(exchange.caller(), allocated -> exchange.respond(
-                    allocated.error() == ErrorCode.NONE
-                            ? new InitProducerIdMessages.Response(KafkaError.NONE, allocated.producerId(), 0)
-                            : noId(KafkaError.COORDINATOR_LOAD_IN_PROGRESS),
-                    allocated.error()));
+            produce.initProducerId(
+                    exchange.caller(),
+                    allocated -> exchange.respond(
+                            allocated.error() == ErrorCode.NONE
+                                    ? new InitProducerIdMessages.Response(KafkaError.NONE, allocated.producerId(), 0)
+                                    : noId(KafkaError.COORDINATOR_LOAD_IN_PROGRESS),
+                            allocated.error()));
         } catch (NotAuthorizedException e) {
             exchange.respond(noId(KafkaError.CLUSTER_AUTHORIZATION_FAILED), ErrorCode.AUTHORIZATION_FAILED);
         }

@@ -19,7 +19,8 @@ public final class DataRoutes {
 
     /** @param autoCreateTopics {@code auto.create.topics.enable} */
     public static List<Route<?, ?>> routes(BrokerApi api, Scheduler scheduler, boolean autoCreateTopics) {
-        KafkaMetadata metadata = new KafkaMetadata(api.metadata(), autoCreateTopics ? new AutoCreation(api.admin(), scheduler) : null);
+        KafkaMetadata metadata =
+                new KafkaMetadata(api.metadata(), autoCreateTopics ? new AutoCreation(api.admin(), scheduler) : null);
         KafkaOffsets offsets = new KafkaOffsets(api);
         Coordinators coordinators = new Coordinators(api.produce());
         return List.of(

@@ -2,10 +2,10 @@ package io.tidemark.server.kafka.data;
 
 import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.kafka.wire.messages.FetchMessages.EpochEndOffset;
 import io.tidemark.kafka.wire.messages.FetchMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.FetchMessages.TopicResult;
-import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
@@ -45,13 +45,16 @@ final class KafkaFetch {
     void fetch(FetchMessages.Request request, Exchange<FetchMessages.Response> exchange) {
         // Epoch 0 asks for a new session and -1 for none (KIP-227); both are full requests.
         if (request.sessionEpoch() != 0 && request.sessionEpoch() != -1) {
-            exchange.respond(new FetchMessages.Response(KafkaError.FETCH_SESSION_ID_NOT_FOUND, NO_SESSION, List.of(), List.of()), ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+            exchange.respond(
+                    new FetchMessages.Response(KafkaError.FETCH_SESSION_ID_NOT_FOUND, NO_SESSION, List.of(), List.of()),
+                    ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         } else {
             new Call(exchange, request.isolationLevel() != 0).start(request);
         }
     }
 
-    private static ConsumerFetch.Entry entry(TopicPartition partition, @Nullable TopicId id, FetchMessages.Partition asked) {
+    private static ConsumerFetch.Entry entry(
+            TopicPartition partition, @Nullable TopicId id, FetchMessages.Partition asked) {
         // A negative offset is out of range like one beyond the end, and only the leader may say so.
         boolean negative = asked.fetchOffset() < 0;
         return new ConsumerFetch.Entry(
@@ -88,20 +91,26 @@ final class KafkaFetch {
             }
             int maxBytes = Math.max(0, request.maxBytes());
             int minBytes = Math.min(Math.max(0, request.minBytes()), Math.max(1, maxBytes));
-            exchange.cancelOnClose(api.fetch().fetch(
-                    exchange.caller(),
-                    new ConsumerFetch.Request(Math.max(0, request.maxWaitMs()), minBytes, maxBytes, entries, true),
-                    this::onResults));
+            exchange.cancelOnClose(api.fetch()
+                    .fetch(
+                            exchange.caller(),
+                            new ConsumerFetch.Request(
+                                    Math.max(0, request.maxWaitMs()), minBytes, maxBytes, entries, true),
+                            this::onResults));
         }
 
         private void addById(FetchMessages.Topic topic) {
             TopicId id = TopicId.of(topic.topicId());
-            ClusterMetadata.Topic found = api.metadata().lookUp(exchange.caller(), new TopicSelection.ById(List.of(id))).topics().get(0);
+            ClusterMetadata.Topic found = api.metadata()
+                    .lookUp(exchange.caller(), new TopicSelection.ById(List.of(id)))
+                    .topics()
+                    .get(0);
             if (found.error() == ErrorCode.NONE) {
                 add(topic, found.name(), id);
                 return;
             }
-            KafkaError error = found.error().isDenial() ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.UNKNOWN_TOPIC_ID;
+            KafkaError error =
+                    found.error().isDenial() ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.UNKNOWN_TOPIC_ID;
             topic.partitions().forEach(asked -> parts.refuse(found.error(), empty(asked.partition(), error, -1, null)));
         }
 
@@ -109,7 +118,9 @@ final class KafkaFetch {
             for (FetchMessages.Partition asked : topic.partitions()) {
                 TopicPartition partition = Parts.partition(name, asked.partition());
                 if (partition == null) {
-                    parts.refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, empty(asked.partition(), KafkaError.UNKNOWN_TOPIC_OR_PARTITION, -1, null));
+                    parts.refuse(
+                            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                            empty(asked.partition(), KafkaError.UNKNOWN_TOPIC_OR_PARTITION, -1, null));
                 } else {
                     entries.add(entry(partition, id, asked));
                     parts.accept(result -> convert(result, id));
@@ -132,7 +143,8 @@ final class KafkaFetch {
 
         private void respond(List<ConsumerFetch.Result> results, ErrorCode outcome) {
             List<TopicResult> topics = parts.merge(results, TopicResult::new);
-            exchange.respond(new FetchMessages.Response(KafkaError.NONE, NO_SESSION, topics, leaders.endpoints()), outcome);
+            exchange.respond(
+                    new FetchMessages.Response(KafkaError.NONE, NO_SESSION, topics, leaders.endpoints()), outcome);
         }
 
         private PartitionResult convert(ConsumerFetch.Result result, @Nullable TopicId id) {
@@ -158,11 +170,15 @@ final class KafkaFetch {
 
         /** Clients compute their lag and the end of the partition from it, also when there are no records; -1 if it is unknown. */
         private long highWatermark(TopicPartition partition, @Nullable TopicId id) {
-            return api.offsets().latest(exchange.caller(), partition, id) instanceof OffsetLookup.Found found ? found.offset() : -1;
+            return api.offsets().latest(exchange.caller(), partition, id) instanceof OffsetLookup.Found found
+                    ? found.offset()
+                    : -1;
         }
 
-        private PartitionResult empty(int index, KafkaError error, long highWatermark, @Nullable LeaderIdAndEpoch leader) {
-            return new PartitionResult(index, error, highWatermark, highWatermark, -1, null, leader, aborted, -1, ByteBuffer.allocate(0));
+        private PartitionResult empty(
+                int index, KafkaError error, long highWatermark, @Nullable LeaderIdAndEpoch leader) {
+            return new PartitionResult(
+                    index, error, highWatermark, highWatermark, -1, null, leader, aborted, -1, ByteBuffer.allocate(0));
         }
     }
 }

@@ -1,16 +1,16 @@
 package io.tidemark.server.kafka.data;
 
-import io.tidemark.model.TopicNames;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.DescribeClusterMessages;
+import io.tidemark.kafka.wire.messages.MetadataMessages;
 import io.tidemark.kafka.wire.messages.MetadataMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.MetadataMessages.TopicResult;
-import io.tidemark.kafka.wire.messages.MetadataMessages;
 import io.tidemark.kafka.wire.messages.NodeEndpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicState;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.ClusterMetadata;
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /** Serves Metadata and DescribeCluster. To Kafka's clients, a broker without a Kafka listener is offline. */
 final class KafkaMetadata {
     /** Kafka's own topics need special settings, so they are never created automatically. */
-    private static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
+    private static final Set<String> INTERNAL_TOPICS =
+            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 
     private static final TopicSelection NO_TOPICS = new TopicSelection.ByName(List.of());
     private static final int FIRST_VERSION_WITH_IDS = 12;
@@ -61,14 +62,23 @@ final class KafkaMetadata {
                     named ? topic.name() : null,
                     id == null ? Absent.TOPIC_ID : id.toUuid(),
                     INTERNAL_TOPICS.contains(topic.name()),
-                    state == null ? List.of() : state.partitions().values().stream().map(partition -> partition(partition, brokers.keySet(), exchange.version())).toList(),
-                    request.includeTopicAuthorizedOperations() && named && !topic.error().isDenial()
+                    state == null
+                            ? List.of()
+                            : state.partitions().values().stream()
+                                    .map(partition -> partition(partition, brokers.keySet(), exchange.version()))
+                                    .toList(),
+                    request.includeTopicAuthorizedOperations()
+                                    && named
+                                    && !topic.error().isDenial()
                             ? AuthorizedOperations.ofTopic(caller, topic.name())
                             : Absent.AUTHORIZED_OPERATIONS));
         }
         exchange.respond(
                 new MetadataMessages.Response(
-                        brokers.values().stream().map(node -> new MetadataMessages.Broker(node.nodeId(), node.host(), node.port(), node.rack())).toList(),
+                        brokers.values().stream()
+                                .map(node -> new MetadataMessages.Broker(
+                                        node.nodeId(), node.host(), node.port(), node.rack()))
+                                .toList(),
                         cluster.clusterId(),
                         controller(cluster, brokers),
                         topics,
@@ -79,9 +89,18 @@ final class KafkaMetadata {
 
     void describeCluster(DescribeClusterMessages.Request request, Exchange<DescribeClusterMessages.Response> exchange) {
         if (request.endpointType() != BROKER_ENDPOINTS) {
-            KafkaError error = request.endpointType() == CONTROLLER_ENDPOINTS ? KafkaError.MISMATCHED_ENDPOINT_TYPE : KafkaError.UNSUPPORTED_ENDPOINT_TYPE;
+            KafkaError error = request.endpointType() == CONTROLLER_ENDPOINTS
+                    ? KafkaError.MISMATCHED_ENDPOINT_TYPE
+                    : KafkaError.UNSUPPORTED_ENDPOINT_TYPE;
             exchange.respond(
-                    new DescribeClusterMessages.Response(error, "Tidemark has only broker endpoints; use bootstrap.servers", BROKER_ENDPOINTS, "", -1, List.of(), Absent.AUTHORIZED_OPERATIONS),
+                    new DescribeClusterMessages.Response(
+                            error,
+                            "Tidemark has only broker endpoints; use bootstrap.servers",
+                            BROKER_ENDPOINTS,
+                            "",
+                            -1,
+                            List.of(),
+                            Absent.AUTHORIZED_OPERATIONS),
                     ErrorCode.INVALID_REQUEST);
             return;
         }
@@ -94,7 +113,10 @@ final class KafkaMetadata {
                         BROKER_ENDPOINTS,
                         cluster.clusterId(),
                         controller(cluster, brokers),
-                        brokers.values().stream().map(node -> new DescribeClusterMessages.Broker(node.nodeId(), node.host(), node.port(), node.rack())).toList(),
+                        brokers.values().stream()
+                                .map(node -> new DescribeClusterMessages.Broker(
+                                        node.nodeId(), node.host(), node.port(), node.rack()))
+                                .toList(),
                         clusterOperations(request.includeClusterAuthorizedOperations(), exchange.caller())),
                 ErrorCode.NONE);
     }
@@ -104,9 +126,15 @@ final class KafkaMetadata {
         if (topics == null) {
             return new TopicSelection.All();
         }
-        List<TopicId> ids = topics.stream().map(MetadataMessages.Topic::topicId).filter(id -> !id.equals(Absent.TOPIC_ID)).map(TopicId::of).toList();
+        List<TopicId> ids = topics.stream()
+                .map(MetadataMessages.Topic::topicId)
+                .filter(id -> !id.equals(Absent.TOPIC_ID))
+                .map(TopicId::of)
+                .toList();
         return ids.isEmpty() || version < FIRST_VERSION_WITH_IDS
-                ? new TopicSelection.ByName(topics.stream().map(topic -> Objects.requireNonNullElse(topic.name(), "")).toList())
+                ? new TopicSelection.ByName(topics.stream()
+                        .map(topic -> Objects.requireNonNullElse(topic.name(), ""))
+                        .toList())
                 : new TopicSelection.ById(ids);
     }
 
@@ -130,19 +158,29 @@ final class KafkaMetadata {
         KafkaError error = hasLeader ? KafkaError.NONE : KafkaError.LEADER_NOT_AVAILABLE;
         List<Integer> replicas = state.replicas();
         List<Integer> isr = state.isrIds();
-        List<Integer> offline = replicas.stream().filter(id -> !online.contains(id)).toList();
+        List<Integer> offline =
+                replicas.stream().filter(id -> !online.contains(id)).toList();
         if (version == 0 && !offline.isEmpty()) {
             // Clients of version 0 expect an address for every broker that a partition names.
             error = hasLeader ? KafkaError.REPLICA_NOT_AVAILABLE : error;
             replicas = replicas.stream().filter(online::contains).toList();
             isr = isr.stream().filter(online::contains).toList();
         }
-        return new PartitionResult(error, state.partition().partition(), hasLeader ? state.leader() : -1, state.leaderEpoch(), replicas, isr, offline);
+        return new PartitionResult(
+                error,
+                state.partition().partition(),
+                hasLeader ? state.leader() : -1,
+                state.leaderEpoch(),
+                replicas,
+                isr,
+                offline);
     }
 
     private static SortedMap<Integer, NodeEndpoint> brokers(ClusterMetadata cluster) {
         SortedMap<Integer, NodeEndpoint> brokers = new TreeMap<>();
-        cluster.brokers().keySet().forEach(id -> Leaders.endpoint(cluster, id).ifPresent(node -> brokers.put(id, node)));
+        cluster.brokers()
+                .keySet()
+                .forEach(id -> Leaders.endpoint(cluster, id).ifPresent(node -> brokers.put(id, node)));
         return brokers;
     }
 

@@ -2,15 +2,15 @@ package io.tidemark.server.kafka.data;
 
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
-import io.tidemark.kafka.wire.messages.ListOffsetsMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages;
+import io.tidemark.kafka.wire.messages.ListOffsetsMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.server.api.BrokerApi;
-import io.tidemark.server.api.OffsetQuery.Position;
 import io.tidemark.server.api.OffsetQuery;
+import io.tidemark.server.api.OffsetQuery.Position;
 import io.tidemark.server.kafka.Exchange;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,24 +43,36 @@ final class KafkaOffsets {
                 TopicPartition partition = Parts.partition(topic.name(), index);
                 Position position = position(asked.timestamp(), version);
                 if (partition == null) {
-                    parts.refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, noOffset(index, KafkaError.UNKNOWN_TOPIC_OR_PARTITION));
+                    parts.refuse(
+                            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                            noOffset(index, KafkaError.UNKNOWN_TOPIC_OR_PARTITION));
                 } else if (repeated.contains(partition)) {
                     parts.refuse(ErrorCode.INVALID_REQUEST, noOffset(index, KafkaError.INVALID_REQUEST));
                 } else if (position == null) {
                     parts.refuse(ErrorCode.INVALID_REQUEST, noOffset(index, KafkaError.UNSUPPORTED_VERSION));
                 } else {
-                    OffsetQuery query = new OffsetQuery(partition, null, asked.currentLeaderEpoch(), position, asked.timestamp());
+                    OffsetQuery query =
+                            new OffsetQuery(partition, null, asked.currentLeaderEpoch(), position, asked.timestamp());
                     queries.add(query);
                     parts.accept(lookup -> convert(query, lookup, leaders, version));
                 }
             }
         }
-        api.offsets().list(exchange.caller(), queries, exchange::isWanted, lookups -> exchange.respond(
-                new ListOffsetsMessages.Response(parts.merge(lookups, (name, id, partitions) -> new ListOffsetsMessages.TopicResult(name, partitions))),
-                parts.outcome(lookups, KafkaOffsets::error)));
+        api.offsets()
+                .list(
+                        exchange.caller(),
+                        queries,
+                        exchange::isWanted,
+                        lookups -> exchange.respond(
+                                new ListOffsetsMessages.Response(parts.merge(
+                                        lookups,
+                                        (name, id, partitions) ->
+                                                new ListOffsetsMessages.TopicResult(name, partitions))),
+                                parts.outcome(lookups, KafkaOffsets::error)));
     }
 
-    void endsOfEpochs(OffsetForLeaderEpochMessages.Request request, Exchange<OffsetForLeaderEpochMessages.Response> exchange) {
+    void endsOfEpochs(
+            OffsetForLeaderEpochMessages.Request request, Exchange<OffsetForLeaderEpochMessages.Response> exchange) {
         Leaders leaders = new Leaders(api.metadata(), exchange.caller());
         List<OffsetForLeaderEpochMessages.TopicResult> topics = new ArrayList<>();
         ErrorCode outcome = ErrorCode.NONE;
@@ -70,12 +82,17 @@ final class KafkaOffsets {
                 TopicPartition partition = Parts.partition(topic.topic(), asked.partition());
                 OffsetLookup end = partition == null
                         ? new OffsetLookup.Refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, -1, -1)
-                        : api.offsets().endOfEpoch(exchange.caller(), partition, asked.leaderEpoch(), asked.currentLeaderEpoch());
+                        : api.offsets()
+                                .endOfEpoch(
+                                        exchange.caller(), partition, asked.leaderEpoch(), asked.currentLeaderEpoch());
                 ErrorCode error = partition == null ? error(end) : leaders.refine(partition, error(end));
                 outcome = outcome == ErrorCode.NONE ? error : outcome;
-                results.add(end instanceof OffsetLookup.Found found
-                        ? new OffsetForLeaderEpochMessages.PartitionResult(KafkaError.NONE, asked.partition(), found.offsetEpoch(), found.offset())
-                        : new OffsetForLeaderEpochMessages.PartitionResult(DataErrors.ofOffsets(error, false), asked.partition(), -1, -1));
+                results.add(
+                        end instanceof OffsetLookup.Found found
+                                ? new OffsetForLeaderEpochMessages.PartitionResult(
+                                        KafkaError.NONE, asked.partition(), found.offsetEpoch(), found.offset())
+                                : new OffsetForLeaderEpochMessages.PartitionResult(
+                                        DataErrors.ofOffsets(error, false), asked.partition(), -1, -1));
             }
             topics.add(new OffsetForLeaderEpochMessages.TopicResult(topic.topic(), results));
         }
@@ -110,7 +127,8 @@ final class KafkaOffsets {
     private static PartitionResult convert(OffsetQuery query, OffsetLookup lookup, Leaders leaders, int version) {
         int index = query.partition().partition();
         if (!(lookup instanceof OffsetLookup.Found found)) {
-            return noOffset(index, DataErrors.ofOffsets(leaders.refine(query.partition(), error(lookup)), version >= 5));
+            return noOffset(
+                    index, DataErrors.ofOffsets(leaders.refine(query.partition(), error(lookup)), version >= 5));
         }
         boolean isSearch = query.position() == Position.TIMESTAMP || query.position() == Position.MAX_TIMESTAMP;
         return isSearch && !found.hasRecord()

@@ -2,9 +2,9 @@ package io.tidemark.server.kafka.data;
 
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
+import io.tidemark.kafka.wire.messages.ProduceMessages;
 import io.tidemark.kafka.wire.messages.ProduceMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.ProduceMessages.TopicResult;
-import io.tidemark.kafka.wire.messages.ProduceMessages;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
@@ -45,7 +45,12 @@ final class KafkaProduce {
                 if (refusal != null) {
                     parts.refuse(ErrorCode.INVALID_REQUEST, refusal);
                 } else if (partition == null) {
-                    parts.refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, failed(data.index(), KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "the topic name is empty or the partition is negative"));
+                    parts.refuse(
+                            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                            failed(
+                                    data.index(),
+                                    KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
+                                    "the topic name is empty or the partition is negative"));
                 } else {
                     accepted.add(new Produce.Part(partition, -1, batches));
                     parts.accept(result -> convert(result, leaders, version));
@@ -58,21 +63,26 @@ final class KafkaProduce {
             default -> Acks.ALL;
         };
         // The callback must not refer to the request, whose buffers are released while it waits.
-        exchange.cancelOnClose(api.produce().produce(
-                exchange.caller(),
-                new Produce.Request(acks, Math.max(0, request.timeoutMs()), accepted, Produce.Origin.KAFKA),
-                results -> {
-                    List<TopicResult> topics = parts.merge(results, (name, id, partitions) -> new TopicResult(name, partitions));
-                    if (acks == Acks.NONE) {
-                        endWithoutResponse(topics, exchange);
-                    } else {
-                        exchange.respond(new ProduceMessages.Response(topics, leaders.endpoints()), parts.outcome(results, Produce.Result::error));
-                    }
-                }));
+        exchange.cancelOnClose(api.produce()
+                .produce(
+                        exchange.caller(),
+                        new Produce.Request(acks, Math.max(0, request.timeoutMs()), accepted, Produce.Origin.KAFKA),
+                        results -> {
+                            List<TopicResult> topics =
+                                    parts.merge(results, (name, id, partitions) -> new TopicResult(name, partitions));
+                            if (acks == Acks.NONE) {
+                                endWithoutResponse(topics, exchange);
+                            } else {
+                                exchange.respond(
+                                        new ProduceMessages.Response(topics, leaders.endpoints()),
+                                        parts.outcome(results, Produce.Result::error));
+                            }
+                        }));
     }
 
     /** What Kafka's protocol forbids, whatever the topic. */
-    private static @Nullable PartitionResult refusal(ProduceMessages.Request request, int index, ByteBuffer batches, int version) {
+    private static @Nullable PartitionResult refusal(
+            ProduceMessages.Request request, int index, ByteBuffer batches, int version) {
         String transactionalId = request.transactionalId();
         if (transactionalId != null && !transactionalId.isEmpty()) {
             return failed(index, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, Coordinators.NO_TRANSACTIONS);
@@ -95,13 +105,30 @@ final class KafkaProduce {
 
     private static PartitionResult convert(Produce.Result result, Leaders leaders, int version) {
         TopicPartition partition = result.partition();
-        KafkaError error = DataErrors.ofProduce(leaders.refine(partition, result.error()), result.mayBeWritten(), version);
+        KafkaError error =
+                DataErrors.ofProduce(leaders.refine(partition, result.error()), result.mayBeWritten(), version);
         if (error == KafkaError.NONE) {
-            return new PartitionResult(partition.partition(), error, result.baseOffset(), result.logAppendTimeMs(), result.logStartOffset(), List.of(), null, null);
+            return new PartitionResult(
+                    partition.partition(),
+                    error,
+                    result.baseOffset(),
+                    result.logAppendTimeMs(),
+                    result.logStartOffset(),
+                    List.of(),
+                    null,
+                    null);
         }
         // From the log start a producer learns that its records were deleted, not lost, and that it may start again.
         long logStartOffset = error == KafkaError.UNKNOWN_PRODUCER_ID ? result.logStartOffset() : -1;
-        return new PartitionResult(partition.partition(), error, -1, -1, logStartOffset, List.of(), Responses.brief(result.message()), leaders.hint(partition, error));
+        return new PartitionResult(
+                partition.partition(),
+                error,
+                -1,
+                -1,
+                logStartOffset,
+                List.of(),
+                Responses.brief(result.message()),
+                leaders.hint(partition, error));
     }
 
     private static PartitionResult failed(int index, KafkaError error, String message) {
@@ -113,7 +140,9 @@ final class KafkaProduce {
         for (TopicResult topic : topics) {
             for (PartitionResult partition : topic.partitionResponses()) {
                 if (partition.errorCode() != KafkaError.NONE) {
-                    exchange.close("a Produce with acks=0 failed with " + partition.errorCode() + " for " + Responses.brief(topic.name()) + "-" + partition.index() + ": " + partition.errorMessage());
+                    exchange.close("a Produce with acks=0 failed with " + partition.errorCode() + " for "
+                            + Responses.brief(topic.name()) + "-" + partition.index() + ": "
+                            + partition.errorMessage());
                     return;
                 }
             }

@@ -34,7 +34,12 @@ final class Leaders {
         BrokerRegistration broker = cluster.brokers().get(brokerId);
         return broker == null
                 ? Optional.empty()
-                : broker.kafka().map(address -> new NodeEndpoint(brokerId, address.host(), address.port(), broker.rack().isEmpty() ? null : broker.rack()));
+                : broker.kafka()
+                        .map(address -> new NodeEndpoint(
+                                brokerId,
+                                address.host(),
+                                address.port(),
+                                broker.rack().isEmpty() ? null : broker.rack()));
     }
 
     /** A partition that exists but has no replica here is not unknown: some clients fail their records if they hear that. */
@@ -45,7 +50,8 @@ final class Leaders {
     }
 
     /** The leader that the client should use after this error (KIP-951), if one is known that it can reach. */
-    @Nullable LeaderIdAndEpoch hint(TopicPartition partition, KafkaError error) {
+    @Nullable
+    LeaderIdAndEpoch hint(TopicPartition partition, KafkaError error) {
         if (error != KafkaError.NOT_LEADER_OR_FOLLOWER && error != KafkaError.FENCED_LEADER_EPOCH) {
             return null;
         }

@@ -30,7 +30,8 @@ final class AdminCallsTest {
 
     private final AdminCalls.Target target = new AdminCalls.Target() {
         @Override
-        public <Q, A extends Message> void call(Caller caller, AdminRequest<Q, A> kind, Q request, Responder<A> responder) {
+        public <Q, A extends Message> void call(
+                Caller caller, AdminRequest<Q, A> kind, Q request, Responder<A> responder) {
             onCall.accept(responder);
         }
     };
@@ -48,7 +49,9 @@ final class AdminCallsTest {
             started.get(i).fail(Responder.Failure.TIMED_OUT, Integer.toString(i));
         }
 
-        assertThat(results).extracting(AdminCalls.Result::message).isEqualTo(IntStream.range(0, count).mapToObj(Integer::toString).toList());
+        assertThat(results)
+                .extracting(AdminCalls.Result::message)
+                .isEqualTo(IntStream.range(0, count).mapToObj(Integer::toString).toList());
         assertThat(results.get(3).error()).isEqualTo(ErrorCode.AUTHORIZATION_FAILED);
     }
 
@@ -70,13 +73,16 @@ final class AdminCallsTest {
         List.copyOf(started).forEach(call -> call.fail(Responder.Failure.TIMED_OUT, "late"));
 
         assertThat(started).hasSize(AdminCalls.MAX_CONCURRENT);
-        assertThat(results).hasSize(AdminCalls.MAX_CONCURRENT + 5).allMatch(result -> result.error() == ErrorCode.REQUEST_TIMED_OUT);
+        assertThat(results)
+                .hasSize(AdminCalls.MAX_CONCURRENT + 5)
+                .allMatch(result -> result.error() == ErrorCode.REQUEST_TIMED_OUT);
     }
 
     @ParameterizedTest
     @CsvSource({"0, 30", "-1, 30", "2147483647, 600"})
     void shouldDefaultAndCapTheTimeout(int timeoutMs, int seconds) {
-        assertThat(new AdminCalls(target, clock, exchange, timeoutMs).timeLeft()).hasSeconds(seconds);
+        assertThat(new AdminCalls(target, clock, exchange, timeoutMs).timeLeft())
+                .hasSeconds(seconds);
     }
 
     @Test
@@ -92,12 +98,21 @@ final class AdminCallsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"REQUEST_TIMED_OUT, REQUEST_TIMED_OUT", "NOT_CONTROLLER, NOT_CONTROLLER", "BROKER_SHUTTING_DOWN, NOT_CONTROLLER", "AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED"})
+    @CsvSource({
+        "REQUEST_TIMED_OUT, REQUEST_TIMED_OUT",
+        "NOT_CONTROLLER, NOT_CONTROLLER",
+        "BROKER_SHUTTING_DOWN, NOT_CONTROLLER",
+        "AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED"
+    })
     void shouldKeepAnUnknownOutcomeApartFromAFailure(ErrorCode error, KafkaError expected) {
         assertThat(AdminErrors.ofTopic(error)).isEqualTo(expected);
     }
 
     private void start(int count, int timeoutMs) {
-        new AdminCalls(target, clock, exchange, timeoutMs).all(AdminRequest.CREATE_TOPIC, Collections.nCopies(count, CreateTopicRequest.getDefaultInstance()), results::addAll);
+        new AdminCalls(target, clock, exchange, timeoutMs)
+                .all(
+                        AdminRequest.CREATE_TOPIC,
+                        Collections.nCopies(count, CreateTopicRequest.getDefaultInstance()),
+                        results::addAll);
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
+import io.tidemark.kafka.wire.messages.InitProducerIdMessages;
 import io.tidemark.kafka.wire.messages.InitProducerIdMessages.Request;
 import io.tidemark.kafka.wire.messages.InitProducerIdMessages.Response;
-import io.tidemark.kafka.wire.messages.InitProducerIdMessages;
 import io.tidemark.model.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,26 +17,45 @@ final class CoordinatorsTest {
     private final DataRig rig = new DataRig(false);
 
     @ParameterizedTest
-    @CsvSource({"NONE, NONE, 77, 0", "NOT_CONTROLLER, COORDINATOR_LOAD_IN_PROGRESS, -1, -1", "THROTTLED, COORDINATOR_LOAD_IN_PROGRESS, -1, -1"})
+    @CsvSource({
+        "NONE, NONE, 77, 0",
+        "NOT_CONTROLLER, COORDINATOR_LOAD_IN_PROGRESS, -1, -1",
+        "THROTTLED, COORDINATOR_LOAD_IN_PROGRESS, -1, -1"
+    })
     void shouldGiveANewProducerIdOnceThereIsOne(ErrorCode error, KafkaError expected, long id, int epoch) {
         rig.producerIds = done -> done.accept(new ProducerIds.Allocated(error, 77));
         assertThat(init(new Request(null, 0, 5, 3))).isEqualTo(new Response(expected, id, epoch));
     }
 
     @ParameterizedTest
-    @CsvSource({"txn, -1, TRANSACTIONAL_ID_AUTHORIZATION_FAILED", "'', -1, INVALID_REQUEST", ", 5, INVALID_REQUEST", ", -1, CLUSTER_AUTHORIZATION_FAILED"})
+    @CsvSource({
+        "txn, -1, TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
+        "'', -1, INVALID_REQUEST",
+        ", 5, INVALID_REQUEST",
+        ", -1, CLUSTER_AUTHORIZATION_FAILED"
+    })
     void shouldRefuseAProducerId(String transactionalId, long producerId, KafkaError expected) {
         rig.restrictTo();
         assertThat(init(new Request(transactionalId, 0, producerId, -1))).isEqualTo(new Response(expected, -1, -1));
     }
 
     @ParameterizedTest
-    @CsvSource({"0, COORDINATOR_NOT_AVAILABLE, consumer groups", "1, CLUSTER_AUTHORIZATION_FAILED, transactions", "2, INVALID_REQUEST, key type"})
+    @CsvSource({
+        "0, COORDINATOR_NOT_AVAILABLE, consumer groups",
+        "1, CLUSTER_AUTHORIZATION_FAILED, transactions",
+        "2, INVALID_REQUEST, key type"
+    })
     void shouldSayWhyThereIsNoCoordinator(int keyType, KafkaError expected, String reason) {
-        List<FindCoordinatorMessages.Coordinator> found = rig.send(FindCoordinatorMessages.API, 4, new FindCoordinatorMessages.Request(keyType, List.of("a", "b"))).response().coordinators();
+        List<FindCoordinatorMessages.Coordinator> found = rig.send(
+                        FindCoordinatorMessages.API, 4, new FindCoordinatorMessages.Request(keyType, List.of("a", "b")))
+                .response()
+                .coordinators();
 
         assertThat(found).extracting(FindCoordinatorMessages.Coordinator::key).containsExactly("a", "b");
-        assertThat(found).allMatch(each -> each.errorCode() == expected && each.nodeId() == -1 && each.errorMessage().contains(reason));
+        assertThat(found)
+                .allMatch(each -> each.errorCode() == expected
+                        && each.nodeId() == -1
+                        && each.errorMessage().contains(reason));
     }
 
     private Response init(Request request) {

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
+import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.kafka.wire.messages.FetchMessages.Partition;
 import io.tidemark.kafka.wire.messages.FetchMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.FetchMessages.Request;
 import io.tidemark.kafka.wire.messages.FetchMessages.Response;
 import io.tidemark.kafka.wire.messages.FetchMessages.Topic;
-import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
@@ -54,7 +54,18 @@ final class KafkaFetchTest {
 
         RecordingExchange<Response> exchange = send(version, topic("t", DataRig.ID, 1));
 
-        assertThat(results(exchange)).containsExactly(new PartitionResult(1, expected, -1, -1, -1, null, hinted ? new LeaderIdAndEpoch(2, DataRig.EPOCH) : null, List.of(), -1, EMPTY));
+        assertThat(results(exchange))
+                .containsExactly(new PartitionResult(
+                        1,
+                        expected,
+                        -1,
+                        -1,
+                        -1,
+                        null,
+                        hinted ? new LeaderIdAndEpoch(2, DataRig.EPOCH) : null,
+                        List.of(),
+                        -1,
+                        EMPTY));
         assertThat(exchange.response().nodeEndpoints()).isEqualTo(hinted ? List.of(DataRig.BROKER_2) : List.of());
     }
 
@@ -65,13 +76,21 @@ final class KafkaFetchTest {
 
         RecordingExchange<Response> exchange = send(13, topics);
 
-        assertThat(exchange.response().responses()).extracting(FetchMessages.TopicResult::topicId).containsExactly(new UUID(1, 2), DataRig.ID.toUuid());
-        assertThat(results(exchange)).extracting(result -> result.errorCode().code()).containsExactly(100, 0, 3, 0);
-        assertThat(results(exchange).get(1)).isEqualTo(new PartitionResult(1, KafkaError.NONE, 20, 20, 3, null, null, List.of(), -1, RECORDS));
-        assertThat(passed.get(0).entries().get(0)).isEqualTo(new ConsumerFetch.Entry(new TopicPartition("t", 1), -1, 4, -1, 50, DataRig.ID));
+        assertThat(exchange.response().responses())
+                .extracting(FetchMessages.TopicResult::topicId)
+                .containsExactly(new UUID(1, 2), DataRig.ID.toUuid());
+        assertThat(results(exchange))
+                .extracting(result -> result.errorCode().code())
+                .containsExactly(100, 0, 3, 0);
+        assertThat(results(exchange).get(1))
+                .isEqualTo(new PartitionResult(1, KafkaError.NONE, 20, 20, 3, null, null, List.of(), -1, RECORDS));
+        assertThat(passed.get(0).entries().get(0))
+                .isEqualTo(new ConsumerFetch.Entry(new TopicPartition("t", 1), -1, 4, -1, 50, DataRig.ID));
 
         rig.restrictTo();
-        assertThat(results(send(13, topics))).extracting(result -> result.errorCode().code()).containsExactly(100, 29, 29, 29);
+        assertThat(results(send(13, topics)))
+                .extracting(result -> result.errorCode().code())
+                .containsExactly(100, 29, 29, 29);
         assertThat(passed).hasSize(1);
     }
 
@@ -79,29 +98,46 @@ final class KafkaFetchTest {
     @ValueSource(ints = {12, 13})
     void shouldNeedTheRightToRead(int version) {
         rig.restrictTo(Access.toTopic(Access.Operation.WRITE, "t"));
-        assertThat(results(send(version, topic("t", DataRig.ID, 0))).get(0).errorCode()).isEqualTo(KafkaError.TOPIC_AUTHORIZATION_FAILED);
+        assertThat(results(send(version, topic("t", DataRig.ID, 0))).get(0).errorCode())
+                .isEqualTo(KafkaError.TOPIC_AUTHORIZATION_FAILED);
     }
 
     @Test
     void shouldSendNoRecordsAndTheTrueHighWatermarkAfterAPauseWhenThrottled() {
         completeWith(index -> ErrorCode.THROTTLED);
-        rig.ends = (partition, id, which, epoch) -> new OffsetLookup.Found(which == OffsetLookup.Which.LATEST ? 42 : 0, 0);
+        rig.ends =
+                (partition, id, which, epoch) -> new OffsetLookup.Found(which == OffsetLookup.Which.LATEST ? 42 : 0, 0);
 
         RecordingExchange<Response> exchange = send(12, topic("t", DataRig.ID, 0));
         rig.scheduler.advance(KafkaFetch.THROTTLE_PAUSE.minusMillis(1));
         assertThat(exchange.responses).isEmpty();
         rig.scheduler.advance(Duration.ofMillis(1));
 
-        assertThat(results(exchange)).containsExactly(new PartitionResult(0, KafkaError.NONE, 42, 42, -1, null, null, List.of(), -1, EMPTY));
+        assertThat(results(exchange))
+                .containsExactly(new PartitionResult(0, KafkaError.NONE, 42, 42, -1, null, null, List.of(), -1, EMPTY));
 
         completeWith(index -> index == 0 ? ErrorCode.THROTTLED : ErrorCode.NONE);
-        assertThat(results(send(12, topic("t", DataRig.ID, 0, 1)))).as("no pause beside records").extracting(PartitionResult::records).containsExactly(EMPTY, RECORDS);
+        assertThat(results(send(12, topic("t", DataRig.ID, 0, 1))))
+                .as("no pause beside records")
+                .extracting(PartitionResult::records)
+                .containsExactly(EMPTY, RECORDS);
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0, NONE", "0, -1, NONE", "9, 0, NONE", "9, -1, NONE", "9, 1, FETCH_SESSION_ID_NOT_FOUND", "0, 1, FETCH_SESSION_ID_NOT_FOUND"})
+    @CsvSource({
+        "0, 0, NONE",
+        "0, -1, NONE",
+        "9, 0, NONE",
+        "9, -1, NONE",
+        "9, 1, FETCH_SESSION_ID_NOT_FOUND",
+        "0, 1, FETCH_SESSION_ID_NOT_FOUND"
+    })
     void shouldCreateNoSession(int sessionId, int sessionEpoch, KafkaError expected) {
-        assertThat(rig.send(FetchMessages.API, 12, new Request(-1, 500, 1, 100, 0, sessionId, sessionEpoch, List.of(), List.of(), "")).response())
+        assertThat(rig.send(
+                                FetchMessages.API,
+                                12,
+                                new Request(-1, 500, 1, 100, 0, sessionId, sessionEpoch, List.of(), List.of(), ""))
+                        .response())
                 .isEqualTo(new Response(expected, 0, List.of(), List.of()));
     }
 
@@ -111,40 +147,76 @@ final class KafkaFetchTest {
         rig.fetches = (request, done) -> () -> passed.add(request);
         Topic topic = new Topic("t", Absent.TOPIC_ID, List.of(new Partition(0, -1, -2, 3, -1, -1)));
 
-        rig.send(FetchMessages.API, 12, new Request(2, -1, 500, -1, 0, 0, -1, List.of(topic), List.of(), "")).disconnect();
+        rig.send(FetchMessages.API, 12, new Request(2, -1, 500, -1, 0, 0, -1, List.of(topic), List.of(), ""))
+                .disconnect();
 
-        assertThat(passed).containsExactly(new ConsumerFetch.Request(0, 1, 0, List.of(new ConsumerFetch.Entry(new TopicPartition("t", 0), -1, Long.MAX_VALUE, -1, 0)), true));
+        assertThat(passed)
+                .containsExactly(new ConsumerFetch.Request(
+                        0,
+                        1,
+                        0,
+                        List.of(new ConsumerFetch.Entry(new TopicPartition("t", 0), -1, Long.MAX_VALUE, -1, 0)),
+                        true));
     }
 
     @Test
     void shouldReportWhereTheLogsDiverge() {
         rig.fetches = (request, done) -> {
-            done.accept(List.of(new ConsumerFetch.Result(new TopicPartition("t", 0), ErrorCode.NONE, "", 20, 3, EMPTY, new LeaderEpochs.EpochEnd(2, 8), -1, -1)));
+            done.accept(List.of(new ConsumerFetch.Result(
+                    new TopicPartition("t", 0),
+                    ErrorCode.NONE,
+                    "",
+                    20,
+                    3,
+                    EMPTY,
+                    new LeaderEpochs.EpochEnd(2, 8),
+                    -1,
+                    -1)));
             return () -> {};
         };
-        assertThat(results(send(12, topic("t", DataRig.ID, 0))).get(0).divergingEpoch()).isEqualTo(new FetchMessages.EpochEndOffset(2, 8));
+        assertThat(results(send(12, topic("t", DataRig.ID, 0))).get(0).divergingEpoch())
+                .isEqualTo(new FetchMessages.EpochEndOffset(2, 8));
     }
 
     private void completeWith(IntFunction<ErrorCode> errors) {
         rig.fetches = (request, done) -> {
             passed.add(request);
-            done.accept(request.entries().stream().map(entry -> {
-                ErrorCode error = errors.apply(entry.partition().partition());
-                return new ConsumerFetch.Result(entry.partition(), error, "", 20, 3, error == ErrorCode.NONE ? RECORDS : EMPTY, null, -1, -1);
-            }).toList());
+            done.accept(request.entries().stream()
+                    .map(entry -> {
+                        ErrorCode error = errors.apply(entry.partition().partition());
+                        return new ConsumerFetch.Result(
+                                entry.partition(),
+                                error,
+                                "",
+                                20,
+                                3,
+                                error == ErrorCode.NONE ? RECORDS : EMPTY,
+                                null,
+                                -1,
+                                -1);
+                    })
+                    .toList());
             return () -> {};
         };
     }
 
     private RecordingExchange<Response> send(int version, Topic... topics) {
-        return rig.send(FetchMessages.API, version, new Request(-1, 500, 1, 100, 1, 0, -1, List.of(topics), List.of(), ""));
+        return rig.send(
+                FetchMessages.API, version, new Request(-1, 500, 1, 100, 1, 0, -1, List.of(topics), List.of(), ""));
     }
 
     private static Topic topic(String name, TopicId id, int... partitions) {
-        return new Topic(name, id.toUuid(), IntStream.of(partitions).mapToObj(index -> new Partition(index, -1, 4, -1, -1, 50)).toList());
+        return new Topic(
+                name,
+                id.toUuid(),
+                IntStream.of(partitions)
+                        .mapToObj(index -> new Partition(index, -1, 4, -1, -1, 50))
+                        .toList());
     }
 
     private static List<PartitionResult> results(RecordingExchange<Response> exchange) {
-        return exchange.response().responses().stream().flatMap(topic -> topic.partitions().stream()).toList();
+        return exchange.response().responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .toList();
     }
 }

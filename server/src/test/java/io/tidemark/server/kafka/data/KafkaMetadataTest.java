@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.DescribeClusterMessages;
+import io.tidemark.kafka.wire.messages.MetadataMessages;
 import io.tidemark.kafka.wire.messages.MetadataMessages.Broker;
 import io.tidemark.kafka.wire.messages.MetadataMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.MetadataMessages.Request;
 import io.tidemark.kafka.wire.messages.MetadataMessages.Response;
 import io.tidemark.kafka.wire.messages.MetadataMessages.Topic;
 import io.tidemark.kafka.wire.messages.MetadataMessages.TopicResult;
-import io.tidemark.kafka.wire.messages.MetadataMessages;
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import java.util.List;
@@ -27,9 +27,17 @@ final class KafkaMetadataTest {
     void shouldTreatABrokerWithoutAKafkaListenerAsOffline() {
         Response response = send(13, new Request(null, true, false, false));
 
-        assertThat(response.brokers()).containsExactly(new Broker(1, "kafka1", 9092, null), new Broker(2, "kafka2", 9092, "rack2"));
+        assertThat(response.brokers())
+                .containsExactly(new Broker(1, "kafka1", 9092, null), new Broker(2, "kafka2", 9092, "rack2"));
         assertThat(response.controllerId()).isEqualTo(2);
-        assertThat(response.topics()).containsExactly(new TopicResult(KafkaError.NONE, "t", DataRig.ID.toUuid(), false, List.of(partition(0, 1), partition(1, 2), partition(2, -1), partition(3, -1)), Absent.AUTHORIZED_OPERATIONS));
+        assertThat(response.topics())
+                .containsExactly(new TopicResult(
+                        KafkaError.NONE,
+                        "t",
+                        DataRig.ID.toUuid(),
+                        false,
+                        List.of(partition(0, 1), partition(1, 2), partition(2, -1), partition(3, -1)),
+                        Absent.AUTHORIZED_OPERATIONS));
 
         rig.controller = 3;
         assertThat(send(13, named(false)).controllerId()).isEqualTo(1);
@@ -39,19 +47,39 @@ final class KafkaMetadataTest {
     @Test
     void shouldNameOnlyReachableReplicasInVersion0() {
         assertThat(send(0, named(false, "t")).topics().get(0).partitions().get(0))
-                .isEqualTo(new PartitionResult(KafkaError.REPLICA_NOT_AVAILABLE, 0, 1, DataRig.EPOCH, List.of(1, 2), List.of(1, 2), List.of(3, 4)));
+                .isEqualTo(new PartitionResult(
+                        KafkaError.REPLICA_NOT_AVAILABLE,
+                        0,
+                        1,
+                        DataRig.EPOCH,
+                        List.of(1, 2),
+                        List.of(1, 2),
+                        List.of(3, 4)));
     }
 
     @Test
     void shouldHideFromACallerWithoutRightsAllButTheBrokers() {
-        Request byId = new Request(List.of(new Topic(DataRig.ID.toUuid(), null), new Topic(new UUID(1, 2), null)), true, true, true);
+        Request byId = new Request(
+                List.of(new Topic(DataRig.ID.toUuid(), null), new Topic(new UUID(1, 2), null)), true, true, true);
         assertThat(send(12, byId).topics()).extracting(TopicResult::name).containsExactly("t", null);
         rig.restrictTo();
 
         assertThat(send(12, byId).topics())
                 .containsExactly(
-                        new TopicResult(KafkaError.TOPIC_AUTHORIZATION_FAILED, null, DataRig.ID.toUuid(), false, List.of(), Absent.AUTHORIZED_OPERATIONS),
-                        new TopicResult(KafkaError.UNKNOWN_TOPIC_ID, null, new UUID(1, 2), false, List.of(), Absent.AUTHORIZED_OPERATIONS));
+                        new TopicResult(
+                                KafkaError.TOPIC_AUTHORIZATION_FAILED,
+                                null,
+                                DataRig.ID.toUuid(),
+                                false,
+                                List.of(),
+                                Absent.AUTHORIZED_OPERATIONS),
+                        new TopicResult(
+                                KafkaError.UNKNOWN_TOPIC_ID,
+                                null,
+                                new UUID(1, 2),
+                                false,
+                                List.of(),
+                                Absent.AUTHORIZED_OPERATIONS));
         assertThat(errors(true, "t", "absent")).containsExactly(29, 29);
         Response all = send(10, new Request(null, true, true, true));
         assertThat(all.topics()).isEmpty();
@@ -63,17 +91,21 @@ final class KafkaMetadataTest {
     @Test
     void shouldReportAuthorizedOperations() {
         Request request = new Request(null, false, true, true);
-        assertThat(send(10, request).topics().get(0).topicAuthorizedOperations()).isEqualTo(0b1101_1111_1000);
+        assertThat(send(10, request).topics().get(0).topicAuthorizedOperations())
+                .isEqualTo(0b1101_1111_1000);
         assertThat(describeCluster(1).clusterAuthorizedOperations()).isEqualTo(0b1_1111_1010_0000);
 
         rig.restrictTo(Access.toTopic(Access.Operation.READ, "t"), Access.toCluster(Access.Operation.DESCRIBE));
-        assertThat(send(10, request).topics().get(0).topicAuthorizedOperations()).isEqualTo(0b0101_0000_1000);
+        assertThat(send(10, request).topics().get(0).topicAuthorizedOperations())
+                .isEqualTo(0b0101_0000_1000);
         assertThat(send(10, request).clusterAuthorizedOperations()).isEqualTo(0b1_0101_0000_0000);
     }
 
     @Test
     void shouldDescribeOnlyBrokerEndpoints() {
-        assertThat(describeCluster(1).brokers()).extracting(DescribeClusterMessages.Broker::host).containsExactly("kafka1", "kafka2");
+        assertThat(describeCluster(1).brokers())
+                .extracting(DescribeClusterMessages.Broker::host)
+                .containsExactly("kafka1", "kafka2");
         assertThat(describeCluster(2).errorCode()).isEqualTo(KafkaError.MISMATCHED_ENDPOINT_TYPE);
         assertThat(describeCluster(3).errorCode()).isEqualTo(KafkaError.UNSUPPORTED_ENDPOINT_TYPE);
     }
@@ -108,7 +140,9 @@ final class KafkaMetadataTest {
 
     @Test
     void shouldBoundTheAttempts() {
-        String[] names = IntStream.rangeClosed(0, AutoCreation.MAX_ATTEMPTS).mapToObj(i -> "new" + i).toArray(String[]::new);
+        String[] names = IntStream.rangeClosed(0, AutoCreation.MAX_ATTEMPTS)
+                .mapToObj(i -> "new" + i)
+                .toArray(String[]::new);
         assertThat(errors(true, names)).containsOnly(5);
         assertThat(rig.creations).hasSize(AutoCreation.MAX_ATTEMPTS);
 
@@ -118,7 +152,9 @@ final class KafkaMetadataTest {
     }
 
     private List<Integer> errors(boolean mayCreate, String... names) {
-        return send(13, named(mayCreate, names)).topics().stream().map(topic -> topic.errorCode().code()).toList();
+        return send(13, named(mayCreate, names)).topics().stream()
+                .map(topic -> topic.errorCode().code())
+                .toList();
     }
 
     private Response send(int version, Request request) {
@@ -126,14 +162,23 @@ final class KafkaMetadataTest {
     }
 
     private DescribeClusterMessages.Response describeCluster(int endpointType) {
-        return rig.send(DescribeClusterMessages.API, 1, new DescribeClusterMessages.Request(true, endpointType)).response();
+        return rig.send(DescribeClusterMessages.API, 1, new DescribeClusterMessages.Request(true, endpointType))
+                .response();
     }
 
     private static Request named(boolean mayCreate, String... names) {
-        return new Request(Stream.of(names).map(name -> new Topic(Absent.TOPIC_ID, name)).toList(), mayCreate, false, false);
+        return new Request(
+                Stream.of(names).map(name -> new Topic(Absent.TOPIC_ID, name)).toList(), mayCreate, false, false);
     }
 
     private static PartitionResult partition(int index, int leader) {
-        return new PartitionResult(leader < 0 ? KafkaError.LEADER_NOT_AVAILABLE : KafkaError.NONE, index, leader, DataRig.EPOCH, List.of(1, 2, 3, 4), List.of(1, 2, 3), List.of(3, 4));
+        return new PartitionResult(
+                leader < 0 ? KafkaError.LEADER_NOT_AVAILABLE : KafkaError.NONE,
+                index,
+                leader,
+                DataRig.EPOCH,
+                List.of(1, 2, 3, 4),
+                List.of(1, 2, 3),
+                List.of(3, 4));
     }
 }

@@ -3,11 +3,11 @@ package io.tidemark.server.kafka.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.ListOffsetsMessages;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages.Partition;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages.Request;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages.Topic;
-import io.tidemark.kafka.wire.messages.ListOffsetsMessages;
 import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
@@ -24,10 +24,16 @@ final class KafkaOffsetsTest {
 
     @Test
     void shouldFindOffsetsByPositionAndTime() {
-        rig.ends = (partition, id, which, epoch) -> new OffsetLookup.Found(which == OffsetLookup.Which.LATEST ? 20 : 3, 5, -1, 4);
+        rig.ends = (partition, id, which, epoch) ->
+                new OffsetLookup.Found(which == OffsetLookup.Which.LATEST ? 20 : 3, 5, -1, 4);
         rig.times = (questions, wanted, done) -> {
-            assertThat(questions).extracting(TimeOffsetsPort.Question::timestampMs).containsExactly(0L, TimeOffsetsPort.Question.LARGEST, 999L);
-            done.accept(List.of(new OffsetLookup.Found(7, 5, 100, 2), new OffsetLookup.Found(9, 5, 300, 3), new OffsetLookup.Found(20, 5)));
+            assertThat(questions)
+                    .extracting(TimeOffsetsPort.Question::timestampMs)
+                    .containsExactly(0L, TimeOffsetsPort.Question.LARGEST, 999L);
+            done.accept(List.of(
+                    new OffsetLookup.Found(7, 5, 100, 2),
+                    new OffsetLookup.Found(9, 5, 300, 3),
+                    new OffsetLookup.Found(20, 5)));
         };
 
         assertThat(list(7, at(0, 0), at(1, -1), at(2, -3), at(3, -2), at(4, 999)))
@@ -54,7 +60,9 @@ final class KafkaOffsetsTest {
 
     @Test
     void shouldRefuseRepeatedAndNegativePartitionsAndUnknownPositions() {
-        assertThat(list(6, at(0, -1), at(-1, -1), at(0, -2), at(1, -3), at(2, -4))).extracting(result -> result.errorCode().code()).containsExactly(42, 3, 42, 35, 35);
+        assertThat(list(6, at(0, -1), at(-1, -1), at(0, -2), at(1, -3), at(2, -4)))
+                .extracting(result -> result.errorCode().code())
+                .containsExactly(42, 3, 42, 35, 35);
     }
 
     @Test
@@ -67,24 +75,46 @@ final class KafkaOffsetsTest {
                 .containsExactly(
                         new OffsetForLeaderEpochMessages.PartitionResult(KafkaError.NONE, 0, 1, 102),
                         new OffsetForLeaderEpochMessages.PartitionResult(KafkaError.NOT_LEADER_OR_FOLLOWER, 1, -1, -1),
-                        new OffsetForLeaderEpochMessages.PartitionResult(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, 9, -1, -1),
-                        new OffsetForLeaderEpochMessages.PartitionResult(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, -1, -1, -1));
+                        new OffsetForLeaderEpochMessages.PartitionResult(
+                                KafkaError.UNKNOWN_TOPIC_OR_PARTITION, 9, -1, -1),
+                        new OffsetForLeaderEpochMessages.PartitionResult(
+                                KafkaError.UNKNOWN_TOPIC_OR_PARTITION, -1, -1, -1));
     }
 
     @Test
     void shouldNeedTheRightToDescribe() {
         rig.restrictTo(Access.toTopic(Access.Operation.ALL, "other"));
-        assertThat(list(7, at(0, -1), at(1, 5))).extracting(result -> result.errorCode().code()).containsExactly(29, 29);
+        assertThat(list(7, at(0, -1), at(1, 5)))
+                .extracting(result -> result.errorCode().code())
+                .containsExactly(29, 29);
         assertThat(endsOfEpoch(0).get(0).errorCode()).isEqualTo(KafkaError.TOPIC_AUTHORIZATION_FAILED);
     }
 
     private List<PartitionResult> list(int version, Partition... partitions) {
-        return rig.send(ListOffsetsMessages.API, version, new Request(-1, 0, List.of(new Topic("t", List.of(partitions))))).response().topics().get(0).partitions();
+        return rig.send(
+                        ListOffsetsMessages.API,
+                        version,
+                        new Request(-1, 0, List.of(new Topic("t", List.of(partitions)))))
+                .response()
+                .topics()
+                .get(0)
+                .partitions();
     }
 
     private List<OffsetForLeaderEpochMessages.PartitionResult> endsOfEpoch(int... partitions) {
-        OffsetForLeaderEpochMessages.Topic topic = new OffsetForLeaderEpochMessages.Topic("t", IntStream.of(partitions).mapToObj(index -> new OffsetForLeaderEpochMessages.Partition(index, 5, 2)).toList());
-        return rig.send(OffsetForLeaderEpochMessages.API, 4, new OffsetForLeaderEpochMessages.Request(-1, List.of(topic))).response().topics().get(0).partitions();
+        OffsetForLeaderEpochMessages.Topic topic = new OffsetForLeaderEpochMessages.Topic(
+                "t",
+                IntStream.of(partitions)
+                        .mapToObj(index -> new OffsetForLeaderEpochMessages.Partition(index, 5, 2))
+                        .toList());
+        return rig.send(
+                        OffsetForLeaderEpochMessages.API,
+                        4,
+                        new OffsetForLeaderEpochMessages.Request(-1, List.of(topic)))
+                .response()
+                .topics()
+                .get(0)
+                .partitions();
     }
 
     private static Partition at(int partition, long timestamp) {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
+import io.tidemark.kafka.wire.messages.ProduceMessages;
 import io.tidemark.kafka.wire.messages.ProduceMessages.Partition;
 import io.tidemark.kafka.wire.messages.ProduceMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.ProduceMessages.Request;
 import io.tidemark.kafka.wire.messages.ProduceMessages.Response;
 import io.tidemark.kafka.wire.messages.ProduceMessages.Topic;
-import io.tidemark.kafka.wire.messages.ProduceMessages;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
@@ -51,7 +51,16 @@ final class KafkaProduceTest {
         RecordingExchange<Response> exchange = send(version, -1, topic("t", 1));
 
         boolean hinted = expected == KafkaError.NOT_LEADER_OR_FOLLOWER;
-        assertThat(results(exchange)).containsExactly(new PartitionResult(1, expected, -1, -1, expected == KafkaError.UNKNOWN_PRODUCER_ID ? 3 : -1, List.of(), "why", hinted ? new LeaderIdAndEpoch(2, DataRig.EPOCH) : null));
+        assertThat(results(exchange))
+                .containsExactly(new PartitionResult(
+                        1,
+                        expected,
+                        -1,
+                        -1,
+                        expected == KafkaError.UNKNOWN_PRODUCER_ID ? 3 : -1,
+                        List.of(),
+                        "why",
+                        hinted ? new LeaderIdAndEpoch(2, DataRig.EPOCH) : null));
         assertThat(exchange.response().nodeEndpoints()).isEqualTo(hinted ? List.of(DataRig.BROKER_2) : List.of());
         assertThat(exchange.outcome).isEqualTo(error);
     }
@@ -71,18 +80,34 @@ final class KafkaProduceTest {
         completeWith(ErrorCode.NONE, true);
         rig.restrictTo(Access.toTopic(Access.Operation.WRITE, "t"));
 
-        RecordingExchange<Response> exchange = send(11, 1, topic("secret", 0), topic("t", -1, 2), topic("", 0), topic("t"));
+        RecordingExchange<Response> exchange =
+                send(11, 1, topic("secret", 0), topic("t", -1, 2), topic("", 0), topic("t"));
 
-        assertThat(exchange.response().responses()).extracting(ProduceMessages.TopicResult::name).containsExactly("secret", "t", "", "t");
-        assertThat(results(exchange)).extracting(result -> result.errorCode().code()).containsExactly(29, 3, 0, 3);
-        assertThat(results(exchange).get(2)).isEqualTo(new PartitionResult(2, KafkaError.NONE, 10, 99, 3, List.of(), null, null));
-        assertThat(passed).containsExactly(new Produce.Request(Acks.LEADER, 0, List.of(new Produce.Part(new TopicPartition("t", 2), -1, ByteBuffer.allocate(0))), Produce.Origin.KAFKA));
+        assertThat(exchange.response().responses())
+                .extracting(ProduceMessages.TopicResult::name)
+                .containsExactly("secret", "t", "", "t");
+        assertThat(results(exchange))
+                .extracting(result -> result.errorCode().code())
+                .containsExactly(29, 3, 0, 3);
+        assertThat(results(exchange).get(2))
+                .isEqualTo(new PartitionResult(2, KafkaError.NONE, 10, 99, 3, List.of(), null, null));
+        assertThat(passed)
+                .containsExactly(new Produce.Request(
+                        Acks.LEADER,
+                        0,
+                        List.of(new Produce.Part(new TopicPartition("t", 2), -1, ByteBuffer.allocate(0))),
+                        Produce.Origin.KAFKA));
     }
 
     @ParameterizedTest
-    @CsvSource({", 2, INVALID_REQUIRED_ACKS", ", -2, INVALID_REQUIRED_ACKS", "txn, -1, TRANSACTIONAL_ID_AUTHORIZATION_FAILED"})
+    @CsvSource({
+        ", 2, INVALID_REQUIRED_ACKS",
+        ", -2, INVALID_REQUIRED_ACKS",
+        "txn, -1, TRANSACTIONAL_ID_AUTHORIZATION_FAILED"
+    })
     void shouldAppendNothingOfARequestThatIsInvalid(String transactionalId, int acks, KafkaError expected) {
-        assertThat(results(rig.send(ProduceMessages.API, 11, new Request(transactionalId, acks, 0, List.of(topic("t", 0, 1))))))
+        assertThat(results(rig.send(
+                        ProduceMessages.API, 11, new Request(transactionalId, acks, 0, List.of(topic("t", 0, 1))))))
                 .extracting(PartitionResult::errorCode)
                 .containsExactly(expected, expected);
     }
@@ -91,9 +116,14 @@ final class KafkaProduceTest {
     @CsvSource({"6, ZSTD, UNSUPPORTED_COMPRESSION_TYPE", "7, ZSTD, NONE", "3, LZ4, NONE"})
     void shouldAcceptZstdFromVersion7(int version, Codec codec, KafkaError expected) {
         completeWith(ErrorCode.NONE, true);
-        ByteBuffer header = ByteBuffer.allocate(RecordBatch.HEADER_BYTES).put(RecordBatch.MAGIC_AT, RecordBatch.MAGIC).putShort(RecordBatch.ATTRIBUTES_AT, (short) codec.id());
+        ByteBuffer header = ByteBuffer.allocate(RecordBatch.HEADER_BYTES)
+                .put(RecordBatch.MAGIC_AT, RecordBatch.MAGIC)
+                .putShort(RecordBatch.ATTRIBUTES_AT, (short) codec.id());
 
-        assertThat(results(send(version, 1, new Topic("t", List.of(new Partition(0, header))))).get(0).errorCode()).isEqualTo(expected);
+        assertThat(results(send(version, 1, new Topic("t", List.of(new Partition(0, header)))))
+                        .get(0)
+                        .errorCode())
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -105,7 +135,8 @@ final class KafkaProduceTest {
 
         assertThat(exchange.responses).isEmpty();
         assertThat(exchange.respondedNothing).isEqualTo(!fails);
-        assertThat(exchange.closeReason).isEqualTo(fails ? "a Produce with acks=0 failed with MESSAGE_TOO_LARGE for t-0: why" : null);
+        assertThat(exchange.closeReason)
+                .isEqualTo(fails ? "a Produce with acks=0 failed with MESSAGE_TOO_LARGE for t-0: why" : null);
     }
 
     @Test
@@ -118,7 +149,9 @@ final class KafkaProduceTest {
     private void completeWith(ErrorCode error, boolean mayBeWritten) {
         rig.produces = (request, done) -> {
             passed.add(request);
-            done.accept(request.parts().stream().map(part -> new Produce.Result(part.partition(), error, "why", 10, 3, -1, -1, mayBeWritten, 99)).toList());
+            done.accept(request.parts().stream()
+                    .map(part -> new Produce.Result(part.partition(), error, "why", 10, 3, -1, -1, mayBeWritten, 99))
+                    .toList());
             return () -> {};
         };
     }
@@ -129,10 +162,16 @@ final class KafkaProduceTest {
 
     /** With null records, which the log refuses like empty ones. */
     private static Topic topic(String name, int... partitions) {
-        return new Topic(name, IntStream.of(partitions).mapToObj(index -> new Partition(index, null)).toList());
+        return new Topic(
+                name,
+                IntStream.of(partitions)
+                        .mapToObj(index -> new Partition(index, null))
+                        .toList());
     }
 
     private static List<PartitionResult> results(RecordingExchange<Response> exchange) {
-        return exchange.response().responses().stream().flatMap(topic -> topic.partitionResponses().stream()).toList();
+        return exchange.response().responses().stream()
+                .flatMap(topic -> topic.partitionResponses().stream())
+                .toList();
     }
 }
