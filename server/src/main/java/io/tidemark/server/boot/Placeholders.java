@@ -1,5 +1,7 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.StartFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +56,7 @@ final class Placeholders {
     private static String variable(String name, Map<String, String> environment) {
         String value = environment.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("the environment has no variable " + name);
+            throw new IllegalArgumentException("environment variable " + name + " is not set");
         }
         return value;
     }
