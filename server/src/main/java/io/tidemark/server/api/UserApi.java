@@ -1,0 +1,68 @@
+package io.tidemark.server.api;
+
+import io.tidemark.coordination.broker.UserStore;
+import io.tidemark.model.Access;
+import io.tidemark.model.AclPolicy;
+import io.tidemark.model.User;
+import io.tidemark.model.UserChange;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists and changes SASL users; each change is logged with its author. */
+public final class UserApi {
+    private static final Logger LOG = LoggerFactory.getLogger(UserApi.class);
+
+    private final Store store;
+    private final Supplier<List<User>> users;
+    private final Supplier<AclPolicy> policy;
+
+    /** {@link UserStore#alter}, whose contract this is. */
+    @FunctionalInterface
+    public interface Store {
+        void alter(List<UserChange> changes, Consumer<UserStore.Outcome> callback);
+    }
+
+    /** The suppliers give what this broker has now. */
+    public UserApi(Store store, Supplier<List<User>> users, Supplier<AclPolicy> policy) {
+        this.store = store;
+        this.users = users;
+        this.policy = policy;
+    }
+
+    /** Needs DESCRIBE on the cluster. */
+    public List<User> describe(Caller caller) throws NotAuthorizedException {
+        NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.DESCRIBE)));
+        return users.get();
+    }
+
+    /**
+     * Needs ALL on the cluster, as a change of ACLs does: whoever sets a password gains that principal's rights. Only a super user
+     * may change a super user, whose access no ACL could revoke. {@code callback} is called exactly once, on any thread.
+     */
+    public void alter(Caller caller, List<UserChange> changes, Consumer<UserStore.Outcome> callback) throws NotAuthorizedException {
+        authorizeAlter(caller);
+        AclPolicy now = policy.get();
+        for (UserChange change : changes) {
+            if (caller.isRestricted() && !now.isExempt(caller.principal()) && now.isEnforced() && now.isExempt(change.user())) {
+                NotAuthorizedException.throwIfPresent(caller.refuse("principal " + caller.principal() + " is not a super user, so it may not change the super user " + change.user()));
+            }
+        }
+        store.alter(changes, outcome -> {
+            for (int i = 0; i < outcome.results().size(); i++) {
+                UserChange change = changes.get(i);
+                if (outcome.results().get(i) == UserChange.Result.APPLIED) {
+                    LOG.info("{} changed user {}: {}, set {}, removed {}", caller.principal(), change.user(), change.kind(), change.set(), change.remove());
+                }
+            }
+            callback.accept(outcome);
+        });
+    }
+
+    /** The first check of {@link #alter} alone, so that a transport reports a missing right before a malformed request. */
+    public void authorizeAlter(Caller caller) throws NotAuthorizedException {
+        NotAuthorizedException.throwIfPresent(caller.refusal(Access.toCluster(Access.Operation.ALL)));
+    }
+}
