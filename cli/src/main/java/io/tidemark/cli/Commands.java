@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import io.tidemark.cli.user.UserCommand;
 import io.tidemark.cli.acl.AclCommand;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
@@ -55,6 +56,7 @@ final class Commands {
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
             new Entry("config", "Show and change cluster, broker and topic settings.", () -> ConfigCommand.class),
             new Entry("acl", "Manage and test access control lists (ACLs).", () -> AclCommand.class),
+            new Entry("user", "Manage the SASL users of Kafka clients.", () -> UserCommand.class),
             new Entry("produce", "Produce each input line as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Consume committed records from a topic.", () -> ConsumeCommand.class),
             new Entry("perf", "Measure producer and consumer performance.", () -> PerfCommand.class),

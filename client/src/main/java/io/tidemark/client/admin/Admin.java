@@ -1,5 +1,7 @@
 package io.tidemark.client.admin;
 
+import io.tidemark.model.User;
+import io.tidemark.model.UserChange;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.AdminRequests;
@@ -343,6 +345,16 @@ public final class Admin implements AutoCloseable {
     /** Creates and deletes ACLs, all or none; answers those that made a difference, when that is durable. */
     public CompletableFuture<AclChange> alterAcls(AclChange change, Wire.Effect effect) {
         return ask(AdminRequests.alterAcls(change, effect));
+    }
+
+    /** The SASL users, as any one broker has them. */
+    public CompletableFuture<List<User>> describeUsers() {
+        return ask(AdminRequests.describeUsers());
+    }
+
+    /** Creates, changes or deletes a SASL user; completes when that is durable. */
+    public CompletableFuture<UserChange.Result> alterUser(UserChange change) {
+        return change(AdminRequests.alterUser(change));
     }
 
     /** Releases connections; what is open fails. */

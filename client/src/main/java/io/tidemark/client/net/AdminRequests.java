@@ -1,5 +1,10 @@
 package io.tidemark.client.net;
 
+import io.tidemark.mapping.UserMapper;
+import io.tidemark.model.User;
+import io.tidemark.model.UserChange;
+import io.tidemark.wire.v1.UserServiceGrpc;
+import io.tidemark.wire.v1.DescribeUsersRequest;
 import io.tidemark.mapping.AclMapper;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
@@ -311,6 +316,16 @@ public final class AdminRequests {
                         .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 response -> AclMapper.change(response.getCreatedList(), response.getDeletedList()));
+    }
+
+    /** Returns the users that the responding broker knows. */
+    public static AdminRequest<?, ?, List<User>> describeUsers() {
+        return new AdminRequest<>(UserServiceGrpc.getDescribeUsersMethod(), DescribeUsersRequest.getDefaultInstance(), UserMapper::users);
+    }
+
+    /** Returns whether the change was applied. */
+    public static AdminRequest<?, ?, UserChange.Result> alterUser(UserChange change) {
+        return new AdminRequest<>(UserServiceGrpc.getAlterUserMethod(), UserMapper.toWire(change), UserMapper::result);
     }
 
     private static ReassignmentStatus only(ReassignmentsResponse response) {

@@ -26,6 +26,7 @@ import java.util.OptionalInt;
  * /admin/restored                        a restore that awaits its fence    any broker, an operator
  * /producer_id_block                     last block handed out              controller
  * /acls                                  who may do what                    any broker, by version
+ * /users                                 SASL credentials                   any broker, by version
  * </pre>
  */
 public final class ZkPaths {
@@ -46,6 +47,7 @@ public final class ZkPaths {
     public static final String REASSIGNMENTS = "/admin/reassignments";
     public static final String PRODUCER_ID_BLOCK = "/producer_id_block";
     public static final String ACLS = "/acls";
+    public static final String USERS = "/users";
 
     /** Empty persistent nodes that must exist before anything else, parents first. */
     public static final List<String> SKELETON = List.of(

@@ -67,6 +67,7 @@ final class RandomMessages {
             case "boolean" -> random.nextBoolean();
             case "int", "Integer" -> random.nextInt();
             case "long" -> random.nextLong();
+            case "double" -> random.nextDouble();
             case "String" -> string();
             case "UUID" -> new UUID(random.nextLong(), random.nextLong());
             case "byte[]" -> bytes();

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.zookeeper.inspect;
 
+import io.tidemark.coordination.zookeeper.StoredUsers;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
@@ -85,7 +86,7 @@ public final class ZkInspector implements AutoCloseable {
         }
     }
 
-    /** A node; empty if there is none. */
+    /** A node, without the secrets of SASL users; empty if there is none. */
     public Optional<ZkEntry> get(String path) throws IOException, InterruptedException {
         requirePath(path);
         Stat stat = new Stat();
@@ -94,7 +95,7 @@ public final class ZkInspector implements AutoCloseable {
             String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
 
             return Optional.of(new ZkEntry(
-                    path, readable(text), stat.getVersion(), stat.getEphemeralOwner(), stat.getNumChildren()));
+                    path, readable(StoredUsers.redact(text)), stat.getVersion(), stat.getEphemeralOwner(), stat.getNumChildren()));
         } catch (KeeperException.NoNodeException e) {
             return Optional.empty();
         } catch (KeeperException.NoAuthException e) {

@@ -31,6 +31,7 @@ public final class Apis {
             DeleteAclsMessages.API,
             SaslHandshakeMessages.API,
             SaslAuthenticateMessages.API,
+            DescribeClientQuotasMessages.API,
             DescribeUserScramCredentialsMessages.API,
             AlterUserScramCredentialsMessages.API);
 
