@@ -12,7 +12,6 @@ import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.EventLoop;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +27,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class AclStore {
     private static final Logger LOG = LoggerFactory.getLogger(AclStore.class);
-    private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final ZkSession session;
     private final EventLoop loop;
     private final Consumer<List<Acl>> listener;
-
-    /** Only the latest read leads to another, so that watches and retries do not multiply. */
-    private long reads;
 
     private boolean altering;
     private volatile List<String> unreadable = List.of();
@@ -58,32 +53,7 @@ public final class AclStore {
 
     /** Reads and watches, until the session is closed. */
     public void start() {
-        session.onState(state -> {
-            if (state == ZkSession.State.CONNECTED) {
-                read();
-            }
-        });
-    }
-
-    private void read() {
-        long number = ++reads;
-        Runnable again = () -> {
-            if (number == reads) {
-                read();
-            }
-        };
-        session.exists(ZkPaths.ACLS, path -> again.run(), watched -> {
-            if (!isAnswer(watched)) {
-                loop.schedule(RETRY, again);
-            }
-        });
-        session.get(ZkPaths.ACLS, ZkSession.ZkWatch.NONE, found -> {
-            if (isAnswer(found)) {
-                adopt(decode(found.value()));
-            } else {
-                loop.schedule(RETRY, again);
-            }
-        });
+        NodeWatch.start(session, loop, ZkPaths.ACLS, node -> adopt(decode(node)));
     }
 
     private void adopt(Decoded<StoredAcls> acls) {
@@ -126,7 +96,7 @@ public final class AclStore {
         StoredAcls before = stored.toOptional().orElse(StoredAcls.NONE);
         StoredAcls after = new StoredAcls(change.applyTo(before.readable()), before.unreadable());
         Outcome done = new Outcome.Done(change.effectOn(before.readable()));
-        if (!isAnswer(found)) {
+        if (!NodeWatch.isConclusive(found)) {
             answer.accept(new Outcome.Refused(
                     ErrorCode.BROKER_NOT_AVAILABLE, "cannot read the ACLs in ZooKeeper: " + found.kind()));
         } else if (!stored.isOk()) {
@@ -168,10 +138,6 @@ public final class AclStore {
 
     private static Outcome contended() {
         return new Outcome.Refused(ErrorCode.THROTTLED, "the ACLs are being changed concurrently");
-    }
-
-    private static boolean isAnswer(ZkResult<?> result) {
-        return result.isOk() || result.kind() == ZkResult.Kind.NO_NODE;
     }
 
     private static Decoded<StoredAcls> decode(@Nullable ZkNode node) {
