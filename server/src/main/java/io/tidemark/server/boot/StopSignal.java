@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.broker.ExitStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,7 @@ final class StopSignal {
         Broker started = broker;
         if (started == null) {
             // A recovery may take an hour, and the next start repeats it.
-            LOG.info("asked to stop during the start");
+            LOG.info("stop requested during startup");
             Runtime.getRuntime().halt(ExitStatus.STOPPED);
         } else {
             started.stop();
