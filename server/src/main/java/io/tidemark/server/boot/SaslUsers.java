@@ -1,0 +1,65 @@
+package io.tidemark.server.boot;
+
+import io.tidemark.core.metrics.UnreadableItems;
+import io.tidemark.server.broker.BrokerContext;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.StartFailure;
+import io.tidemark.coordination.broker.UserStore;
+import io.tidemark.coordination.zookeeper.StoredUsers;
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.model.AclPolicy;
+import io.tidemark.runtime.Randomness;
+import io.tidemark.server.api.UserApi;
+import io.tidemark.server.kafka.sasl.SaslMechanism;
+import io.tidemark.server.kafka.sasl.SaslMechanisms;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The cluster's SASL users, kept current until the ZooKeeper session closes. */
+final class SaslUsers {
+    private static final Logger LOG = LoggerFactory.getLogger(SaslUsers.class);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+
+    private final CountDownLatch read = new CountDownLatch(1);
+    private final Randomness randomness;
+    private final UserStore store;
+    private volatile StoredUsers users = StoredUsers.NONE;
+
+    private SaslUsers(BrokerRuntime runtime, BrokerContext.ZooKeeper zooKeeper) {
+        randomness = runtime.randomness("sasl");
+        store = new UserStore(zooKeeper.session(), zooKeeper.loop(), randomness, current -> {
+            users = current;
+            read.countDown();
+        });
+    }
+
+    /** With SASL, waits until the users are read: clients do not retry a failed authentication. */
+    static SaslUsers watch(BrokerConfig config, BrokerRuntime runtime, BrokerContext.ZooKeeper zooKeeper) throws StartFailure, InterruptedException {
+        SaslUsers watched = new SaslUsers(runtime, zooKeeper);
+        UnreadableItems.register(runtime.registry(), "user", watched.store::unreadable);
+        watched.store.start();
+        if (config.kafka().listener().isPresent() && config.kafka().protocol().usesSasl()) {
+            if (config.zooKeeper().digestFile().isEmpty()) {
+                LOG.warn("zookeeper.digest.file is not set: anyone who reaches ZooKeeper can read password hashes and add SASL users");
+            }
+            if (!watched.read.await(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new StartFailure(ExitStatus.FAILED, "cannot read the SASL users in ZooKeeper within " + READ_TIMEOUT.toSeconds() + " s");
+            }
+        }
+        return watched;
+    }
+
+    UserApi api(Supplier<AclPolicy> policy) {
+        return new UserApi(store::alter, () -> users.list(), policy);
+    }
+
+    List<SaslMechanism> mechanisms(List<String> names) {
+        SaslMechanisms all = new SaslMechanisms(() -> users, randomness, SaslMechanisms.hashingPool());
+        return names.stream().map(all::named).toList();
+    }
+}
