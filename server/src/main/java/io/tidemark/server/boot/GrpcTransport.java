@@ -96,6 +96,7 @@ final class GrpcTransport implements Transport.Peers {
     @Override
     public Transport.Listening listen(BrokerAssembly broker) throws StartFailure, InterruptedException {
         AclStore acls = host.security().watchAcls(host.zooKeeper().access());
+        SaslUsers users = SaslUsers.watch(host.config(), host.runtime(), host.zooKeeper().access());
         StreamContext peerContext = Listeners.peerContext(host.config(), host.runtime());
         ControllerCommands target = broker.commands();
         BrokerCommandService commandService = new BrokerCommandService(
@@ -107,7 +108,7 @@ final class GrpcTransport implements Transport.Peers {
                     host.config(),
                     host.configFile(),
                     host.runtime(),
-                    inside(broker, acls, commandService, peerContext));
+                    inside(broker, acls, users, commandService, peerContext));
             host.onListening().accept(listeners);
             if (!host.config().unresponsiveTimeout().isZero()) {
                 host.runtime().watchRequestThreads();
@@ -119,13 +120,14 @@ final class GrpcTransport implements Transport.Peers {
     }
 
     private Listeners.Inside inside(
-            BrokerAssembly broker, AclStore acls, BrokerCommandService commandService, StreamContext peerContext) {
+            BrokerAssembly broker, AclStore acls, SaslUsers users, BrokerCommandService commandService, StreamContext peerContext) {
         ReplicationAssembly replicas = broker.replication();
         LocalLeader leader = new LocalLeader(replicas.deletions()::delete);
         return new Listeners.Inside(
                 broker.identity().clusterId(),
                 host.security(),
                 acls,
+                users,
                 replicas,
                 host.metadata(),
                 broker.producerIds(),

@@ -1,5 +1,7 @@
 package io.tidemark.server.boot;
 
+import java.util.ArrayList;
+import io.tidemark.server.kafka.users.UserRoutes;
 import io.micrometer.core.instrument.Gauge;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.core.config.BrokerConfig;
@@ -53,12 +55,14 @@ final class KafkaEndpoint {
 
     /** The APIs that are served and advertised, besides ApiVersions and those of SASL. */
     private List<Route<?, ?>> routes(BrokerApi api) {
-        return DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics());
+        List<Route<?, ?>> routes = new ArrayList<>(DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
+        routes.addAll(UserRoutes.routes(api.users()));
+        return routes;
     }
 
     /** The mechanisms of {@link KafkaConfig#saslMechanisms}. */
     private List<SaslMechanism> saslMechanisms() {
-        return List.of();
+        return inside.users().mechanisms(config.kafka().saslMechanisms());
     }
 
     private KafkaContext context(BrokerApi api, ClientBudgets budgets) {

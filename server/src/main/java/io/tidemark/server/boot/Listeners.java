@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.grpc.control.UserService;
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.tidemark.coordination.broker.AclStore;
@@ -88,6 +89,7 @@ final class Listeners {
             String clusterId,
             Security security,
             AclStore acls,
+            SaslUsers users,
             ReplicationAssembly replicas,
             MetadataCache metadata,
             ProducerIds producerIds,
@@ -180,7 +182,8 @@ final class Listeners {
                         describer,
                         inside.strays(),
                         foundation.scheduler()),
-                new AclApi(inside.acls()::alter, inside.security()::policy));
+                new AclApi(inside.acls()::alter, inside.security()::policy),
+                inside.users().api(inside.security()::policy));
     }
 
     private List<BindableService> dataPath(StreamContext clients) {
@@ -192,7 +195,7 @@ final class Listeners {
 
     private GrpcListeners.Services forClients(BrokerRuntime foundation, Inside inside, StreamContext clients) {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
-        services.addAll(List.of(new AdminService(api.admin(), clients), new AclService(api.acls(), clients), plain));
+        services.addAll(List.of(new AdminService(api.admin(), clients), new AclService(api.acls(), clients), new UserService(api.users(), clients), plain));
         return new GrpcListeners.Services(
                 services,
                 clients,

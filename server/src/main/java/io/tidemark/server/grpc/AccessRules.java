@@ -1,5 +1,6 @@
 package io.tidemark.server.grpc;
 
+import io.tidemark.wire.v1.UserServiceGrpc;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -59,6 +60,8 @@ final class AccessRules implements ServerInterceptor {
                 MetadataServiceGrpc.getDescribeConfigsMethod(),
                 AclServiceGrpc.getDescribeAclsMethod(),
                 AclServiceGrpc.getAlterAclsMethod(),
+                UserServiceGrpc.getDescribeUsersMethod(),
+                UserServiceGrpc.getAlterUserMethod(),
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));

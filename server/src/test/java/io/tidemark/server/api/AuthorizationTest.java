@@ -74,7 +74,8 @@ final class AuthorizationTest {
                     spy(Executor.class),
                     new StrayCalls(spy(Supplier.class), spy(Consumer.class), spy(Executor.class)),
                     new ManualScheduler(new ManualClock())),
-            new AclApi(spy(AclApi.Store.class), spy(Supplier.class)));
+            new AclApi(spy(AclApi.Store.class), spy(Supplier.class)),
+            new UserApi(spy(UserApi.Store.class), spy(Supplier.class), spy(Supplier.class)));
 
     @FunctionalInterface
     private interface Call {
@@ -230,6 +231,9 @@ final class AuthorizationTest {
             case "AclApi.describe" -> () -> api.acls().describe(caller);
             case "AclApi.alter" -> () -> api.acls().alter(caller, NO_CHANGE, false, altered -> {});
             case "AclApi.authorizeAlter" -> () -> api.acls().authorizeAlter(caller);
+            case "UserApi.describe" -> () -> api.users().describe(caller);
+            case "UserApi.alter" -> () -> api.users().alter(caller, List.of(), outcome -> {});
+            case "UserApi.authorizeAlter" -> () -> api.users().authorizeAlter(caller);
             default -> throw new AssertionError(operation + " needs a case in this test");
         };
     }

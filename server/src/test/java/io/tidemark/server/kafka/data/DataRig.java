@@ -86,6 +86,7 @@ final class DataRig {
                         (partition, epoch, current) -> epochs.endOf(partition, epoch, current)),
                 new MetadataApi(this::view, "cluster", 1, Map.of(), null),
                 new AdminApi(toController, (request, timeout, done) -> unexpected(), null, null, null, scheduler),
+                null,
                 null);
         routes = DataRoutes.routes(api, scheduler, autoCreate);
     }
