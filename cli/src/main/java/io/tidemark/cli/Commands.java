@@ -1,6 +1,5 @@
 package io.tidemark.cli;
 
-import io.tidemark.cli.user.UserCommand;
 import io.tidemark.cli.acl.AclCommand;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
@@ -15,6 +14,7 @@ import io.tidemark.cli.reassign.ReassignCommand;
 import io.tidemark.cli.records.ConsumeCommand;
 import io.tidemark.cli.records.ProduceCommand;
 import io.tidemark.cli.topic.TopicCommand;
+import io.tidemark.cli.user.UserCommand;
 import io.tidemark.cli.zk.ZkCommand;
 import java.util.List;
 import java.util.function.Supplier;

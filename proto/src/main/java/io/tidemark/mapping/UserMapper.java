@@ -20,7 +20,8 @@ public final class UserMapper {
     public static DescribeUsersResponse toWire(List<User> users) {
         DescribeUsersResponse.Builder response = DescribeUsersResponse.newBuilder();
         for (User user : users) {
-            DescribeUsersResponse.User.Builder entry = response.addUsersBuilder().setName(user.name().name());
+            DescribeUsersResponse.User.Builder entry =
+                    response.addUsersBuilder().setName(user.name().name());
             user.iterations().forEach((mechanism, count) -> entry.putIterations(mechanism.saslName(), count));
         }
         return response.build();
@@ -43,7 +44,9 @@ public final class UserMapper {
     }
 
     public static AlterUserResponse toWire(UserChange.Result result) {
-        return AlterUserResponse.newBuilder().setResult(AlterUserResponse.Result.valueOf("RESULT_" + result.name())).build();
+        return AlterUserResponse.newBuilder()
+                .setResult(AlterUserResponse.Result.valueOf("RESULT_" + result.name()))
+                .build();
     }
 
     /** Leaves out mechanisms that only a newer broker knows. */
@@ -57,7 +60,8 @@ public final class UserMapper {
             case KIND_REPLACE -> UserChange.Kind.REPLACE;
             case KIND_DELETE -> UserChange.Kind.DELETE;
             case KIND_PATCH -> UserChange.Kind.PATCH;
-            case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("the kind of change is missing or unknown");
+            case KIND_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalArgumentException("the kind of change is missing or unknown");
         };
         return new UserChange(
                 kind,
@@ -72,7 +76,8 @@ public final class UserMapper {
 
     private static User user(DescribeUsersResponse.User user) {
         Map<ScramMechanism, Integer> iterations = new TreeMap<>();
-        user.getIterationsMap().forEach((name, count) -> ScramMechanism.named(name).ifPresent(known -> iterations.put(known, count)));
+        user.getIterationsMap()
+                .forEach((name, count) -> ScramMechanism.named(name).ifPresent(known -> iterations.put(known, count)));
         return new User(new Principal(user.getName()), iterations);
     }
 
@@ -86,6 +91,8 @@ public final class UserMapper {
     }
 
     private static ScramMechanism mechanism(String name) {
-        return ScramMechanism.named(name).orElseThrow(() -> new IllegalArgumentException("the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512"));
+        return ScramMechanism.named(name)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512"));
     }
 }

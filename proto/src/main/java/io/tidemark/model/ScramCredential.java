@@ -26,10 +26,12 @@ public final class ScramCredential {
     public ScramCredential(ScramMechanism mechanism, int iterations, byte[] salt, byte[] storedKey, byte[] serverKey) {
         checkIterations(iterations);
         if (salt.length == 0 || salt.length > MAX_SALT_BYTES) {
-            throw new IllegalArgumentException("the salt must have 1 to " + MAX_SALT_BYTES + " bytes, not " + salt.length);
+            throw new IllegalArgumentException(
+                    "the salt must have 1 to " + MAX_SALT_BYTES + " bytes, not " + salt.length);
         }
         if (storedKey.length != mechanism.keyBytes() || serverKey.length != mechanism.keyBytes()) {
-            throw new IllegalArgumentException("the keys of " + mechanism.saslName() + " must have " + mechanism.keyBytes() + " bytes");
+            throw new IllegalArgumentException(
+                    "the keys of " + mechanism.saslName() + " must have " + mechanism.keyBytes() + " bytes");
         }
         this.mechanism = mechanism;
         this.iterations = iterations;
@@ -39,7 +41,8 @@ public final class ScramCredential {
     }
 
     /** Hashes a password with a new salt. */
-    public static ScramCredential ofPassword(ScramMechanism mechanism, char[] password, int iterations, Randomness randomness) {
+    public static ScramCredential ofPassword(
+            ScramMechanism mechanism, char[] password, int iterations, Randomness randomness) {
         checkIterations(iterations);
         if (password.length == 0) {
             throw new IllegalArgumentException("the password is empty");
@@ -49,7 +52,8 @@ public final class ScramCredential {
     }
 
     /** Derives the keys from a password that a client has hashed. */
-    public static ScramCredential ofSaltedPassword(ScramMechanism mechanism, int iterations, byte[] salt, byte[] saltedPassword) {
+    public static ScramCredential ofSaltedPassword(
+            ScramMechanism mechanism, int iterations, byte[] salt, byte[] saltedPassword) {
         if (saltedPassword.length == 0) {
             throw new IllegalArgumentException("the salted password is empty");
         }
@@ -69,13 +73,17 @@ public final class ScramCredential {
 
     /** A salt in the format of Kafka's Java client, 130 bits in base 36, so that its look does not reveal who made it. */
     public static byte[] saltFrom(byte[] entropy) {
-        return new BigInteger(1, entropy).shiftRight(entropy.length * Byte.SIZE - SALT_BITS).toString(36).getBytes(US_ASCII);
+        return new BigInteger(1, entropy)
+                .shiftRight(entropy.length * Byte.SIZE - SALT_BITS)
+                .toString(36)
+                .getBytes(US_ASCII);
     }
 
     /** Throws {@link IllegalArgumentException} unless a credential may have that many. */
     public static void checkIterations(int iterations) {
         if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
-            throw new IllegalArgumentException("iterations must be from " + MIN_ITERATIONS + " to " + MAX_ITERATIONS + ", not " + iterations);
+            throw new IllegalArgumentException(
+                    "iterations must be from " + MIN_ITERATIONS + " to " + MAX_ITERATIONS + ", not " + iterations);
         }
     }
 

@@ -22,7 +22,9 @@ public enum ScramMechanism {
 
     /** The mechanism with that {@link #saslName}. */
     public static Optional<ScramMechanism> named(String saslName) {
-        return Stream.of(values()).filter(each -> each.saslName().equals(saslName)).findFirst();
+        return Stream.of(values())
+                .filter(each -> each.saslName().equals(saslName))
+                .findFirst();
     }
 
     /** Such as {@code SCRAM-SHA-256}. */
@@ -59,7 +61,9 @@ public enum ScramMechanism {
     public byte[] saltedPassword(char[] password, byte[] salt, int iterations) {
         PBEKeySpec spec = new PBEKeySpec(password, salt, iterations, bits);
         try {
-            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA" + bits).generateSecret(spec).getEncoded();
+            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA" + bits)
+                    .generateSecret(spec)
+                    .getEncoded();
         } catch (GeneralSecurityException e) {
             throw unsupported(e);
         } finally {

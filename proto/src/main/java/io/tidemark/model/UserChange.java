@@ -37,9 +37,13 @@ public record UserChange(Kind kind, Principal user, List<ScramCredential> set, L
         requireClient(user);
         int named = set.size() + remove.size();
         if ((kind == Kind.DELETE) != (named == 0) || (kind != Kind.PATCH && !remove.isEmpty())) {
-            throw new IllegalArgumentException(kind + " cannot set " + set.size() + " credentials and remove " + remove.size());
+            throw new IllegalArgumentException(
+                    kind + " cannot set " + set.size() + " credentials and remove " + remove.size());
         }
-        if (Stream.concat(set.stream().map(ScramCredential::mechanism), remove.stream()).distinct().count() < named) {
+        if (Stream.concat(set.stream().map(ScramCredential::mechanism), remove.stream())
+                        .distinct()
+                        .count()
+                < named) {
             throw new IllegalArgumentException("a change names the same mechanism twice");
         }
     }

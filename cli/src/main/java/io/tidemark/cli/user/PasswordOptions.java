@@ -23,22 +23,35 @@ import picocli.CommandLine.Option;
 final class PasswordOptions {
     private static final int MAX_BYTES = 1_024;
 
-    @Option(names = "--password-file", paramLabel = "FILE", description = "read the password from this file; default: prompt on a terminal")
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "read the password from this file; default: prompt on a terminal")
     private @Nullable Path file;
 
-    @Option(names = "--password-stdin", description = "read the password from standard input; default: prompt on a terminal")
+    @Option(
+            names = "--password-stdin",
+            description = "read the password from standard input; default: prompt on a terminal")
     private boolean stdin;
 
-    @Option(names = "--mechanism", split = ",", paramLabel = "NAME", description = "SCRAM-SHA-256 or SCRAM-SHA-512; PLAIN works with either; default: both")
+    @Option(
+            names = "--mechanism",
+            split = ",",
+            paramLabel = "NAME",
+            description = "SCRAM-SHA-256 or SCRAM-SHA-512; PLAIN works with either; default: both")
     private List<String> mechanisms = List.of("SCRAM-SHA-256", "SCRAM-SHA-512");
 
-    @Option(names = "--iterations", paramLabel = "N", description = "hash iterations, from 4096 to 16384; default: 4096")
+    @Option(
+            names = "--iterations",
+            paramLabel = "N",
+            description = "hash iterations, from 4096 to 16384; default: 4096")
     private int iterations = ScramCredential.MIN_ITERATIONS;
 
     /** Checks the options, then reads the password and hashes it. */
     List<ScramCredential> credentials(Randomness randomness) {
         List<ScramMechanism> chosen = mechanisms.stream()
-                .map(name -> ScramMechanism.named(name.toUpperCase(Locale.ROOT)).orElseThrow(() -> usage("--mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512")))
+                .map(name -> ScramMechanism.named(name.toUpperCase(Locale.ROOT))
+                        .orElseThrow(() -> usage("--mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512")))
                 .distinct()
                 .toList();
         try {
@@ -53,7 +66,9 @@ final class PasswordOptions {
         if (!password.matches("[^\\x00\\r\\n]+") || password.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
             throw unusable();
         }
-        return chosen.stream().map(each -> ScramCredential.ofPassword(each, password.toCharArray(), iterations, randomness)).toList();
+        return chosen.stream()
+                .map(each -> ScramCredential.ofPassword(each, password.toCharArray(), iterations, randomness))
+                .toList();
     }
 
     private String read() {
@@ -65,14 +80,20 @@ final class PasswordOptions {
             throw unusable();
         } catch (IOException e) {
             // The path is not shown: it may be the password itself, given by mistake.
-            throw new CommandFailure(ExitCode.FAILED, "cannot read the password: " + e.getClass().getSimpleName(), "--password-file takes the path of a readable file");
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    "cannot read the password: " + e.getClass().getSimpleName(),
+                    "--password-file takes the path of a readable file");
         }
     }
 
     private static String prompt() {
         Console console = System.console();
         if (console == null) {
-            throw new CommandFailure(ExitCode.USAGE, "cannot prompt for the password without a terminal", "use --password-file or --password-stdin");
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "cannot prompt for the password without a terminal",
+                    "use --password-file or --password-stdin");
         }
         char[] typed = console.readPassword("Password: ");
         if (typed == null || !Arrays.equals(typed, console.readPassword("Repeat the password: "))) {

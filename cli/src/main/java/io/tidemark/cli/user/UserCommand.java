@@ -26,7 +26,12 @@ import picocli.CommandLine.Parameters;
         description = "Manage the SASL users of Kafka clients.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark user create app", "  tidemark user list"},
-        subcommands = {UserCommand.Show.class, UserCommand.Create.class, UserCommand.SetPassword.class, UserCommand.Delete.class})
+        subcommands = {
+            UserCommand.Show.class,
+            UserCommand.Create.class,
+            UserCommand.SetPassword.class,
+            UserCommand.Delete.class
+        })
 public final class UserCommand {
     private UserCommand() {}
 
@@ -36,11 +41,14 @@ public final class UserCommand {
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark user list", "  tidemark user list -o json"})
     static final class Show implements Callable<Integer> {
-        private static final Listing<User> LISTING = Listing.<User>of(Show::json, user -> user.name().name())
+        private static final Listing<User> LISTING = Listing.<User>of(
+                        Show::json, user -> user.name().name())
                 .text("USER", user -> user.name().name())
-                .text("MECHANISMS (ITERATIONS)", user -> user.iterations().entrySet().stream()
-                        .map(each -> each.getKey().saslName() + " (" + each.getValue() + ")")
-                        .collect(Collectors.joining(", ")));
+                .text(
+                        "MECHANISMS (ITERATIONS)",
+                        user -> user.iterations().entrySet().stream()
+                                .map(each -> each.getKey().saslName() + " (" + each.getValue() + ")")
+                                .collect(Collectors.joining(", ")));
 
         @Mixin
         private ClusterOptions cluster = new ClusterOptions();
@@ -87,7 +95,8 @@ public final class UserCommand {
             UserChange change = UserChange.of(kind, user, credentials);
             UserChange.Result result = cluster.ask("cannot change user " + name, admin -> admin.alterUser(change));
             if (result == UserChange.Result.ALREADY_EXISTS) {
-                throw new CommandFailure(ExitCode.FAILED, "user " + name + " already exists", "tidemark user set-password " + name);
+                throw new CommandFailure(
+                        ExitCode.FAILED, "user " + name + " already exists", "tidemark user set-password " + name);
             } else if (result == UserChange.Result.NOT_FOUND) {
                 throw new CommandFailure(ExitCode.FAILED, "user " + name + " does not exist", "tidemark user list");
             }
@@ -100,7 +109,10 @@ public final class UserCommand {
 
     @Command(
             name = "create",
-            description = {"Create a user.", "The password is hashed here and is not sent. Grant rights with tidemark acl create."},
+            description = {
+                "Create a user.",
+                "The password is hashed here and is not sent. Grant rights with tidemark acl create."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark user create app", "  tidemark user create app --password-file app.password"})
     static final class Create implements Callable<Integer> {
@@ -112,15 +124,22 @@ public final class UserCommand {
 
         @Override
         public Integer call() {
-            return edit.apply(UserChange.Kind.CREATE, edit.user(), password.credentials(new SystemRandomness()), "Created");
+            return edit.apply(
+                    UserChange.Kind.CREATE, edit.user(), password.credentials(new SystemRandomness()), "Created");
         }
     }
 
     @Command(
             name = "set-password",
-            description = {"Change a user's password.", "The old password stops working for all mechanisms. Open connections stay open."},
+            description = {
+                "Change a user's password.",
+                "The old password stops working for all mechanisms. Open connections stay open."
+            },
             footerHeading = "%nExamples:%n",
-            footer = {"  tidemark user set-password app", "  tidemark user set-password app --password-stdin --iterations 8192"})
+            footer = {
+                "  tidemark user set-password app",
+                "  tidemark user set-password app --password-stdin --iterations 8192"
+            })
     static final class SetPassword implements Callable<Integer> {
         @Mixin
         private Edit edit = new Edit();
@@ -130,13 +149,20 @@ public final class UserCommand {
 
         @Override
         public Integer call() {
-            return edit.apply(UserChange.Kind.REPLACE, edit.user(), password.credentials(new SystemRandomness()), "Changed the password of");
+            return edit.apply(
+                    UserChange.Kind.REPLACE,
+                    edit.user(),
+                    password.credentials(new SystemRandomness()),
+                    "Changed the password of");
         }
     }
 
     @Command(
             name = "delete",
-            description = {"Delete a user.", "Its ACLs and open connections remain. Delete the ACLs to end its access at once."},
+            description = {
+                "Delete a user.",
+                "Its ACLs and open connections remain. Delete the ACLs to end its access at once."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark user delete app", "  tidemark user delete app --yes"})
     static final class Delete implements Callable<Integer> {

@@ -30,24 +30,34 @@ final class PasswordOptionsTest {
         assertThat(credentials).hasSize(1);
         byte[] salt = credentials.get(0).salt();
         byte[] salted = ScramMechanism.SCRAM_SHA_256.saltedPassword(" pä ss ".toCharArray(), salt, 4096);
-        assertThat(credentials.get(0).storedKey()).isEqualTo(ScramCredential.ofSaltedPassword(ScramMechanism.SCRAM_SHA_256, 4096, salt, salted).storedKey());
+        assertThat(credentials.get(0).storedKey())
+                .isEqualTo(ScramCredential.ofSaltedPassword(ScramMechanism.SCRAM_SHA_256, 4096, salt, salted)
+                        .storedKey());
     }
 
     @Test
     void shouldRefuseWhatIsNotOneShortLine() {
         for (String content : List.of("", "\n", "a\nb", "a\0b", "a".repeat(1025), "a".repeat(1024) + "\r\nb")) {
-            assertThatThrownBy(() -> hash(content, "--iterations=4096")).hasMessageContaining("one line of 1 to 1024 bytes");
+            assertThatThrownBy(() -> hash(content, "--iterations=4096"))
+                    .hasMessageContaining("one line of 1 to 1024 bytes");
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"--iterations=4095,from 4096 to 16384", "--mechanism=PLAIN,--mechanism must be", "--password-stdin,cannot be combined"})
+    @CsvSource({
+        "--iterations=4095,from 4096 to 16384",
+        "--mechanism=PLAIN,--mechanism must be",
+        "--password-stdin,cannot be combined"
+    })
     void shouldRefuseAWrongOption(String option, String message) {
-        assertThatThrownBy(() -> hash("secret", option)).isInstanceOf(CommandFailure.class).hasMessageContaining(message);
+        assertThatThrownBy(() -> hash("secret", option))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining(message);
     }
 
     private List<ScramCredential> hash(String content, String option) throws IOException {
         Path file = Files.writeString(directory.resolve("password"), content);
-        return CommandLine.populateCommand(new PasswordOptions(), "--password-file=" + file, option).credentials(new SystemRandomness());
+        return CommandLine.populateCommand(new PasswordOptions(), "--password-file=" + file, option)
+                .credentials(new SystemRandomness());
     }
 }

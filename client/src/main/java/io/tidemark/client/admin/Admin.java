@@ -1,7 +1,5 @@
 package io.tidemark.client.admin;
 
-import io.tidemark.model.User;
-import io.tidemark.model.UserChange;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.AdminRequests;
@@ -35,6 +33,8 @@ import io.tidemark.model.StrayRemoval;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.User;
+import io.tidemark.model.UserChange;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

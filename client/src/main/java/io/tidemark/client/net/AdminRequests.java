@@ -1,10 +1,5 @@
 package io.tidemark.client.net;
 
-import io.tidemark.mapping.UserMapper;
-import io.tidemark.model.User;
-import io.tidemark.model.UserChange;
-import io.tidemark.wire.v1.UserServiceGrpc;
-import io.tidemark.wire.v1.DescribeUsersRequest;
 import io.tidemark.mapping.AclMapper;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.mapping.BrokersMapper;
@@ -12,6 +7,7 @@ import io.tidemark.mapping.ElectionMapper;
 import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.mapping.ReplicasMapper;
 import io.tidemark.mapping.StraysMapper;
+import io.tidemark.mapping.UserMapper;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.AdoptedTopic;
@@ -32,6 +28,8 @@ import io.tidemark.model.StrayRemoval;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.User;
+import io.tidemark.model.UserChange;
 import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AddPartitionsRequest;
 import io.tidemark.wire.v1.AdminServiceGrpc;
@@ -47,6 +45,7 @@ import io.tidemark.wire.v1.DescribeAclsRequest;
 import io.tidemark.wire.v1.DescribeBrokersRequest;
 import io.tidemark.wire.v1.DescribeConfigsRequest;
 import io.tidemark.wire.v1.DescribeReplicasRequest;
+import io.tidemark.wire.v1.DescribeUsersRequest;
 import io.tidemark.wire.v1.ListReassignmentsRequest;
 import io.tidemark.wire.v1.ListStraysRequest;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
@@ -54,6 +53,7 @@ import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.ResignControllerRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
+import io.tidemark.wire.v1.UserServiceGrpc;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -320,7 +320,8 @@ public final class AdminRequests {
 
     /** Returns the users that the responding broker knows. */
     public static AdminRequest<?, ?, List<User>> describeUsers() {
-        return new AdminRequest<>(UserServiceGrpc.getDescribeUsersMethod(), DescribeUsersRequest.getDefaultInstance(), UserMapper::users);
+        return new AdminRequest<>(
+                UserServiceGrpc.getDescribeUsersMethod(), DescribeUsersRequest.getDefaultInstance(), UserMapper::users);
     }
 
     /** Returns whether the change was applied. */

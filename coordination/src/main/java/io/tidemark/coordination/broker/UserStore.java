@@ -93,7 +93,10 @@ public final class UserStore {
         if (!read.isOk()) {
             LOG.error("no SASL user can authenticate: {}", read.problem());
         } else if (skipped > 0 && skipped != unreadable) {
-            LOG.error("{} users in {} cannot authenticate: this version cannot use their credentials", skipped, ZkPaths.USERS);
+            LOG.error(
+                    "{} users in {} cannot authenticate: this version cannot use their credentials",
+                    skipped,
+                    ZkPaths.USERS);
         }
         unreadable = skipped;
         listener.accept(users);
@@ -116,8 +119,11 @@ public final class UserStore {
     private void replace(@Nullable ZkNode old, Decoded<StoredUsers> before, int number) {
         StoredUsers.Changed after = before.orThrow().apply(waiting.element().changes(), randomness);
         String text = after.users().encode(before.carry());
-        if (after.users().size() > Math.max(User.MAX_USERS, before.orThrow().size()) || text.getBytes(StandardCharsets.UTF_8).length > MAX_NODE_BYTES) {
-            refuse(ErrorCode.POLICY_VIOLATION, "a cluster has at most " + User.MAX_USERS + " users, in " + MAX_NODE_BYTES + " bytes");
+        if (after.users().size() > Math.max(User.MAX_USERS, before.orThrow().size())
+                || text.getBytes(StandardCharsets.UTF_8).length > MAX_NODE_BYTES) {
+            refuse(
+                    ErrorCode.POLICY_VIOLATION,
+                    "a cluster has at most " + User.MAX_USERS + " users, in " + MAX_NODE_BYTES + " bytes");
             return;
         }
         Consumer<ZkResult<ZkStat>> written = result -> {
@@ -127,7 +133,10 @@ public final class UserStore {
                     finish(new Outcome(ErrorCode.NONE, "", after.results()));
                 }
                 case BAD_VERSION, NODE_EXISTS, NO_NODE -> retry(number);
-                default -> refuse(ErrorCode.REQUEST_TIMED_OUT, "ZooKeeper did not confirm the change (" + result.kind() + "); it may have been applied");
+                default ->
+                    refuse(
+                            ErrorCode.REQUEST_TIMED_OUT,
+                            "ZooKeeper did not confirm the change (" + result.kind() + "); it may have been applied");
             }
         };
         if (old == null) {
@@ -158,6 +167,8 @@ public final class UserStore {
     }
 
     private static Decoded<StoredUsers> decode(@Nullable ZkNode node) {
-        return node == null ? new Decoded<>(ZkPaths.USERS, StoredUsers.NONE, ZkCodec.NOTHING_CARRIED, "") : StoredUsers.decode(node.data());
+        return node == null
+                ? new Decoded<>(ZkPaths.USERS, StoredUsers.NONE, ZkCodec.NOTHING_CARRIED, "")
+                : StoredUsers.decode(node.data());
     }
 }

@@ -26,9 +26,11 @@ import java.util.regex.Pattern;
  */
 public final class StoredUsers {
     /** Of a cluster without the node. */
-    public static final StoredUsers NONE = new StoredUsers(UsersNode.newBuilder().setVersion(ZkMessages.VERSION).build());
+    public static final StoredUsers NONE = new StoredUsers(
+            UsersNode.newBuilder().setVersion(ZkMessages.VERSION).build());
 
-    private static final Pattern SECRET = Pattern.compile("(\"(?:salt|(?:stored|server|decoy)(?:Key|_key))\"\\s*:\\s*\")[^\"]*");
+    private static final Pattern SECRET =
+            Pattern.compile("(\"(?:salt|(?:stored|server|decoy)(?:Key|_key))\"\\s*:\\s*\")[^\"]*");
 
     private final UsersNode node;
 
@@ -44,11 +46,14 @@ public final class StoredUsers {
         Decoded<StoredUsers> bad = Decoded.bad(ZkPaths.USERS, "it is not a list of users in JSON");
         try {
             // Unlike protobuf's parser, this one also refuses text after the object.
-            JsonParser.parseString(text);
+            if (!JsonParser.parseString(text).isJsonObject()) {
+ return bad;
+}
         } catch (JsonParseException e) {
             return bad;
         }
-        Decoded<StoredUsers> read = ZkCodec.decode(ZkPaths.USERS, text, UsersNode.newBuilder(), node -> new StoredUsers(node.build()));
+        Decoded<StoredUsers> read =
+                ZkCodec.decode(ZkPaths.USERS, text, UsersNode.newBuilder(), node -> new StoredUsers(node.build()));
         return read.isOk() ? read : bad;
     }
 
@@ -127,7 +132,8 @@ public final class StoredUsers {
             return UserChange.Result.ALREADY_EXISTS;
         }
         boolean mustExist = kind == UserChange.Kind.REPLACE || kind == UserChange.Kind.DELETE;
-        if ((mustExist && !node.containsUsers(name)) || !change.remove().stream().allMatch(each -> old.containsCredentials(each.saslName()))) {
+        if ((mustExist && !node.containsUsers(name))
+                || !change.remove().stream().allMatch(each -> old.containsCredentials(each.saslName()))) {
             return UserChange.Result.NOT_FOUND;
         }
         StoredUser.Builder user = kind == UserChange.Kind.PATCH ? old.toBuilder() : StoredUser.newBuilder();

@@ -72,8 +72,12 @@ final class UserStoreTest {
                 change(Kind.CREATE, "a", LONG),
                 new UserChange(Kind.PATCH, new Principal("a"), List.of(), List.of(SCRAM_SHA_256, SCRAM_SHA_512)));
 
-        assertThat(outcome.results()).containsExactly(Result.NOT_FOUND, Result.NOT_FOUND, Result.APPLIED, Result.ALREADY_EXISTS, Result.NOT_FOUND);
-        assertThat(two.known.credential("a", SCRAM_SHA_256).orElseThrow()).usingRecursiveComparison().isEqualTo(SHORT);
+        assertThat(outcome.results())
+                .containsExactly(
+                        Result.NOT_FOUND, Result.NOT_FOUND, Result.APPLIED, Result.ALREADY_EXISTS, Result.NOT_FOUND);
+        assertThat(two.known.credential("a", SCRAM_SHA_256).orElseThrow())
+                .usingRecursiveComparison()
+                .isEqualTo(SHORT);
     }
 
     @Test
@@ -97,7 +101,10 @@ final class UserStoreTest {
         loops.runAll();
 
         assertThat(one.outcomes).extracting(UserStore.Outcome::error).containsOnlyOnce(ErrorCode.THROTTLED);
-        assertThat(two.names()).hasSize(UserStore.MAX_WAITING + 1).contains("other").isEqualTo(one.names());
+        assertThat(two.names())
+                .hasSize(UserStore.MAX_WAITING + 1)
+                .contains("other")
+                .isEqualTo(one.names());
     }
 
     @Test
@@ -110,7 +117,9 @@ final class UserStoreTest {
 
     @Test
     void shouldHoldTheLargestUsersUpToTheLimit() {
-        UserChange[] all = IntStream.range(0, User.MAX_USERS).mapToObj(i -> change(Kind.CREATE, "%064d".formatted(i), SHORT, LONG)).toArray(UserChange[]::new);
+        UserChange[] all = IntStream.range(0, User.MAX_USERS)
+                .mapToObj(i -> change(Kind.CREATE, "%064d".formatted(i), SHORT, LONG))
+                .toArray(UserChange[]::new);
 
         assertThat(one.alter(all).error()).isEqualTo(ErrorCode.NONE);
         assertThat(one.alter(change(Kind.CREATE, "more", SHORT)).error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
@@ -134,8 +143,13 @@ final class UserStoreTest {
 
     @Test
     void shouldKeepWhatANewerVersionWroteAndUseNoCredentialOfABroker() {
-        one.alter(change(Kind.CREATE, "a", SHORT), change(Kind.CREATE, "future", LONG), change(Kind.CREATE, "forged", SHORT));
-        write(node().replace("SCRAM-SHA-512", "SCRAM-SHA3").replace("forged", "broker-1").replace("\"iterations\"", "\"note\":7,\"iterations\""));
+        one.alter(
+                change(Kind.CREATE, "a", SHORT),
+                change(Kind.CREATE, "future", LONG),
+                change(Kind.CREATE, "forged", SHORT));
+        write(node().replace("SCRAM-SHA-512", "SCRAM-SHA3")
+                .replace("forged", "broker-1")
+                .replace("\"iterations\"", "\"note\":7,\"iterations\""));
 
         one.alter(change(Kind.CREATE, "b", SHORT));
 
@@ -163,7 +177,8 @@ final class UserStoreTest {
         String key = Base64.getEncoder().encodeToString(SHORT.serverKey());
 
         assertThat(StoredUsers.redact(node())).contains("\"a\"", "16384").doesNotContainPattern("[A-Za-z0-9+/]{20}");
-        assertThat(StoredUsers.redact(node().substring(0, node().indexOf(key) + 30))).doesNotContainPattern("[A-Za-z0-9+/]{20}");
+        assertThat(StoredUsers.redact(node().substring(0, node().indexOf(key) + 30)))
+                .doesNotContainPattern("[A-Za-z0-9+/]{20}");
     }
 
     private String node() {
@@ -180,6 +195,7 @@ final class UserStoreTest {
     }
 
     private static ScramCredential credential(ScramMechanism mechanism) {
-        return ScramCredential.ofSaltedPassword(mechanism, ScramCredential.MAX_ITERATIONS, new byte[ScramCredential.MAX_SALT_BYTES], new byte[] {1});
+        return ScramCredential.ofSaltedPassword(
+                mechanism, ScramCredential.MAX_ITERATIONS, new byte[ScramCredential.MAX_SALT_BYTES], new byte[] {1});
     }
 }

@@ -42,19 +42,30 @@ public final class UserApi {
      * Needs ALL on the cluster, as a change of ACLs does: whoever sets a password gains that principal's rights. Only a super user
      * may change a super user, whose access no ACL could revoke. {@code callback} is called exactly once, on any thread.
      */
-    public void alter(Caller caller, List<UserChange> changes, Consumer<UserStore.Outcome> callback) throws NotAuthorizedException {
+    public void alter(Caller caller, List<UserChange> changes, Consumer<UserStore.Outcome> callback)
+            throws NotAuthorizedException {
         authorizeAlter(caller);
         AclPolicy now = policy.get();
         for (UserChange change : changes) {
-            if (caller.isRestricted() && !now.isExempt(caller.principal()) && now.isEnforced() && now.isExempt(change.user())) {
-                NotAuthorizedException.throwIfPresent(caller.refuse("principal " + caller.principal() + " is not a super user, so it may not change the super user " + change.user()));
+            if (caller.isRestricted()
+                    && !now.isExempt(caller.principal())
+                    && now.isEnforced()
+                    && now.isExempt(change.user())) {
+                NotAuthorizedException.throwIfPresent(caller.refuse("principal " + caller.principal()
+                        + " is not a super user, so it may not change the super user " + change.user()));
             }
         }
         store.alter(changes, outcome -> {
             for (int i = 0; i < outcome.results().size(); i++) {
                 UserChange change = changes.get(i);
                 if (outcome.results().get(i) == UserChange.Result.APPLIED) {
-                    LOG.info("{} changed user {}: {}, set {}, removed {}", caller.principal(), change.user(), change.kind(), change.set(), change.remove());
+                    LOG.info(
+                            "{} changed user {}: {}, set {}, removed {}",
+                            caller.principal(),
+                            change.user(),
+                            change.kind(),
+                            change.set(),
+                            change.remove());
                 }
             }
             callback.accept(outcome);

@@ -96,7 +96,8 @@ final class GrpcTransport implements Transport.Peers {
     @Override
     public Transport.Listening listen(BrokerAssembly broker) throws StartFailure, InterruptedException {
         AclStore acls = host.security().watchAcls(host.zooKeeper().access());
-        SaslUsers users = SaslUsers.watch(host.config(), host.runtime(), host.zooKeeper().access());
+        SaslUsers users =
+                SaslUsers.watch(host.config(), host.runtime(), host.zooKeeper().access());
         StreamContext peerContext = Listeners.peerContext(host.config(), host.runtime());
         ControllerCommands target = broker.commands();
         BrokerCommandService commandService = new BrokerCommandService(
@@ -120,7 +121,11 @@ final class GrpcTransport implements Transport.Peers {
     }
 
     private Listeners.Inside inside(
-            BrokerAssembly broker, AclStore acls, SaslUsers users, BrokerCommandService commandService, StreamContext peerContext) {
+            BrokerAssembly broker,
+            AclStore acls,
+            SaslUsers users,
+            BrokerCommandService commandService,
+            StreamContext peerContext) {
         ReplicationAssembly replicas = broker.replication();
         LocalLeader leader = new LocalLeader(replicas.deletions()::delete);
         return new Listeners.Inside(

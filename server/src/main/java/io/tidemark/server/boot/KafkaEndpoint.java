@@ -1,7 +1,5 @@
 package io.tidemark.server.boot;
 
-import java.util.ArrayList;
-import io.tidemark.server.kafka.users.UserRoutes;
 import io.micrometer.core.instrument.Gauge;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.core.config.BrokerConfig;
@@ -21,11 +19,13 @@ import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.Routes;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
+import io.tidemark.server.kafka.users.UserRoutes;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -55,7 +55,8 @@ final class KafkaEndpoint {
 
     /** The APIs that are served and advertised, besides ApiVersions and those of SASL. */
     private List<Route<?, ?>> routes(BrokerApi api) {
-        List<Route<?, ?>> routes = new ArrayList<>(DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
+        List<Route<?, ?>> routes = new ArrayList<>(
+                DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
         routes.addAll(UserRoutes.routes(api.users()));
         return routes;
     }

@@ -1,6 +1,5 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.grpc.control.UserService;
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.tidemark.coordination.broker.AclStore;
@@ -41,6 +40,7 @@ import io.tidemark.server.grpc.control.AdminService;
 import io.tidemark.server.grpc.control.BrokerCommandService;
 import io.tidemark.server.grpc.control.ControllerService;
 import io.tidemark.server.grpc.control.LeaderService;
+import io.tidemark.server.grpc.control.UserService;
 import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
 import io.tidemark.server.grpc.data.ProduceService;
@@ -195,7 +195,11 @@ final class Listeners {
 
     private GrpcListeners.Services forClients(BrokerRuntime foundation, Inside inside, StreamContext clients) {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
-        services.addAll(List.of(new AdminService(api.admin(), clients), new AclService(api.acls(), clients), new UserService(api.users(), clients), plain));
+        services.addAll(List.of(
+                new AdminService(api.admin(), clients),
+                new AclService(api.acls(), clients),
+                new UserService(api.users(), clients),
+                plain));
         return new GrpcListeners.Services(
                 services,
                 clients,

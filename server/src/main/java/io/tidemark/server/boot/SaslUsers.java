@@ -1,15 +1,15 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.core.metrics.UnreadableItems;
-import io.tidemark.server.broker.BrokerContext;
-import io.tidemark.server.broker.ExitStatus;
-import io.tidemark.server.broker.StartFailure;
 import io.tidemark.coordination.broker.UserStore;
 import io.tidemark.coordination.zookeeper.StoredUsers;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.metrics.UnreadableItems;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.server.api.UserApi;
+import io.tidemark.server.broker.BrokerContext;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.StartFailure;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.kafka.sasl.SaslMechanisms;
 import java.time.Duration;
@@ -39,16 +39,20 @@ final class SaslUsers {
     }
 
     /** With SASL, waits until the users are read: clients do not retry a failed authentication. */
-    static SaslUsers watch(BrokerConfig config, BrokerRuntime runtime, BrokerContext.ZooKeeper zooKeeper) throws StartFailure, InterruptedException {
+    static SaslUsers watch(BrokerConfig config, BrokerRuntime runtime, BrokerContext.ZooKeeper zooKeeper)
+            throws StartFailure, InterruptedException {
         SaslUsers watched = new SaslUsers(runtime, zooKeeper);
         UnreadableItems.register(runtime.registry(), "user", watched.store::unreadable);
         watched.store.start();
         if (config.kafka().listener().isPresent() && config.kafka().protocol().usesSasl()) {
             if (config.zooKeeper().digestFile().isEmpty()) {
-                LOG.warn("zookeeper.digest.file is not set: anyone who reaches ZooKeeper can read password hashes and add SASL users");
+                LOG.warn(
+                        "zookeeper.digest.file is not set: anyone who reaches ZooKeeper can read password hashes and add SASL users");
             }
             if (!watched.read.await(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new StartFailure(ExitStatus.FAILED, "cannot read the SASL users in ZooKeeper within " + READ_TIMEOUT.toSeconds() + " s");
+                throw new StartFailure(
+                        ExitStatus.FAILED,
+                        "cannot read the SASL users in ZooKeeper within " + READ_TIMEOUT.toSeconds() + " s");
             }
         }
         return watched;

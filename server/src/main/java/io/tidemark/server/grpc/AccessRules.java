@@ -1,6 +1,5 @@
 package io.tidemark.server.grpc;
 
-import io.tidemark.wire.v1.UserServiceGrpc;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -25,6 +24,7 @@ import io.tidemark.wire.v1.FetchServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
+import io.tidemark.wire.v1.UserServiceGrpc;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -106,8 +106,8 @@ final class Login {
                                 slot.respond(response.apply(challenge.token()), ErrorCode.NONE);
                             } else if (step instanceof SaslStep.Failure failure) {
                                 fail.accept(failure.reason());
-} else if (step instanceof SaslStep.Busy busy) {
-slot.failAuthentication(null, busy.reason());
+                            } else if (step instanceof SaslStep.Busy busy) {
+                                slot.failAuthentication(null, busy.reason());
                             } else if (step instanceof SaslStep.Success success
                                     && !success.principal().isBroker()) {
                                 caller = callers.apply(success.principal());

@@ -217,7 +217,11 @@ final class AuthorizationTest {
                 () -> api.offsets().list(caller, queries, () -> true, all -> all.forEach(this::note));
             case "OffsetsApi.endOfEpoch" -> () -> note(api.offsets().endOfEpoch(caller, SECRET, 0, -1));
             case "OffsetsApi.latest" -> () -> note(api.offsets().latest(caller, SECRET, null));
-            case "MetadataApi.lookUp" -> () -> new MetadataApi(() -> ClusterView.EMPTY, "cluster", 1, Map.of(), null).lookUp(caller, new TopicSelection.ByName(List.of("secret"))).topics().forEach(topic -> errors.add(topic.error()));
+            case "MetadataApi.lookUp" ->
+                () -> new MetadataApi(() -> ClusterView.EMPTY, "cluster", 1, Map.of(), null)
+                        .lookUp(caller, new TopicSelection.ByName(List.of("secret")))
+                        .topics()
+                        .forEach(topic -> errors.add(topic.error()));
             case "OffsetsApi.authorizeAll" -> () -> api.offsets().authorizeAll(caller, List.of("secret"));
             case "MetadataApi.describe" -> () -> api.metadata().describe(caller, new TopicSelection.All());
             case "MetadataApi.configs" ->
@@ -228,6 +232,12 @@ final class AuthorizationTest {
                 };
             case "MetadataApi.pendingRestart" -> () -> api.metadata().pendingRestart(caller, null, responder());
             case "AdminApi.call" -> () -> AdminRequest.ALL.forEach(this::admin);
+            default -> securityCall(operation);
+        };
+    }
+
+    private Call securityCall(String operation) {
+        return switch (operation) {
             case "AclApi.describe" -> () -> api.acls().describe(caller);
             case "AclApi.alter" -> () -> api.acls().alter(caller, NO_CHANGE, false, altered -> {});
             case "AclApi.authorizeAlter" -> () -> api.acls().authorizeAlter(caller);

@@ -1,11 +1,11 @@
 package io.tidemark.coordination.zookeeper.inspect;
 
-import io.tidemark.coordination.zookeeper.StoredUsers;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.tidemark.coordination.zookeeper.StoredUsers;
 import io.tidemark.coordination.zookeeper.ZkClientConfigs;
 import io.tidemark.coordination.zookeeper.ZkSettings;
 import io.tidemark.model.TlsFiles;
@@ -95,7 +95,11 @@ public final class ZkInspector implements AutoCloseable {
             String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
 
             return Optional.of(new ZkEntry(
-                    path, readable(StoredUsers.redact(text)), stat.getVersion(), stat.getEphemeralOwner(), stat.getNumChildren()));
+                    path,
+                    readable(StoredUsers.redact(text)),
+                    stat.getVersion(),
+                    stat.getEphemeralOwner(),
+                    stat.getNumChildren()));
         } catch (KeeperException.NoNodeException e) {
             return Optional.empty();
         } catch (KeeperException.NoAuthException e) {

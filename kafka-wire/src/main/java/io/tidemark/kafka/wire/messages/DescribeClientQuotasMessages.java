@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeClientQuotas: lists the quotas of users, client ids and addresses. */
 public final class DescribeClientQuotasMessages {
-    public static final Api<Request, Response> API = new Codec<>(48, "DescribeClientQuotas", 0, 1, 1, Request::read, Response::write);
+    public static final Api<Request, Response> API =
+            new Codec<>(48, "DescribeClientQuotas", 0, 1, 1, Request::read, Response::write);
 
     private DescribeClientQuotasMessages() {}
 
@@ -22,14 +23,18 @@ public final class DescribeClientQuotasMessages {
     }
 
     /** The match type is 0 for the exact name, 1 for the default entity and 2 for any name. */
-    public record Component(String entityType, int matchType, @Nullable String match) {
+    public record Component(
+            String entityType, int matchType, @Nullable String match) {
         private static Component read(WireReader in) {
             return new Component(in.string(), in.int8(), in.nullableString());
         }
     }
 
     /** The entries are null if there is an error. */
-    public record Response(KafkaError errorCode, @Nullable String errorMessage, @Nullable List<Entry> entries) {
+    public record Response(
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            @Nullable List<Entry> entries) {
         private void write(WireWriter out) {
             out.noThrottle().error(errorCode).nullableString(errorMessage).nullableStructs(entries, Entry::write);
         }

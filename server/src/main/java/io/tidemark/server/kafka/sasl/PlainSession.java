@@ -44,11 +44,14 @@ final class PlainSession implements SaslSession {
 
     private SaslStep verify(String user, String password) {
         StoredUsers known = users.get();
-        Optional<ScramCredential> stored = known.credential(user, ScramMechanism.SCRAM_SHA_256).or(() -> known.credential(user, ScramMechanism.SCRAM_SHA_512));
+        Optional<ScramCredential> stored = known.credential(user, ScramMechanism.SCRAM_SHA_256)
+                .or(() -> known.credential(user, ScramMechanism.SCRAM_SHA_512));
         // An unknown user costs the same hashing as a known one.
         ScramCredential expected = stored.orElse(known.decoy(user, ScramMechanism.SCRAM_SHA_256));
-        byte[] salted = expected.mechanism().saltedPassword(password.toCharArray(), expected.salt(), expected.iterations());
-        ScramCredential given = ScramCredential.ofSaltedPassword(expected.mechanism(), expected.iterations(), expected.salt(), salted);
+        byte[] salted =
+                expected.mechanism().saltedPassword(password.toCharArray(), expected.salt(), expected.iterations());
+        ScramCredential given =
+                ScramCredential.ofSaltedPassword(expected.mechanism(), expected.iterations(), expected.salt(), salted);
         return MessageDigest.isEqual(given.storedKey(), expected.storedKey()) && stored.isPresent()
                 ? new SaslStep.Success(new Principal(user), new byte[0])
                 : failure(SaslMechanisms.mismatch(user, stored.isPresent()));

@@ -36,11 +36,12 @@ public final class SaslMechanisms {
 
     /** One thread, so that unauthenticated clients can occupy one core at most. It ends when idle, so the pool needs no shutdown. */
     public static Executor hashingPool() {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
-            Thread thread = new Thread(task, "tidemark-sasl-plain");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
+                    Thread thread = new Thread(task, "tidemark-sasl-plain");
+                    thread.setDaemon(true);
+                    return thread;
+                });
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
@@ -50,12 +51,18 @@ public final class SaslMechanisms {
         if (name.equals("PLAIN")) {
             return new Named(name, () -> new PlainSession(users, hashing));
         }
-        ScramMechanism scram = ScramMechanism.named(name).orElseThrow(() -> new IllegalArgumentException("unknown SASL mechanism " + name));
-        return new Named(name, () -> new ScramSession(scram, users, HexFormat.of().formatHex(ScramCredential.randomBytes(randomness))));
+        ScramMechanism scram = ScramMechanism.named(name)
+                .orElseThrow(() -> new IllegalArgumentException("unknown SASL mechanism " + name));
+        return new Named(
+                name,
+                () -> new ScramSession(
+                        scram, users, HexFormat.of().formatHex(ScramCredential.randomBytes(randomness))));
     }
 
     /** For the log. An unknown name is left out: it is unchecked text, and may be a password in the wrong field. */
     static String mismatch(String user, boolean exists) {
-        return exists ? "wrong password for user " + user : "the user does not exist, or has no credential for this mechanism";
+        return exists
+                ? "wrong password for user " + user
+                : "the user does not exist, or has no credential for this mechanism";
     }
 }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScramSession implements SaslSession {
     private static final Pattern CLIENT_FIRST = Pattern.compile(
-            "(?<header>[ny],(?:a=(?<authzid>[^,]+))?,)(?<bare>n=(?<user>[^,]+),r=(?<nonce>[^,]+)(?<extensions>,.*)?)", Pattern.DOTALL);
+            "(?<header>[ny],(?:a=(?<authzid>[^,]+))?,)(?<bare>n=(?<user>[^,]+),r=(?<nonce>[^,]+)(?<extensions>,.*)?)",
+            Pattern.DOTALL);
     private static final Pattern CLIENT_FINAL = Pattern.compile(
             "(?<signed>c=(?<binding>[^,]+),r=(?<nonce>[^,]+)(?:,.*)?),p=(?<proof>[^,]+)", Pattern.DOTALL);
 
@@ -45,7 +46,10 @@ final class ScramSession implements SaslSession {
             return;
         }
         String message = new String(token, ISO_8859_1);
-        result.accept(first == null ? challenge(CLIENT_FIRST.matcher(message)) : verify(first, CLIENT_FINAL.matcher(message)));
+        result.accept(
+                first == null
+                        ? challenge(CLIENT_FIRST.matcher(message))
+                        : verify(first, CLIENT_FINAL.matcher(message)));
     }
 
     private SaslStep challenge(Matcher message) {
@@ -63,7 +67,8 @@ final class ScramSession implements SaslSession {
         ScramCredential decoy = known.decoy(user, mechanism);
         ScramCredential credential = known.credential(user, mechanism).orElse(decoy);
         first = message;
-        serverFirst = "r=" + message.group("nonce") + serverNonce + ",s=" + base64(credential.salt()) + ",i=" + credential.iterations();
+        serverFirst = "r=" + message.group("nonce") + serverNonce + ",s=" + base64(credential.salt()) + ",i="
+                + credential.iterations();
         return new SaslStep.Challenge(serverFirst.getBytes(ISO_8859_1));
     }
 
@@ -75,7 +80,8 @@ final class ScramSession implements SaslSession {
         String nonce = opening.group("nonce") + serverNonce;
         // librdkafka before 2.6.1 puts its own nonce in front once more.
         if (!List.of(nonce, opening.group("nonce") + nonce).contains(message.group("nonce"))
-                || !message.group("binding").equals(base64(opening.group("header").getBytes(ISO_8859_1)))) {
+                || !message.group("binding")
+                        .equals(base64(opening.group("header").getBytes(ISO_8859_1)))) {
             return failure("the final message has another nonce or header than the first");
         }
         // Looked up again, so that a password that was changed since the challenge no longer works.
@@ -83,7 +89,8 @@ final class ScramSession implements SaslSession {
         StoredUsers known = users.get();
         Optional<ScramCredential> stored = known.credential(user, mechanism);
         ScramCredential credential = stored.orElse(known.decoy(user, mechanism));
-        byte[] signed = String.join(",", opening.group("bare"), serverFirst, message.group("signed")).getBytes(ISO_8859_1);
+        byte[] signed = String.join(",", opening.group("bare"), serverFirst, message.group("signed"))
+                .getBytes(ISO_8859_1);
         byte[] clientKey = mechanism.hmac(credential.storedKey(), signed);
         for (int i = 0; i < clientKey.length; i++) {
             clientKey[i] ^= proof[i];

@@ -39,12 +39,18 @@ final class AlterCredentialsHandler implements Route.Handler<Request, Response> 
     @Override
     public void handle(Request request, Exchange<Response> exchange) {
         Map<String, Request> byUser = new LinkedHashMap<>();
-        request.deletions().forEach(each -> part(byUser, each.name()).deletions().add(each));
-        request.upsertions().forEach(each -> part(byUser, each.name()).upsertions().add(each));
+        request.deletions()
+                .forEach(each -> part(byUser, each.name()).deletions().add(each));
+        request.upsertions()
+                .forEach(each -> part(byUser, each.name()).upsertions().add(each));
         try {
             api.authorizeAlter(exchange.caller());
             if (byUser.size() > User.MAX_USERS) {
-                refuseAll(byUser, ErrorCode.POLICY_VIOLATION, "a request may change at most " + User.MAX_USERS + " users", exchange);
+                refuseAll(
+                        byUser,
+                        ErrorCode.POLICY_VIOLATION,
+                        "a request may change at most " + User.MAX_USERS + " users",
+                        exchange);
             } else {
                 alter(byUser, exchange);
             }
@@ -57,11 +63,18 @@ final class AlterCredentialsHandler implements Route.Handler<Request, Response> 
         List<UserResult> results = new ArrayList<>();
         List<UserChange> changes = new ArrayList<>();
         byUser.forEach((name, part) -> {
-            List<Integer> mechanisms = Stream.concat(part.deletions().stream().map(Deletion::mechanism), part.upsertions().stream().map(Upsertion::mechanism)).toList();
+            List<Integer> mechanisms = Stream.concat(
+                            part.deletions().stream().map(Deletion::mechanism),
+                            part.upsertions().stream().map(Upsertion::mechanism))
+                    .toList();
             if (mechanisms.stream().anyMatch(number -> number < 1 || number > MECHANISMS.size())) {
                 results.add(new UserResult(name, KafkaError.UNSUPPORTED_SASL_MECHANISM, "unknown SCRAM mechanism"));
-            } else if (mechanisms.stream().distinct().count() < mechanisms.size() || (!part.deletions().isEmpty() && !part.upsertions().isEmpty())) {
-                results.add(new UserResult(name, KafkaError.DUPLICATE_RESOURCE, "a request may not change a credential twice, or both set and delete credentials of one user"));
+            } else if (mechanisms.stream().distinct().count() < mechanisms.size()
+                    || (!part.deletions().isEmpty() && !part.upsertions().isEmpty())) {
+                results.add(new UserResult(
+                        name,
+                        KafkaError.DUPLICATE_RESOURCE,
+                        "a request may not change a credential twice, or both set and delete credentials of one user"));
             } else {
                 try {
                     changes.add(change(name, part));
@@ -92,9 +105,15 @@ final class AlterCredentialsHandler implements Route.Handler<Request, Response> 
                 UserChange.Kind.PATCH,
                 new Principal(name),
                 part.upsertions().stream()
-                        .map(each -> ScramCredential.ofSaltedPassword(MECHANISMS.get(each.mechanism() - 1), each.iterations(), each.salt(), each.saltedPassword()))
+                        .map(each -> ScramCredential.ofSaltedPassword(
+                                MECHANISMS.get(each.mechanism() - 1),
+                                each.iterations(),
+                                each.salt(),
+                                each.saltedPassword()))
                         .toList(),
-                part.deletions().stream().map(each -> MECHANISMS.get(each.mechanism() - 1)).toList());
+                part.deletions().stream()
+                        .map(each -> MECHANISMS.get(each.mechanism() - 1))
+                        .toList());
     }
 
     private static UserResult result(String name, UserStore.Outcome outcome, int index) {
@@ -106,8 +125,11 @@ final class AlterCredentialsHandler implements Route.Handler<Request, Response> 
                 : new UserResult(name, KafkaError.RESOURCE_NOT_FOUND, "the credential to delete does not exist");
     }
 
-    private static void refuseAll(Map<String, Request> byUser, ErrorCode error, @Nullable String message, Exchange<Response> exchange) {
-        List<UserResult> results = byUser.keySet().stream().map(name -> new UserResult(name, AdminErrors.ofCluster(error), message)).toList();
+    private static void refuseAll(
+            Map<String, Request> byUser, ErrorCode error, @Nullable String message, Exchange<Response> exchange) {
+        List<UserResult> results = byUser.keySet().stream()
+                .map(name -> new UserResult(name, AdminErrors.ofCluster(error), message))
+                .toList();
         exchange.respond(new Response(results), error);
     }
 }

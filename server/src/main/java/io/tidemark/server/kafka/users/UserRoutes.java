@@ -25,7 +25,9 @@ public final class UserRoutes {
 
     public static List<Route<?, ?>> routes(UserApi api) {
         return List.of(
-                Route.of(DescribeUserScramCredentialsMessages.API, (request, exchange) -> describe(api, request, exchange)),
+                Route.of(
+                        DescribeUserScramCredentialsMessages.API,
+                        (request, exchange) -> describe(api, request, exchange)),
                 Route.of(AlterUserScramCredentialsMessages.API, new AlterCredentialsHandler(api)),
                 Route.of(DescribeClientQuotasMessages.API, (request, exchange) -> describeQuotas(api, exchange)));
     }
@@ -35,22 +37,37 @@ public final class UserRoutes {
         try {
             api.describe(exchange.caller()).forEach(user -> all.put(user.name().name(), described(user)));
         } catch (NotAuthorizedException e) {
-            exchange.respond(new Response(KafkaError.CLUSTER_AUTHORIZATION_FAILED, e.getMessage(), List.of()), ErrorCode.AUTHORIZATION_FAILED);
+            exchange.respond(
+                    new Response(KafkaError.CLUSTER_AUTHORIZATION_FAILED, e.getMessage(), List.of()),
+                    ErrorCode.AUTHORIZATION_FAILED);
             return;
         }
         Map<String, UserResult> named = new LinkedHashMap<>();
-        for (DescribeUserScramCredentialsMessages.User user : Objects.requireNonNullElse(request.users(), List.<DescribeUserScramCredentialsMessages.User>of())) {
+        for (DescribeUserScramCredentialsMessages.User user :
+                Objects.requireNonNullElse(request.users(), List.<DescribeUserScramCredentialsMessages.User>of())) {
             String name = user.name();
-            named.put(name, named.containsKey(name)
-                    ? new UserResult(name, KafkaError.DUPLICATE_RESOURCE, "the request names this user twice", List.of())
-                    : all.getOrDefault(name, new UserResult(name, KafkaError.RESOURCE_NOT_FOUND, "the user does not exist", List.of())));
+            named.put(
+                    name,
+                    named.containsKey(name)
+                            ? new UserResult(
+                                    name, KafkaError.DUPLICATE_RESOURCE, "the request names this user twice", List.of())
+                            : all.getOrDefault(
+                                    name,
+                                    new UserResult(
+                                            name,
+                                            KafkaError.RESOURCE_NOT_FOUND,
+                                            "the user does not exist",
+                                            List.of())));
         }
-        exchange.respond(new Response(KafkaError.NONE, null, List.copyOf((named.isEmpty() ? all : named).values())), ErrorCode.NONE);
+        exchange.respond(
+                new Response(KafkaError.NONE, null, List.copyOf((named.isEmpty() ? all : named).values())),
+                ErrorCode.NONE);
     }
 
     private static UserResult described(User user) {
         List<CredentialInfo> credentials = user.iterations().entrySet().stream()
-                .map(each -> new CredentialInfo(AlterCredentialsHandler.MECHANISMS.indexOf(each.getKey()) + 1, each.getValue()))
+                .map(each -> new CredentialInfo(
+                        AlterCredentialsHandler.MECHANISMS.indexOf(each.getKey()) + 1, each.getValue()))
                 .toList();
         return new UserResult(user.name().name(), KafkaError.NONE, null, credentials);
     }
@@ -59,9 +76,13 @@ public final class UserRoutes {
     private static void describeQuotas(UserApi api, Exchange<DescribeClientQuotasMessages.Response> exchange) {
         try {
             api.describe(exchange.caller());
-            exchange.respond(new DescribeClientQuotasMessages.Response(KafkaError.NONE, null, List.of()), ErrorCode.NONE);
+            exchange.respond(
+                    new DescribeClientQuotasMessages.Response(KafkaError.NONE, null, List.of()), ErrorCode.NONE);
         } catch (NotAuthorizedException e) {
-            exchange.respond(new DescribeClientQuotasMessages.Response(KafkaError.CLUSTER_AUTHORIZATION_FAILED, e.getMessage(), null), ErrorCode.AUTHORIZATION_FAILED);
+            exchange.respond(
+                    new DescribeClientQuotasMessages.Response(
+                            KafkaError.CLUSTER_AUTHORIZATION_FAILED, e.getMessage(), null),
+                    ErrorCode.AUTHORIZATION_FAILED);
         }
     }
 }

@@ -73,8 +73,10 @@ final class DataRig {
     DataRig(boolean autoCreate) {
         AdminRoute toController = new AdminRoute() {
             @Override
-            public <Q, A extends Message> void forward(ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> done) {
-                creations.add(error -> done.accept(new Forwarded.Answered<>(call.kind().error(error, ""))));
+            public <Q, A extends Message> void forward(
+                    ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> done) {
+                creations.add(error ->
+                        done.accept(new Forwarded.Answered<>(call.kind().error(error, ""))));
             }
         };
         BrokerApi api = new BrokerApi(
@@ -93,13 +95,16 @@ final class DataRig {
 
     /** From now on the caller has these rights and no others. */
     void restrictTo(Access... rights) {
-        List<Acl> acls = Stream.of(rights).map(right -> new Acl(Acl.Permission.ALLOW, "eve", right)).toList();
+        List<Acl> acls = Stream.of(rights)
+                .map(right -> new Acl(Acl.Permission.ALLOW, "eve", right))
+                .toList();
         caller = Caller.of(new Principal("eve"), () -> new AclPolicy(true, List.of(), acls), why -> {});
     }
 
     @SuppressWarnings("unchecked") // A route has the types of its API.
     <Q, R> RecordingExchange<R> send(Api<Q, R> api, int version, Q request) {
-        Route<Q, R> route = (Route<Q, R>) routes.stream().filter(each -> each.api() == api).findFirst().orElseThrow();
+        Route<Q, R> route = (Route<Q, R>)
+                routes.stream().filter(each -> each.api() == api).findFirst().orElseThrow();
         RecordingExchange<R> exchange = new RecordingExchange<>(version, caller);
         route.handler().handle(request, exchange);
         exchange.responses.forEach(response -> api.writeResponse(0, version, response));
@@ -111,13 +116,32 @@ final class DataRig {
         SortedMap<Integer, PartitionState> partitions = new TreeMap<>();
         Endpoint grpc = new Endpoint("grpc", 1);
         for (int id = 1; id <= 3; id++) {
-            BrokerRegistration broker = new BrokerRegistration(id, id, id, grpc, grpc, grpc, id == 2 ? "rack2" : "", List.of(), -1);
+            BrokerRegistration broker =
+                    new BrokerRegistration(id, id, id, grpc, grpc, grpc, id == 2 ? "rack2" : "", List.of(), -1);
             brokers.put(id, id == 3 ? broker : broker.withKafka(new Endpoint("kafka" + id, 9092)));
         }
         for (int index = 0; index < 4; index++) {
-            partitions.put(index, new PartitionState(ID, new TopicPartition("t", index), index == 3 ? -1 : index + 1, EPOCH, 0, List.of(1, 2, 3, 4), List.of(new Member(1, 1), new Member(2, 1), new Member(3, 1)), List.of(), 1, 1, Movement.NONE));
+            partitions.put(
+                    index,
+                    new PartitionState(
+                            ID,
+                            new TopicPartition("t", index),
+                            index == 3 ? -1 : index + 1,
+                            EPOCH,
+                            0,
+                            List.of(1, 2, 3, 4),
+                            List.of(new Member(1, 1), new Member(2, 1), new Member(3, 1)),
+                            List.of(),
+                            1,
+                            1,
+                            Movement.NONE));
         }
-        return new ClusterView(controller, 1, brokers, new TreeMap<>(Map.of("t", new TopicState("t", ID, new TreeMap<>(), partitions))), BrokerPolicy.NONE);
+        return new ClusterView(
+                controller,
+                1,
+                brokers,
+                new TreeMap<>(Map.of("t", new TopicState("t", ID, new TreeMap<>(), partitions))),
+                BrokerPolicy.NONE);
     }
 
     private static <T> T unexpected() {

@@ -35,10 +35,13 @@ final class SaslMechanismsTest {
     private static final byte[] SALT = Base64.getDecoder().decode("W22ZaJ0SNY7soEsUEjb6gQ==");
     private static final byte[] SALTED = SCRAM_SHA_256.saltedPassword("pencil".toCharArray(), SALT, 4096);
     private static final ScramCredential SHORT = ScramCredential.ofSaltedPassword(SCRAM_SHA_256, 4096, SALT, SALTED);
-    private static final ScramCredential LONG = ScramCredential.ofSaltedPassword(SCRAM_SHA_512, 4096, SALT, SCRAM_SHA_512.saltedPassword("pencil".toCharArray(), SALT, 4096));
+    private static final ScramCredential LONG = ScramCredential.ofSaltedPassword(
+            SCRAM_SHA_512, 4096, SALT, SCRAM_SHA_512.saltedPassword("pencil".toCharArray(), SALT, 4096));
 
     private final Randomness randomness = new SeededRandomness(1);
-    private StoredUsers users = StoredUsers.NONE.apply(List.of(create("user", SHORT, LONG), create("long", LONG)), randomness).users();
+    private StoredUsers users = StoredUsers.NONE
+            .apply(List.of(create("user", SHORT, LONG), create("long", LONG)), randomness)
+            .users();
     private final SaslMechanisms mechanisms = new SaslMechanisms(() -> users, randomness, Runnable::run);
     private final SaslSession scram = new ScramSession(SCRAM_SHA_256, () -> users, SERVER_NONCE);
 
@@ -59,20 +62,24 @@ final class SaslMechanismsTest {
     void shouldHashAPasswordAsUtf8WithoutSaslPrep() {
         byte[] salted = SCRAM_SHA_256.saltedPassword(("pä" + (char) 0xAD + "ss🌊").toCharArray(), SALT, 4096);
 
-        assertThat(HexFormat.of().formatHex(salted)).isEqualTo("70378236ccd5c7faa298d2ade285fd6786d464b4457da6fecf541cb57fbb3bfb");
+        assertThat(HexFormat.of().formatHex(salted))
+                .isEqualTo("70378236ccd5c7faa298d2ade285fd6786d464b4457da6fecf541cb57fbb3bfb");
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "n,, | ,tokenauth=false,x=y | c=biws,r=" + NONCE + ",z=1 | OK",
-        "y,, | '' | c=eSws,r=" + NONCE + " | OK",
-        "n,a=user, | '' | c=bixhPXVzZXIs,r=" + NONCE + " | OK",
-        "n,, | '' | c=biws,r=" + CLIENT_NONCE + NONCE + " | OK",
-        "n,, | '' | c=biws,r=x" + NONCE + " | FAILED",
-        "n,, | '' | c=biws,r=" + CLIENT_NONCE + " | FAILED",
-        "y,, | '' | c=biws,r=" + NONCE + " | FAILED"
-    })
-    void shouldAcceptAValidProofOnlyWithItsNonceAndHeader(String header, String extensions, String last, String expected) {
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "n,, | ,tokenauth=false,x=y | c=biws,r=" + NONCE + ",z=1 | OK",
+                "y,, | '' | c=eSws,r=" + NONCE + " | OK",
+                "n,a=user, | '' | c=bixhPXVzZXIs,r=" + NONCE + " | OK",
+                "n,, | '' | c=biws,r=" + CLIENT_NONCE + NONCE + " | OK",
+                "n,, | '' | c=biws,r=x" + NONCE + " | FAILED",
+                "n,, | '' | c=biws,r=" + CLIENT_NONCE + " | FAILED",
+                "y,, | '' | c=biws,r=" + NONCE + " | FAILED"
+            })
+    void shouldAcceptAValidProofOnlyWithItsNonceAndHeader(
+            String header, String extensions, String last, String expected) {
         String bare = "n=user,r=" + CLIENT_NONCE + extensions;
         String signed = bare + "," + send(scram, header + bare) + "," + last;
         byte[] proof = SCRAM_SHA_256.hmac(SALTED, "Client Key".getBytes(UTF_8));
@@ -81,11 +88,21 @@ final class SaslMechanismsTest {
             proof[i] ^= signature[i];
         }
 
-        assertThat(send(scram, last + ",p=" + Base64.getEncoder().encodeToString(proof))).startsWith(expected);
+        assertThat(send(scram, last + ",p=" + Base64.getEncoder().encodeToString(proof)))
+                .startsWith(expected);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "n,,n=user", "n,,n=,r=x", "p=tls-unique,,n=user,r=x", "n,,m=x,n=user,r=x", "n,a=admin,n=user,r=x", "n,,n=user,r=x,tokenauth=true"})
+    @ValueSource(
+            strings = {
+                "",
+                "n,,n=user",
+                "n,,n=,r=x",
+                "p=tls-unique,,n=user,r=x",
+                "n,,m=x,n=user,r=x",
+                "n,a=admin,n=user,r=x",
+                "n,,n=user,r=x,tokenauth=true"
+            })
     void shouldRefuseAFirstMessageThatItCannotHonor(String message) {
         assertThat(send(scram, message)).startsWith("FAILED");
     }
@@ -101,7 +118,9 @@ final class SaslMechanismsTest {
     @Test
     void shouldRefuseAUserWhoIsDeletedDuringTheExchange() {
         send(scram, FIRST);
-        users = users.apply(List.of(UserChange.of(UserChange.Kind.DELETE, new Principal("user"), List.of())), randomness).users();
+        users = users.apply(
+                        List.of(UserChange.of(UserChange.Kind.DELETE, new Principal("user"), List.of())), randomness)
+                .users();
 
         assertThat(send(scram, "c=biws,r=" + NONCE + ",p=" + PROOF)).startsWith("FAILED");
     }
@@ -115,16 +134,27 @@ final class SaslMechanismsTest {
 
         assertThat(challenge[1]).matches("s=[^,]{32,36},i=4096");
         assertThat(send(mechanism.start(), first)).endsWith(challenge[1]).isNotEqualTo(send(mechanism.start(), first));
-        assertThat(send(scram, "c=biws,r=" + NONCE + ",p=" + PROOF)).startsWith("FAILED").doesNotContain(name);
+        assertThat(send(scram, "c=biws,r=" + NONCE + ",p=" + PROOF))
+                .startsWith("FAILED")
+                .doesNotContain(name);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "|user|pencil,OK user", "user|user|pencil,OK user", "|long|pencil,OK long", "long|user|pencil,FAILED", "|user|Pencil,FAILED",
-        "|nobody|pencil,FAILED", "|user|,FAILED", "user|pencil,FAILED", "|user|pencil|,FAILED"
+        "|user|pencil,OK user",
+        "user|user|pencil,OK user",
+        "|long|pencil,OK long",
+        "long|user|pencil,FAILED",
+        "|user|Pencil,FAILED",
+        "|nobody|pencil,FAILED",
+        "|user|,FAILED",
+        "user|pencil,FAILED",
+        "|user|pencil|,FAILED"
     })
     void shouldCheckPlainAgainstTheStoredKeys(String message, String expected) {
-        assertThat(send(mechanisms.named("PLAIN").start(), message.replace('|', '\0'))).startsWith(expected).doesNotContain("encil");
+        assertThat(send(mechanisms.named("PLAIN").start(), message.replace('|', '\0')))
+                .startsWith(expected)
+                .doesNotContain("encil");
     }
 
     @Test
@@ -138,7 +168,9 @@ final class SaslMechanismsTest {
         assertThat(send(full, "\0user\0" + padding)).endsWith("too long");
         assertThat(send(scram, FIRST + padding)).endsWith("too long");
         assertThat(Files.readString(Path.of("..", "docs", "limits.md")))
-                .contains("SASL message | " + (SaslMechanisms.MAX_TOKEN_BYTES >> 10) + " KiB", "one thread; " + SaslMechanisms.MAX_WAITING + " wait");
+                .contains(
+                        "SASL message | " + (SaslMechanisms.MAX_TOKEN_BYTES >> 10) + " KiB",
+                        "one thread; " + SaslMechanisms.MAX_WAITING + " wait");
     }
 
     private static String send(SaslSession session, String message) {
@@ -150,7 +182,9 @@ final class SaslMechanismsTest {
         } else if (steps.get(0) instanceof SaslStep.Success success) {
             return "OK " + success.principal() + " " + new String(success.token(), UTF_8);
         }
-        return steps.get(0) instanceof SaslStep.Failure failure ? "FAILED " + failure.reason() : steps.get(0).toString();
+        return steps.get(0) instanceof SaslStep.Failure failure
+                ? "FAILED " + failure.reason()
+                : steps.get(0).toString();
     }
 
     private static UserChange create(String name, ScramCredential... credentials) {
