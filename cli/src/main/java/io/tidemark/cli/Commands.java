@@ -14,6 +14,7 @@ import io.tidemark.cli.reassign.ReassignCommand;
 import io.tidemark.cli.records.ConsumeCommand;
 import io.tidemark.cli.records.ProduceCommand;
 import io.tidemark.cli.topic.TopicCommand;
+import io.tidemark.cli.user.UserCommand;
 import io.tidemark.cli.zk.ZkCommand;
 import java.util.List;
 import java.util.function.Supplier;
@@ -55,6 +56,7 @@ final class Commands {
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
             new Entry("config", "Show and change cluster, broker and topic settings.", () -> ConfigCommand.class),
             new Entry("acl", "Manage and test access control lists (ACLs).", () -> AclCommand.class),
+            new Entry("user", "Manage the SASL users of Kafka clients.", () -> UserCommand.class),
             new Entry("produce", "Produce each input line as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Consume committed records from a topic.", () -> ConsumeCommand.class),
             new Entry("perf", "Measure producer and consumer performance.", () -> PerfCommand.class),

@@ -7,6 +7,7 @@ import io.tidemark.mapping.ElectionMapper;
 import io.tidemark.mapping.ReassignmentMapper;
 import io.tidemark.mapping.ReplicasMapper;
 import io.tidemark.mapping.StraysMapper;
+import io.tidemark.mapping.UserMapper;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.AdoptedTopic;
@@ -27,6 +28,8 @@ import io.tidemark.model.StrayRemoval;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.User;
+import io.tidemark.model.UserChange;
 import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AddPartitionsRequest;
 import io.tidemark.wire.v1.AdminServiceGrpc;
@@ -42,6 +45,7 @@ import io.tidemark.wire.v1.DescribeAclsRequest;
 import io.tidemark.wire.v1.DescribeBrokersRequest;
 import io.tidemark.wire.v1.DescribeConfigsRequest;
 import io.tidemark.wire.v1.DescribeReplicasRequest;
+import io.tidemark.wire.v1.DescribeUsersRequest;
 import io.tidemark.wire.v1.ListReassignmentsRequest;
 import io.tidemark.wire.v1.ListStraysRequest;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
@@ -49,6 +53,7 @@ import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.ResignControllerRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
+import io.tidemark.wire.v1.UserServiceGrpc;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -311,6 +316,17 @@ public final class AdminRequests {
                         .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
                         .build(),
                 response -> AclMapper.change(response.getCreatedList(), response.getDeletedList()));
+    }
+
+    /** Returns the users that the responding broker knows. */
+    public static AdminRequest<?, ?, List<User>> describeUsers() {
+        return new AdminRequest<>(
+                UserServiceGrpc.getDescribeUsersMethod(), DescribeUsersRequest.getDefaultInstance(), UserMapper::users);
+    }
+
+    /** Returns whether the change was applied. */
+    public static AdminRequest<?, ?, UserChange.Result> alterUser(UserChange change) {
+        return new AdminRequest<>(UserServiceGrpc.getAlterUserMethod(), UserMapper.toWire(change), UserMapper::result);
     }
 
     private static ReassignmentStatus only(ReassignmentsResponse response) {

@@ -24,6 +24,7 @@ import io.tidemark.wire.v1.FetchServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
+import io.tidemark.wire.v1.UserServiceGrpc;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +60,8 @@ final class AccessRules implements ServerInterceptor {
                 MetadataServiceGrpc.getDescribeConfigsMethod(),
                 AclServiceGrpc.getDescribeAclsMethod(),
                 AclServiceGrpc.getAlterAclsMethod(),
+                UserServiceGrpc.getDescribeUsersMethod(),
+                UserServiceGrpc.getAlterUserMethod(),
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));
