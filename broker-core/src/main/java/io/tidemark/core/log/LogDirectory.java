@@ -39,10 +39,10 @@ final class LogDirectory implements RecoveryPoints {
     private final OffsetCheckpointFile startOffsetFile;
     private final CleanerCheckpoint cleanerCheckpoint;
     private final LogLoader.Stop stop;
-    private final Unlinking unlinking = new Unlinking();
+    private final PacedDeleter unlinking = new PacedDeleter();
     private SortedMap<TopicPartition, Long> recoveryPoints;
     private SortedMap<TopicPartition, Long> startOffsets;
-    private volatile Optional<LogEnds> ends = Optional.empty();
+    private volatile Optional<LogEndTable> ends = Optional.empty();
 
     private LogDirectory(Files io, Path path, Files.DirectoryLock lock) {
         this.io = io;
@@ -87,7 +87,7 @@ final class LogDirectory implements RecoveryPoints {
             io.createDurableDirectory(path);
             return new Claim(io, path, io.lock(path.resolve(LOCK_NAME)));
         } catch (IOException e) {
-            throw new KafkaStorageException("take the log directory", path, e);
+            throw new KafkaStorageException("open the log directory", path, e);
         }
     }
 
@@ -95,33 +95,33 @@ final class LogDirectory implements RecoveryPoints {
         return path;
     }
 
-    Unlinking unlinking() {
+    PacedDeleter unlinking() {
         return unlinking;
     }
 
     /** Keeps a record of where logs end on this boot; before any is loaded. */
     void witnessEnds(String bootId) {
         try {
-            ends = Optional.of(LogEnds.open(io, path, bootId));
+            ends = Optional.of(LogEndTable.open(io, path, bootId));
         } catch (IOException e) {
-            throw new KafkaStorageException("open", path.resolve(LogEnds.FILE_NAME), e);
+            throw new KafkaStorageException("open", path.resolve(LogEndTable.FILE_NAME), e);
         }
     }
 
-    EndWitness witnessOf(TopicPartition partition, TopicId topicId) {
-        return ends.map(all -> all.claim(topicId, partition.partition())).orElse(EndWitness.NONE);
+    LogEndRecorder witnessOf(TopicPartition partition, TopicId topicId) {
+        return ends.map(all -> all.claim(topicId, partition.partition())).orElse(LogEndRecorder.NONE);
     }
 
     /** Once all logs are loaded: a directory from which one has vanished proves nothing (I11). */
     void accountForMissingLogs() {
         try {
-            for (EndWitness missing : ends.map(LogEnds::claimRest).orElse(List.of())) {
-                LOG.warn("{} had records of {}, which is gone", path, missing);
+            for (LogEndRecorder missing : ends.map(LogEndTable::claimRest).orElse(List.of())) {
+                LOG.warn("{} held records of {}, but that log is missing", path, missing);
                 new BrokerEpochFile(io, path).remove();
                 missing.forget();
             }
         } catch (IOException e) {
-            throw new KafkaStorageException("write", path.resolve(LogEnds.FILE_NAME), e);
+            throw new KafkaStorageException("write", path.resolve(LogEndTable.FILE_NAME), e);
         }
     }
 
@@ -142,7 +142,10 @@ final class LogDirectory implements RecoveryPoints {
         lowerPointsTo(partition, endOffset);
         if (cleanerCheckpoint.offsetOf(partition).orElse(0) > endOffset) {
             // Now, for the log may have grown past it again when the cleaner first looks.
-            LOG.warn("{} ends at {}, in front of its cleaner checkpoint: all of it is dirty", partition, endOffset);
+            LOG.warn(
+                    "{} ends at {}, before its cleaner checkpoint: treating the whole log as dirty",
+                    partition,
+                    endOffset);
             cleanerCheckpoint.lowerTo(partition, 0);
         }
     }
@@ -233,7 +236,7 @@ final class LogDirectory implements RecoveryPoints {
     /** Its disk failed: the next process must not claim that its logs are what they were. Never throws. */
     void provesNothing() {
         if (!new BrokerEpochFile(io, path).removeAfterFailure()) {
-            LOG.error("{} may still claim, at the next start, that nothing of it was lost", path);
+            LOG.error("{} could not be marked as failed: the next start may wrongly assume that it lost no data", path);
         }
     }
 
@@ -244,7 +247,7 @@ final class LogDirectory implements RecoveryPoints {
                 ends.get().close();
             }
         } catch (IOException e) {
-            LOG.warn("cannot close {}", path.resolve(LogEnds.FILE_NAME), e);
+            LOG.warn("cannot close {}", path.resolve(LogEndTable.FILE_NAME), e);
         }
         release(lock, path);
     }
@@ -308,7 +311,7 @@ final class LogDirectory implements RecoveryPoints {
         try {
             io.forceDirectory(path);
         } catch (IOException e) {
-            throw new KafkaStorageException("force", path, e);
+            throw new KafkaStorageException("fsync", path, e);
         }
     }
 
@@ -322,7 +325,7 @@ final class LogDirectory implements RecoveryPoints {
         } catch (NoSuchFileException e) {
             LOG.debug("already gone: {}", directory);
         } catch (IOException e) {
-            LOG.warn("cannot delete {}; the next start will", directory, e);
+            LOG.warn("cannot delete {}; it will be deleted at the next start", directory, e);
         }
     }
 }

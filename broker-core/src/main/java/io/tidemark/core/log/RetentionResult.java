@@ -35,12 +35,12 @@ public record RetentionResult(Removed byLogStart, Removed byTime, Removed bySize
     @Override
     public String toString() {
         StringJoiner text = new StringJoiner(", ");
-        text.setEmptyValue("nothing went");
+        text.setEmptyValue("nothing deleted");
         for (Reason reason : Reason.values()) {
             Removed removed = removed(reason);
             if (removed.segments() > 0) {
-                text.add(
-                        removed.segments() + " segments (" + removed.sizeBytes() + " bytes) went by " + reason.label());
+                text.add(removed.segments() + " segments (" + removed.sizeBytes() + " bytes) deleted by "
+                        + reason.label());
             }
         }
         return text.toString();

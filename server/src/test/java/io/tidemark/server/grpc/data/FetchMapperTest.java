@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.OffsetsApi;
-import io.tidemark.server.api.OffsetsPort;
 import io.tidemark.server.api.TimeOffsetsPort;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.wire.v1.FetchPartition;
@@ -32,11 +32,13 @@ final class FetchMapperTest {
 
     /** Through the request layer, to a handler that returns {@code results}. */
     private FetchResponse fetch(FetchRequest wire, ConsumerFetch.Result... results) {
-        FetchApi api = new FetchApi((request, callback) -> {
-            handled.add(request);
-            callback.accept(List.of(results));
-            return () -> {};
-        }, MAX_BYTES);
+        FetchApi api = new FetchApi(
+                (request, callback) -> {
+                    handled.add(request);
+                    callback.accept(List.of(results));
+                    return () -> {};
+                },
+                MAX_BYTES);
         FetchMapper.Parsed parsed = FetchMapper.fromWire(wire, api, Caller.ANONYMOUS);
         List<ConsumerFetch.Result> all = new ArrayList<>();
         api.fetch(Caller.ANONYMOUS, parsed.request(), all::addAll);
@@ -44,7 +46,8 @@ final class FetchMapperTest {
     }
 
     private static ConsumerFetch.Result empty(int partition) {
-        return new ConsumerFetch.Result(new TopicPartition("a", partition), ErrorCode.NONE, "", 0, 0, ByteBuffer.allocate(0), null, -1, -1);
+        return new ConsumerFetch.Result(
+                new TopicPartition("a", partition), ErrorCode.NONE, "", 0, 0, ByteBuffer.allocate(0), null, -1, -1);
     }
 
     private static FetchPartition.Builder part(String topic, int partition) {
@@ -147,12 +150,6 @@ final class FetchMapperTest {
     @Test
     void shouldAnswerQuestionsForOffsets() {
         // given
-        OffsetsPort offsets = (partition, topicId, which, epoch) -> {
-            if (partition.partition() == 9) {
-                return new OffsetLookup.Refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, 2, 8);
-            }
-            return new OffsetLookup.Found(which == OffsetLookup.Which.EARLIEST ? 1 : 50, epoch);
-        };
         ListOffsetsRequest request = ListOffsetsRequest.newBuilder()
                 .addPartitions(position("a", 0, Position.POSITION_EARLIEST))
                 .addPartitions(position("a", 0, Position.POSITION_LATEST))
@@ -168,10 +165,14 @@ final class FetchMapperTest {
 
         // when
         List<TimeOffsetsPort.Question> searched = new ArrayList<>();
-        OffsetsApi api = new OffsetsApi(offsets, (questions, isWanted, callback) -> {
-            searched.addAll(questions);
-            callback.accept(List.of(new OffsetLookup.Found(31, 7), new OffsetLookup.Refused(ErrorCode.THROTTLED, -1, -1)));
-        }, null);
+        OffsetsApi api = new OffsetsApi(
+                FetchMapperTest::lookup,
+                (questions, isWanted, callback) -> {
+                    searched.addAll(questions);
+                    callback.accept(List.of(
+                            new OffsetLookup.Found(31, 7), new OffsetLookup.Refused(ErrorCode.THROTTLED, -1, -1)));
+                },
+                null);
         OffsetsMapper mapper = new OffsetsMapper(request);
         List<OffsetLookup> lookups = new ArrayList<>();
         api.list(Caller.ANONYMOUS, mapper.queries(), () -> true, lookups::addAll);
@@ -196,6 +197,13 @@ final class FetchMapperTest {
         assertThat(response.getResults(6).getErrorMessage()).contains("timestamp_ms");
         assertThat(response.getResults(7).getErrorMessage()).isNotEmpty();
         assertThat(OffsetsMapper.firstError(response)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    private static OffsetLookup lookup(TopicPartition partition, TopicId topicId, OffsetLookup.Which which, int epoch) {
+        if (partition.partition() == 9) {
+            return new OffsetLookup.Refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, 2, 8);
+        }
+        return new OffsetLookup.Found(which == OffsetLookup.Which.EARLIEST ? 1 : 50, epoch);
     }
 
     private static ListOffsetsPartition position(String topic, int partition, Position position) {
