@@ -134,13 +134,13 @@ final class ReplicaFetcherThread implements AutoCloseable {
             if (step instanceof DamageStep.Cut cut) {
                 drop(partition.partition());
                 LOG.warn(
-                        "{} is fetched again from offset {}, because it is corrupt: {}",
+                        "{} is fetched again from offset {}, because it is damaged: {}",
                         partition.partition(),
                         cut.end().offset(),
                         cut.damage().message());
             } else if (step instanceof DamageStep.Kept kept) {
                 LOG.error(
-                        "corrupt replica {} is not truncated, because {}: {}",
+                        "damaged replica {} is not truncated, because {}: {}",
                         partition.partition(),
                         kept.reason(),
                         kept.damage().message());
@@ -362,7 +362,10 @@ final class ReplicaFetcherThread implements AutoCloseable {
                 return partition.truncateAsFollower(truncate.asked().currentLeaderEpoch(), truncate.diverging());
             }
             Restart restart = (Restart) step;
-            LOG.info("truncating {} fully to the leader's log start offset {}", step.partition(), restart.logStartOffset());
+            LOG.info(
+                    "truncating {} fully to the leader's log start offset {}",
+                    step.partition(),
+                    restart.logStartOffset());
             return partition.restartAsFollower(restart.asked().currentLeaderEpoch(), restart.logStartOffset());
         } catch (KafkaStorageException e) {
             stopped = true;
