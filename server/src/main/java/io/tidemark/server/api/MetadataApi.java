@@ -80,6 +80,15 @@ public final class MetadataApi {
                 : new Configs(ErrorCode.NONE, "", LiveConfig.ofTopic(state.configs(), own));
     }
 
+    /** The broker's settings that a new topic inherits, with its default counts. Needs DESCRIBE on the topic, which need not exist. */
+    public List<ConfigEntry> topicDefaults(Caller caller, String topic) throws NotAuthorizedException {
+        NotAuthorizedException.throwIfPresent(refusalOfConfigs(caller, topic));
+        return LiveConfig.ofBroker(brokerId, file, views.get().policy()).stream()
+                .filter(entry -> entry.scope() == ConfigEntry.Source.CLUSTER
+                        || !LiveConfig.asTopicOverrides(Map.of(entry.key(), "")).isEmpty())
+                .toList();
+    }
+
     /** Lists the changes of this broker's file that wait for a restart. Needs the same right as {@link #configs}. */
     public void pendingRestart(Caller caller, @Nullable String topic, Responder<DescribeConfigsResponse> responder) {
         Optional<String> refusal = refusalOfConfigs(caller, topic);

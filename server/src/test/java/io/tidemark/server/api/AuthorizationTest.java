@@ -216,7 +216,11 @@ final class AuthorizationTest {
                 () -> api.offsets().list(caller, queries, () -> true, all -> all.forEach(this::note));
             case "OffsetsApi.endOfEpoch" -> () -> note(api.offsets().endOfEpoch(caller, SECRET, 0, -1));
             case "OffsetsApi.latest" -> () -> note(api.offsets().latest(caller, SECRET, null));
-            case "MetadataApi.lookUp" -> () -> new MetadataApi(() -> ClusterView.EMPTY, "cluster", 1, Map.of(), null).lookUp(caller, new TopicSelection.ByName(List.of("secret"))).topics().forEach(topic -> errors.add(topic.error()));
+            case "MetadataApi.lookUp" ->
+                () -> new MetadataApi(() -> ClusterView.EMPTY, "cluster", 1, Map.of(), null)
+                        .lookUp(caller, new TopicSelection.ByName(List.of("secret")))
+                        .topics()
+                        .forEach(topic -> errors.add(topic.error()));
             case "OffsetsApi.authorizeAll" -> () -> api.offsets().authorizeAll(caller, List.of("secret"));
             case "MetadataApi.describe" -> () -> api.metadata().describe(caller, new TopicSelection.All());
             case "MetadataApi.configs" ->
@@ -225,6 +229,7 @@ final class AuthorizationTest {
                             .isInstanceOf(NotAuthorizedException.class);
                     api.metadata().configs(caller, "secret");
                 };
+            case "MetadataApi.topicDefaults" -> () -> api.metadata().topicDefaults(caller, "secret");
             case "MetadataApi.pendingRestart" -> () -> api.metadata().pendingRestart(caller, null, responder());
             case "AdminApi.call" -> () -> AdminRequest.ALL.forEach(this::admin);
             case "AclApi.describe" -> () -> api.acls().describe(caller);
