@@ -1,0 +1,175 @@
+package io.tidemark.server.kafka.admin;
+
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.CreateAclsMessages.Creation;
+import io.tidemark.kafka.wire.messages.DeleteAclsMessages.Filter;
+import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
+import io.tidemark.model.Access.ResourceType;
+import io.tidemark.model.Acl;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates between ACLs and Kafka's bindings, which have the fields of a {@link Creation}. A binding without an exact counterpart is
+ * refused, never widened. Pure.
+ */
+final class AclBindings {
+    // Kafka's ids. Those of UNKNOWN and ANY are the same in all four enums.
+    private static final int ANY = 1;
+    private static final int TOPIC = 2;
+    private static final int CLUSTER = 4;
+    private static final int MATCH = 2;
+    private static final int LITERAL = 3;
+    private static final int PREFIXED = 4;
+
+    // Kafka's names, by id.
+    private static final List<String> RESOURCES =
+            List.of("UNKNOWN", "ANY", "TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER");
+    private static final List<String> PATTERNS = List.of("UNKNOWN", "ANY", "MATCH", "LITERAL", "PREFIXED");
+    private static final List<String> PERMISSIONS = List.of("UNKNOWN", "ANY", "DENY", "ALLOW");
+    private static final List<String> OPERATIONS = List.of(
+            "UNKNOWN",
+            "ANY",
+            "ALL",
+            "READ",
+            "WRITE",
+            "CREATE",
+            "DELETE",
+            "ALTER",
+            "DESCRIBE",
+            "CLUSTER_ACTION",
+            "DESCRIBE_CONFIGS",
+            "ALTER_CONFIGS",
+            "IDEMPOTENT_WRITE",
+            "CREATE_TOKENS",
+            "DESCRIBE_TOKENS",
+            "TWO_PHASE_COMMIT");
+
+    private static final String CLUSTER_NAME = "kafka-cluster";
+    private static final String USER = "User:";
+    private static final String ANY_HOST = "*";
+
+    private AclBindings() {}
+
+    static Creation toBinding(Acl acl) {
+        boolean isCluster = acl.access().type() == ResourceType.CLUSTER;
+        String name = isCluster ? CLUSTER_NAME : acl.access().name();
+        boolean isPrefix = name.length() > 1 && name.endsWith(Acl.ANY);
+        return new Creation(
+                isCluster ? CLUSTER : TOPIC,
+                isPrefix ? name.substring(0, name.length() - 1) : name,
+                isPrefix ? PREFIXED : LITERAL,
+                USER + acl.principal(),
+                ANY_HOST,
+                OPERATIONS.indexOf(acl.access().operation().name()),
+                PERMISSIONS.indexOf(acl.permission().name()));
+    }
+
+    static Acl toAcl(Creation binding) {
+        Access access = access(binding);
+        if (!binding.principal().startsWith(USER)) {
+            throw invalid("a principal is User:NAME or User:*");
+        }
+        if (!binding.host().equals(ANY_HOST)) {
+            throw invalid("an ACL applies to all hosts, so the host must be *");
+        }
+        String permission = name(PERMISSIONS, binding.permissionType());
+        if (binding.permissionType() <= ANY || permission.equals("UNKNOWN")) {
+            throw invalid("the permission must be ALLOW or DENY");
+        }
+        try {
+            return new Acl(
+                    Acl.Permission.valueOf(permission), binding.principal().substring(USER.length()), access);
+        } catch (IllegalArgumentException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Access access(Creation binding) {
+        String name = binding.resourceName();
+        int pattern = binding.resourcePatternType();
+        if (binding.resourceType() != TOPIC && binding.resourceType() != CLUSTER) {
+            throw invalid("ACLs on " + name(RESOURCES, binding.resourceType())
+                    + " resources are not supported: rights on topics and the cluster are all that a client needs");
+        }
+        Operation operation = operation(binding.operation());
+        if (binding.resourceType() == CLUSTER) {
+            if (pattern != LITERAL || !name.equals(CLUSTER_NAME)) {
+                throw invalid("the cluster resource is the LITERAL name " + CLUSTER_NAME);
+            }
+            return Access.toCluster(operation);
+        }
+        if (pattern != LITERAL && pattern != PREFIXED) {
+            throw invalid("the pattern type must be LITERAL or PREFIXED");
+        }
+        // Tidemark would read a trailing * as a prefix, and an empty prefix as all topics.
+        if (name.isEmpty() || (name.contains(Acl.ANY) && !(pattern == LITERAL && name.equals(Acl.ANY)))) {
+            throw invalid("expected a topic's name, a prefix without *, or the LITERAL name * for all topics");
+        }
+        return Access.toTopic(operation, pattern == PREFIXED ? name + Acl.ANY : name);
+    }
+
+    private static Operation operation(int id) {
+        String name = name(OPERATIONS, id);
+        String advice = switch (name) {
+            case "DESCRIBE_CONFIGS" -> "; DESCRIBE includes it";
+            case "ALTER_CONFIGS" -> "; ALTER includes it";
+            case "IDEMPOTENT_WRITE" -> "; WRITE on a topic is all that an idempotent producer needs";
+            default -> "";
+        };
+        return Stream.of(Operation.values())
+                .filter(operation -> operation.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> invalid("the operation " + name + " is not supported" + advice));
+    }
+
+    /** Kafka's rules for a filter; refuses one with an unknown id. */
+    static Predicate<Creation> matcher(Filter filter) {
+        if (Stream.of(
+                        name(RESOURCES, filter.resourceTypeFilter()),
+                        name(PATTERNS, filter.patternTypeFilter()),
+                        name(OPERATIONS, filter.operation()),
+                        name(PERMISSIONS, filter.permissionType()))
+                .anyMatch("UNKNOWN"::equals)) {
+            throw invalid("the filter has an unknown resource type, pattern type, operation or permission");
+        }
+        return binding -> matches(filter.resourceTypeFilter(), binding.resourceType())
+                && matches(filter.operation(), binding.operation())
+                && matches(filter.permissionType(), binding.permissionType())
+                && matches(filter.principalFilter(), binding.principal())
+                && matches(filter.hostFilter(), binding.host())
+                && matchesPattern(filter, binding);
+    }
+
+    private static boolean matchesPattern(Filter filter, Creation binding) {
+        String name = filter.resourceNameFilter();
+        if (filter.patternTypeFilter() != MATCH) {
+            return matches(filter.patternTypeFilter(), binding.resourcePatternType())
+                    && matches(name, binding.resourceName());
+        }
+        return name == null
+                || (binding.resourcePatternType() == PREFIXED
+                        ? name.startsWith(binding.resourceName())
+                        : name.equals(binding.resourceName())
+                                || binding.resourceName().equals(Acl.ANY));
+    }
+
+    private static boolean matches(int filter, int id) {
+        return filter == ANY || filter == id;
+    }
+
+    private static boolean matches(@Nullable String filter, String text) {
+        return filter == null || filter.equals(text);
+    }
+
+    private static String name(List<String> names, int id) {
+        return names.get(id >= 0 && id < names.size() ? id : 0);
+    }
+
+    private static Refusal invalid(String message) {
+        return new Refusal(KafkaError.INVALID_REQUEST, message);
+    }
+}

@@ -1,0 +1,206 @@
+package io.tidemark.server.kafka.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.CreateAclsMessages;
+import io.tidemark.kafka.wire.messages.CreateAclsMessages.Creation;
+import io.tidemark.kafka.wire.messages.CreateAclsMessages.CreationResult;
+import io.tidemark.kafka.wire.messages.DeleteAclsMessages;
+import io.tidemark.kafka.wire.messages.DeleteAclsMessages.Filter;
+import io.tidemark.kafka.wire.messages.DeleteAclsMessages.FilterResult;
+import io.tidemark.kafka.wire.messages.DeleteAclsMessages.MatchingAcl;
+import io.tidemark.kafka.wire.messages.DescribeAclsMessages;
+import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
+import io.tidemark.model.Access.ResourceType;
+import io.tidemark.model.Acl;
+import io.tidemark.model.AclChange;
+import io.tidemark.model.AclPolicy;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.server.api.AclApi;
+import io.tidemark.server.kafka.common.AdminErrors;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** DescribeAcls, CreateAcls and DeleteAcls. The valid parts of a request are stored in one write. */
+final class AclRequests {
+    /** Each filter is compared with every ACL and may list them all, so this bounds the work and the response. */
+    static final int MAX_COMPARISONS = 200_000;
+
+    private AclRequests() {}
+
+    static CompletableFuture<DescribeAclsMessages.Response> describe(
+            DescribeAclsMessages.Request request, AdminJob job) {
+        try {
+            List<Creation> bindings = bindings(job);
+            Predicate<Creation> matcher = AclBindings.matcher(new Filter(
+                    request.resourceTypeFilter(),
+                    request.resourceNameFilter(),
+                    request.patternTypeFilter(),
+                    request.principalFilter(),
+                    request.hostFilter(),
+                    request.operation(),
+                    request.permissionType()));
+            List<DescribeAclsMessages.Resource> resources = Duplicates.group(
+                            bindings.stream().filter(matcher).toList(),
+                            each -> each.resourceType() + " " + each.resourcePatternType() + " " + each.resourceName())
+                    .stream()
+                    .map(AclRequests::resource)
+                    .toList();
+            return completedFuture(new DescribeAclsMessages.Response(KafkaError.NONE, null, resources));
+        } catch (Refusal e) {
+            return completedFuture(
+                    new DescribeAclsMessages.Response(job.noted(e).error(), e.getMessage(), List.of()));
+        }
+    }
+
+    static CompletableFuture<CreateAclsMessages.Response> create(CreateAclsMessages.Request request, AdminJob job) {
+        return change(
+                        request.creations(),
+                        job,
+                        (creation, present) -> List.of(AclBindings.toAcl(creation)),
+                        acls -> new AclChange(acls, List.of()),
+                        (acls, effect) -> new CreationResult(KafkaError.NONE, null),
+                        refusal -> new CreationResult(refusal.error(), refusal.getMessage()))
+                .thenApply(CreateAclsMessages.Response::new);
+    }
+
+    static CompletableFuture<DeleteAclsMessages.Response> delete(DeleteAclsMessages.Request request, AdminJob job) {
+        return change(
+                        request.filters(),
+                        job,
+                        (filter, present) ->
+                                matching(filter, present, request.filters().size()),
+                        acls -> new AclChange(List.of(), acls),
+                        (acls, deleted) -> new FilterResult(
+                                KafkaError.NONE,
+                                null,
+                                acls.stream()
+                                        .filter(deleted::contains)
+                                        .map(AclRequests::deleted)
+                                        .toList()),
+                        refusal -> new FilterResult(refusal.error(), refusal.getMessage(), List.of()))
+                .thenApply(DeleteAclsMessages.Response::new);
+    }
+
+    /**
+     * @param select the ACLs that one part of the request stands for, given the present bindings
+     * @param succeeded given a part's ACLs and all that the write deleted
+     */
+    private static <T, V> CompletableFuture<List<V>> change(
+            List<T> parts,
+            AdminJob job,
+            BiFunction<T, List<Creation>, List<Acl>> select,
+            Function<List<Acl>, AclChange> toChange,
+            BiFunction<List<Acl>, Set<Acl>, V> succeeded,
+            Function<Refusal, V> failed) {
+        List<CompletableFuture<List<Acl>>> selections;
+        Set<Acl> selected = new LinkedHashSet<>();
+        try {
+            job.require(Access.toCluster(Operation.ALL));
+            // ALL on the cluster includes DESCRIBE, and any denial on the cluster denies ALL.
+            List<Creation> present = bindings(job);
+            selections = parts.stream()
+                    .map(part -> completedFuture(part).thenApply(each -> {
+                        List<Acl> acls = select.apply(each, present);
+                        selected.addAll(acls);
+                        return acls;
+                    }))
+                    .toList();
+        } catch (Refusal e) {
+            return completedFuture(Collections.nCopies(parts.size(), failed.apply(job.noted(e))));
+        }
+        CompletableFuture<Set<Acl>> deleted = store(List.copyOf(selected), toChange, job);
+        return job.each(
+                selections,
+                selection -> selection.thenCompose(acls -> deleted.thenApply(gone -> succeeded.apply(acls, gone))),
+                (selection, refusal) -> failed.apply(refusal));
+    }
+
+    /** Completes with the ACLs that were deleted. */
+    private static CompletableFuture<Set<Acl>> store(
+            List<Acl> acls, Function<List<Acl>, AclChange> toChange, AdminJob job) {
+        if (acls.isEmpty()) {
+            return completedFuture(Set.of());
+        }
+        if (acls.size() > AclChange.MAX_ACLS) {
+            return CompletableFuture.failedFuture(
+                    new Refusal(KafkaError.POLICY_VIOLATION, "a cluster has at most " + AclChange.MAX_ACLS + " ACLs"));
+        }
+        AclChange change = toChange.apply(acls);
+        // The store takes one change at a time.
+        return job.repeat(() -> attempt(change, job), altered -> altered.error() != ErrorCode.THROTTLED, job.timeLeft())
+                .thenApply(altered -> {
+                    if (altered.error() != ErrorCode.NONE) {
+                        throw new Refusal(AdminErrors.ofCluster(altered.error()), altered.message());
+                    }
+                    return Set.copyOf(altered.effect().delete());
+                });
+    }
+
+    private static CompletableFuture<AclApi.Altered> attempt(AclChange change, AdminJob job) {
+        return completedFuture(change)
+                .thenCompose(unused -> job.ask(ResourceType.CLUSTER, (api, caller) -> {
+                    CompletableFuture<AclApi.Altered> altered = new CompletableFuture<>();
+                    api.acls().alter(caller, change, false, altered::complete);
+                    return altered;
+                }));
+    }
+
+    private static List<Creation> bindings(AdminJob job) {
+        AclPolicy policy =
+                job.ask(ResourceType.CLUSTER, (api, caller) -> api.acls().describe(caller));
+        if (!policy.isEnforced()) {
+            throw new Refusal(
+                    KafkaError.SECURITY_DISABLED,
+                    "ACLs are not enforced: acl.enable is false. Use \"tidemark acl\" to prepare them");
+        }
+        return policy.acls().stream().map(AclBindings::toBinding).toList();
+    }
+
+    private static List<Acl> matching(Filter filter, List<Creation> present, int filters) {
+        if ((long) filters * present.size() > MAX_COMPARISONS) {
+            throw new Refusal(
+                    KafkaError.POLICY_VIOLATION,
+                    "with " + present.size() + " ACLs, a request may have " + MAX_COMPARISONS / present.size()
+                            + " filters");
+        }
+        return present.stream()
+                .filter(AclBindings.matcher(filter))
+                .map(AclBindings::toAcl)
+                .toList();
+    }
+
+    private static DescribeAclsMessages.Resource resource(List<Creation> bindings) {
+        Creation first = bindings.get(0);
+        return new DescribeAclsMessages.Resource(
+                first.resourceType(),
+                first.resourceName(),
+                first.resourcePatternType(),
+                bindings.stream()
+                        .map(each -> new DescribeAclsMessages.Acl(
+                                each.principal(), each.host(), each.operation(), each.permissionType()))
+                        .toList());
+    }
+
+    private static MatchingAcl deleted(Acl acl) {
+        Creation binding = AclBindings.toBinding(acl);
+        return new MatchingAcl(
+                KafkaError.NONE,
+                null,
+                binding.resourceType(),
+                binding.resourceName(),
+                binding.resourcePatternType(),
+                binding.principal(),
+                binding.host(),
+                binding.operation(),
+                binding.permissionType());
+    }
+}

@@ -1,0 +1,129 @@
+package io.tidemark.server.kafka.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.AlterPartitionReassignmentsMessages.Partition;
+import io.tidemark.kafka.wire.messages.AlterPartitionReassignmentsMessages.PartitionResult;
+import io.tidemark.kafka.wire.messages.AlterPartitionReassignmentsMessages.Request;
+import io.tidemark.kafka.wire.messages.AlterPartitionReassignmentsMessages.Response;
+import io.tidemark.kafka.wire.messages.AlterPartitionReassignmentsMessages.TopicResult;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
+import io.tidemark.model.Access.ResourceType;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionState;
+import io.tidemark.server.api.AdminRequest;
+import io.tidemark.wire.v1.MovePartitionsRequest;
+import io.tidemark.wire.v1.MovePartitionsResponse;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** AlterPartitionReassignments. The new moves of a request become one reassignment. */
+final class PartitionMoves {
+    private final AdminJob job;
+
+    /** As in Kafka, the last mention of a partition counts. */
+    private final Map<PartitionKey, Partition> targets = new LinkedHashMap<>();
+
+    /** The controller's last result for each target that was sent. Attempts follow each other, so it needs no lock. */
+    private final Map<PartitionKey, MovePartitionsResponse.Result> results = new HashMap<>();
+
+    private PartitionMoves(Request request, AdminJob job) {
+        this.job = job;
+        request.topics()
+                .forEach(topic -> topic.partitions()
+                        .forEach(each -> targets.put(new PartitionKey(topic.name(), each.partitionIndex()), each)));
+    }
+
+    static CompletableFuture<Response> alter(Request request, AdminJob job) {
+        return completedFuture(new PartitionMoves(request, job))
+                .thenCompose(PartitionMoves::run)
+                .exceptionally(cause -> {
+                    Refusal refusal = job.noted(cause);
+                    return new Response(refusal.error(), refusal.getMessage(), List.of());
+                });
+    }
+
+    private CompletableFuture<Response> run() {
+        job.require(Access.toCluster(Operation.ALTER));
+        List<PartitionKey> valid = targets.entrySet().stream()
+                .filter(target -> job.partition(target.getKey()).isPresent()
+                        && !List.of().equals(target.getValue().replicas()))
+                .map(Map.Entry::getKey)
+                .toList();
+        // A new target for a moving partition first cancels its move, and is accepted once that has ended.
+        return job.repeat(
+                        () -> send(valid.stream().filter(this::isPending).toList()),
+                        unused -> valid.stream().noneMatch(this::isPending),
+                        job.timeLeft())
+                .thenCompose(unused -> job.each(
+                        targets.entrySet(),
+                        target -> finish(target.getKey(), target.getValue().replicas()),
+                        (target, refusal) -> result(target.getKey(), refusal.error(), refusal.getMessage())))
+                .thenApply(all -> new Response(KafkaError.NONE, null, PartitionKey.byTopic(all, TopicResult::new)));
+    }
+
+    private boolean isPending(PartitionKey key) {
+        MovePartitionsResponse.Result result = results.get(key);
+        return result == null || AdminMapper.error(result) == ErrorCode.REASSIGNMENT_IN_PROGRESS;
+    }
+
+    private CompletableFuture<Void> send(List<PartitionKey> partitions) {
+        MovePartitionsRequest.Builder request =
+                MovePartitionsRequest.newBuilder().setOwner(job.caller().principal() + " (Kafka client)");
+        partitions.forEach(key -> request.addTargetsBuilder()
+                .setPartition(key.toWire())
+                .addAllReplicas(Objects.requireNonNullElse(
+                        Objects.requireNonNull(targets.get(key)).replicas(), List.of())));
+        boolean isFirst = results.isEmpty();
+        return job.send(AdminRequest.MOVE_PARTITIONS, request.build()).thenAccept(response -> {
+            if (isFirst) {
+                AdminJob.succeeded(ResourceType.CLUSTER, response);
+            }
+            // Other partitions have been accepted by now, so a later attempt fails only its own.
+            MovePartitionsResponse.Result failure = MovePartitionsResponse.Result.newBuilder()
+                    .setError(response.getError())
+                    .setErrorMessage(response.getErrorMessage())
+                    .build();
+            for (int i = 0; i < partitions.size(); i++) {
+                results.put(partitions.get(i), i < response.getResultsCount() ? response.getResults(i) : failure);
+            }
+        });
+    }
+
+    private CompletableFuture<Map.Entry<PartitionKey, PartitionResult>> finish(
+            PartitionKey key, @Nullable List<Integer> target) {
+        MovePartitionsResponse.Result result = results.get(key);
+        if (result == null) {
+            job.requirePartition(key);
+            throw List.of().equals(target)
+                    ? new Refusal(KafkaError.INVALID_REPLICA_ASSIGNMENT, "the target has no replicas")
+                    : new Refusal(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "unknown partition " + key);
+        }
+        AdminJob.succeeded(ResourceType.CLUSTER, result);
+        return job.awaitView(() -> shows(job.requirePartition(key), target))
+                .thenApply(unused -> result(key, KafkaError.NONE, null));
+    }
+
+    private static boolean shows(PartitionState state, @Nullable List<Integer> target) {
+        boolean isMoving = state.movement().isUnderWay();
+        if (target == null) {
+            return !isMoving;
+        }
+        return isMoving
+                ? state.replicas().containsAll(target)
+                : state.replicas().equals(target);
+    }
+
+    private static Map.Entry<PartitionKey, PartitionResult> result(
+            PartitionKey key, KafkaError error, @Nullable String message) {
+        return Map.entry(key, new PartitionResult(key.index(), error, message));
+    }
+}

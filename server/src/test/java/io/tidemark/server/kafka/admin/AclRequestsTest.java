@@ -1,0 +1,166 @@
+package io.tidemark.server.kafka.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.CreateAclsMessages;
+import io.tidemark.kafka.wire.messages.CreateAclsMessages.Creation;
+import io.tidemark.kafka.wire.messages.DeleteAclsMessages;
+import io.tidemark.kafka.wire.messages.DeleteAclsMessages.Filter;
+import io.tidemark.kafka.wire.messages.DescribeAclsMessages;
+import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
+import io.tidemark.model.Acl;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class AclRequestsTest {
+    private static final Filter ANY = new Filter(1, null, 1, null, null, 1, 1);
+
+    private final AdminRig rig = new AdminRig();
+
+    @ParameterizedTest
+    @CsvSource({
+        "2, orders,        3, User:ann, *, 3, 3, ALLOW ann READ on topic orders",
+        "2, orders,        4, User:*,   *, 4, 2, DENY * WRITE on topic orders*",
+        "2, *,             3, User:ann, *, 2, 3, ALLOW ann ALL on topic *",
+        "4, kafka-cluster, 3, User:ann, *, 7, 3, ALLOW ann ALTER on cluster"
+    })
+    void shouldStoreABindingAndDescribeItAsItWas(ArgumentsAccessor row) {
+        Creation binding = binding(row);
+
+        assertThat(create(binding)).containsExactly(new CreateAclsMessages.CreationResult(KafkaError.NONE, null));
+
+        assertThat(rig.acls).extracting(Acl::toString).containsExactly(row.getString(7));
+        var entry =
+                new DescribeAclsMessages.Acl(binding.principal(), "*", binding.operation(), binding.permissionType());
+        assertThat(describe(ANY).resources())
+                .containsExactly(new DescribeAclsMessages.Resource(
+                        binding.resourceType(), binding.resourceName(), binding.resourcePatternType(), List.of(entry)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2, a*,            3, User:ann,      *,   3,  3, prefix without *",
+        "2, *,             4, User:ann,      *,   3,  3, prefix without *",
+        "2, '',            4, User:ann,      *,   3,  3, prefix without *",
+        "2, a,             2, User:ann,      *,   3,  3, LITERAL or PREFIXED",
+        "2, a,             3, Group:ann,     *,   3,  3, User:NAME",
+        "2, a,             3, User:CN=ann,   *,   3,  3, a principal is",
+        "2, a,             3, User:broker-1, *,   3,  3, brokers",
+        "2, a,             3, User:ann,      ::1, 3,  3, host must be *",
+        "2, a,             3, User:ann,      *,   1,  3, ANY is not supported",
+        "2, a,             3, User:ann,      *,   10, 3, DESCRIBE includes it",
+        "2, a,             3, User:ann,      *,   3,  1, ALLOW or DENY",
+        "2, a,             3, User:ann,      *,   3,  9, ALLOW or DENY",
+        "3, a,             3, User:ann,      *,   3,  3, GROUP resources",
+        "4, kafka,         4, User:ann,      *,   7,  3, kafka-cluster",
+        "4, kafka-cluster, 3, User:ann,      *,   5,  3, its operations are",
+        "4, kafka-cluster, 3, User:ann,      *,   12, 3, WRITE on a topic"
+    })
+    void shouldRefuseABindingWithoutExactCounterpartAndStoreTheOthers(ArgumentsAccessor row) {
+        var results = create(binding(row), new Creation(2, "good", 3, "User:bob", "*", 3, 3));
+
+        assertThat(results)
+                .extracting(CreateAclsMessages.CreationResult::errorCode)
+                .containsExactly(KafkaError.INVALID_REQUEST, KafkaError.NONE);
+        assertThat(results.get(0).errorMessage()).contains(row.getString(7));
+        assertThat(rig.acls).extracting(Acl::principal).containsExactly("bob");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, ab, ab ab", "2, abc, * ab", "2, ab, * ab ab", "3, ab, ab", "4, , ab b", "3, *, *"})
+    void shouldMatchPatternsAsKafkaDoes(int pattern, String name, String expected) {
+        allowReading("*", "ab", "ab*", "b*");
+
+        assertThat(describe(new Filter(2, name, pattern, "User:ann", "*", 3, 3)).resources())
+                .extracting(DescribeAclsMessages.Resource::resourceName)
+                .containsExactly(expected.split(" "));
+    }
+
+    @Test
+    void shouldDeleteWhatEachFilterMatchesInOneWriteAfterContention() {
+        allowReading("a", "b");
+        rig.restrictTo(Access.toCluster(Operation.ALL));
+        rig.contendedWrites = 2;
+        List<Filter> filters = List.of(
+                new Filter(2, "a", 3, null, null, 1, 1),
+                new Filter(1, null, 1, "User:bob", null, 1, 1),
+                new Filter(1, null, 1, null, "::1", 1, 1),
+                new Filter(2, null, 1, null, null, 4, 1),
+                new Filter(2, null, 1, null, null, 1, 2),
+                new Filter(0, null, 1, null, null, 1, 1));
+
+        var exchange = rig.start(DeleteAclsMessages.API, new DeleteAclsMessages.Request(filters));
+        rig.scheduler.advance(Duration.ofSeconds(1));
+
+        var results = exchange.response().filterResults();
+        assertThat(results).extracting(result -> result.matchingAcls().size()).containsExactly(1, 0, 0, 0, 0, 0);
+        assertThat(results.get(5).errorCode()).isEqualTo(KafkaError.INVALID_REQUEST);
+        assertThat(rig.acls).extracting(acl -> acl.access().name()).containsExactly("b", "");
+        assertThat(rig.sent).hasSize(1);
+    }
+
+    @Test
+    void shouldRefuseTooManyFilters() {
+        allowReading(IntStream.range(0, 1_000).mapToObj(i -> "t" + i).toArray(String[]::new));
+        var request = new DeleteAclsMessages.Request(Collections.nCopies(AclRequests.MAX_COMPARISONS / 1_000 + 1, ANY));
+
+        assertThat(rig.ask(DeleteAclsMessages.API, request).filterResults())
+                .extracting(DeleteAclsMessages.FilterResult::errorCode)
+                .containsOnly(KafkaError.POLICY_VIOLATION);
+        assertThat(rig.acls).hasSize(1_000);
+    }
+
+    @Test
+    void shouldSayThatAclsAreNotEnforced() {
+        rig.enforced = false;
+
+        assertThat(describe(ANY).errorCode()).isEqualTo(KafkaError.SECURITY_DISABLED);
+        assertThat(create(new Creation(2, "a", 3, "User:ann", "*", 3, 2)).get(0).errorCode())
+                .isEqualTo(KafkaError.SECURITY_DISABLED);
+        assertThat(rig.acls).isEmpty();
+    }
+
+    private static Creation binding(ArgumentsAccessor row) {
+        return new Creation(
+                row.getInteger(0),
+                row.getString(1),
+                row.getInteger(2),
+                row.getString(3),
+                row.getString(4),
+                row.getInteger(5),
+                row.getInteger(6));
+    }
+
+    private void allowReading(String... topics) {
+        Stream.of(topics)
+                .forEach(topic ->
+                        rig.acls.add(new Acl(Acl.Permission.ALLOW, "ann", Access.toTopic(Operation.READ, topic))));
+    }
+
+    private List<CreateAclsMessages.CreationResult> create(Creation... creations) {
+        return rig.ask(CreateAclsMessages.API, new CreateAclsMessages.Request(List.of(creations)))
+                .results();
+    }
+
+    private DescribeAclsMessages.Response describe(Filter filter) {
+        return rig.ask(
+                DescribeAclsMessages.API,
+                new DescribeAclsMessages.Request(
+                        filter.resourceTypeFilter(),
+                        filter.resourceNameFilter(),
+                        filter.patternTypeFilter(),
+                        filter.principalFilter(),
+                        filter.hostFilter(),
+                        filter.operation(),
+                        filter.permissionType()));
+    }
+}
