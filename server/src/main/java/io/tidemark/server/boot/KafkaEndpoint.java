@@ -17,6 +17,7 @@ import io.tidemark.server.kafka.KafkaListener;
 import io.tidemark.server.kafka.KafkaSecurity;
 import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.Routes;
+import io.tidemark.server.kafka.admin.AdminRoutes;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.metrics.LoadMeters;
@@ -24,6 +25,7 @@ import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -53,7 +55,11 @@ final class KafkaEndpoint {
 
     /** The APIs that are served and advertised, besides ApiVersions and those of SASL. */
     private List<Route<?, ?>> routes(BrokerApi api) {
-        return DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics());
+        List<Route<?, ?>> routes = new ArrayList<>(
+                DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
+        routes.addAll(
+                AdminRoutes.routes(api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness()));
+        return routes;
     }
 
     /** The mechanisms of {@link KafkaConfig#saslMechanisms}. */
