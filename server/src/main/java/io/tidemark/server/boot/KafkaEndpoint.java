@@ -58,7 +58,7 @@ final class KafkaEndpoint {
         List<Route<?, ?>> routes = new ArrayList<>(
                 DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
         routes.addAll(
-                AdminRoutes.routes(api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness()));
+                AdminRoutes.routes(api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness("kafka")));
         return routes;
     }
 
