@@ -17,6 +17,7 @@ import io.tidemark.server.kafka.KafkaListener;
 import io.tidemark.server.kafka.KafkaSecurity;
 import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.Routes;
+import io.tidemark.server.kafka.admin.AdminRoutes;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.kafka.users.UserRoutes;
@@ -58,6 +59,8 @@ final class KafkaEndpoint {
         List<Route<?, ?>> routes = new ArrayList<>(
                 DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
         routes.addAll(UserRoutes.routes(api.users()));
+        routes.addAll(
+                AdminRoutes.routes(api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness("kafka")));
         return routes;
     }
 
