@@ -1,0 +1,133 @@
+package io.tidemark.kafkatests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.certificates.TestAuthority;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Kafka's tool for ACLs works on a broker with mutual TLS, and the broker enforces what it stores. */
+final class KafkaAclToolIT {
+    @TempDir
+    static Path directory;
+
+    private static TestAuthority authority;
+    private static Cluster cluster;
+    private static String asAdmin;
+
+    @BeforeAll
+    static void start() throws IOException {
+        List.of(Clients.OLDEST, Clients.NEWEST).forEach(Clients::jars);
+        authority = TestAuthority.in(directory.resolve("tls"));
+        cluster = new TidemarkCluster(
+                directory.resolve("cluster"),
+                1,
+                Map.of(
+                        "tls.cert.file",
+                        authority.broker(1).toString(),
+                        "tls.ca.file",
+                        authority.ca().toString(),
+                        "zookeeper.digest.file", Files.writeString(directory.resolve("digest"), "tidemark:test-only").toString(),
+"acl.enable",
+                        "true",
+                        "acl.super.users",
+                        "admin"));
+        Path file = directory.resolve("admin.properties");
+        try (Writer writer = Files.newBufferedWriter(file)) {
+            settings("admin").store(writer, null);
+        }
+        asAdmin = "--command-config " + file + " ";
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Clients.OLDEST, Clients.NEWEST})
+    void shouldAddListAndRemoveAclsThatTakeEffect(String version) throws Exception {
+        String user = "shop" + version.charAt(0);
+        String producer = "--allow-principal User:%s --producer --topic %s- --resource-pattern-type prefixed"
+                .formatted(user, user);
+        String list = asAdmin + "--list --resource-pattern-type match --topic " + user + "-orders";
+        try (KafkaTools tools = new KafkaTools(version, cluster.bootstrap());
+                Admin client = Admin.create(settings(user))) {
+            tools.run("AclCommand", asAdmin + "--add " + producer).succeeded();
+            tools.run(
+                            "AclCommand",
+                            asAdmin + "--add --deny-principal User:* --operation Create --topic " + user + "-audit")
+                    .succeeded();
+
+            assertThat(tools.run("AclCommand", list).succeeded())
+                    .contains(
+                            "name=" + user + "-, patternType=PREFIXED",
+                            "principal=User:" + user + ", host=*, operation=WRITE")
+                    .doesNotContain("DENY");
+            create(client, user + "-orders");
+            assertThatThrownBy(() -> create(client, user + "-audit"))
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
+            assertThatThrownBy(() -> create(client, "other")).hasCauseInstanceOf(TopicAuthorizationException.class);
+
+            tools.run("AclCommand", asAdmin + "--remove --force " + producer).succeeded();
+
+            assertThat(tools.run("AclCommand", list).succeeded()).doesNotContain("User:" + user);
+            assertThatThrownBy(() -> create(client, user + "-more"))
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
+        }
+    }
+
+    @Test
+    void shouldExplainWhatItCannotStore() throws Exception {
+        try (KafkaTools tools = new KafkaTools(Clients.NEWEST, cluster.bootstrap())) {
+            String add = asAdmin + "--add --allow-principal User:ann --topic t ";
+
+            Program consumer = tools.run("AclCommand", add + "--consumer --group g");
+            Program producer = tools.run("AclCommand", add + "--producer --idempotent");
+
+            assertThat(List.of(consumer.status(), producer.status())).containsOnly(1);
+            assertThat(consumer.out() + consumer.err()).contains("ACLs on GROUP resources are not supported");
+            assertThat(producer.out() + producer.err())
+                    .contains("WRITE on a topic is all that an idempotent producer needs");
+        }
+    }
+
+    private static void create(Admin client, String topic) throws Exception {
+        client.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+    }
+
+    private static Properties settings(String principal) {
+        Properties settings = new Properties();
+        settings.putAll(Map.of(
+                "bootstrap.servers",
+                cluster.bootstrap(),
+                "security.protocol",
+                "SSL",
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.location",
+                authority.ca().toString(),
+                "ssl.keystore.type",
+                "PEM",
+                "ssl.keystore.location",
+                authority.client(principal).toString()));
+        return settings;
+    }
+}

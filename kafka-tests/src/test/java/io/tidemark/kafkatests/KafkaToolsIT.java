@@ -1,0 +1,278 @@
+package io.tidemark.kafkatests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Kafka's command-line tools work on a cluster of three brokers. */
+final class KafkaToolsIT {
+    private static final Map<String, KafkaTools> TOOLS = new HashMap<>();
+
+    @TempDir
+    static Path directory;
+
+    private static TidemarkCluster cluster;
+    private static Admin admin;
+
+    private KafkaTools tools = TOOLS.get(Clients.NEWEST);
+
+    @BeforeAll
+    static void start() throws Exception {
+        List.of(Clients.OLDEST, Clients.NEWEST).forEach(Clients::jars);
+        cluster = new TidemarkCluster(directory.resolve("cluster"), 3, Map.of("auto.leader.rebalance.enable", "false"));
+        admin = cluster.admin();
+        for (String version : List.of(Clients.OLDEST, Clients.NEWEST)) {
+            TOOLS.put(version, new KafkaTools(version, cluster.bootstrap()));
+        }
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (cluster != null) {
+            admin.close(Duration.ZERO);
+            cluster.close();
+        }
+        for (KafkaTools each : TOOLS.values()) {
+            each.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Clients.OLDEST, Clients.NEWEST})
+    void shouldCreateGrowDeleteAndRecreateATopic(String version) {
+        tools = TOOLS.get(version);
+        String name = "topics-" + version.charAt(0);
+        String topic = " --topic " + name;
+
+        run("TopicCommand", "--create --partitions 2 --replication-factor 3 --config retention.ms=5000" + topic);
+        Program again = tools.run("TopicCommand", "--create" + topic);
+        assertThat(again.status()).isEqualTo(1);
+        assertThat(again.out()).contains("exists");
+        eventually(() -> assertThat(run("TopicCommand", "--list")).contains(name));
+
+        run("TopicCommand", "--alter --partitions 3" + topic);
+        eventually(() -> assertThat(run("TopicCommand", "--describe" + topic))
+                .contains("PartitionCount: 3", "ReplicationFactor: 3", "retention.ms=5000", "Partition: 2"));
+
+        run("TopicCommand", "--delete" + topic);
+        run("TopicCommand", "--create --replica-assignment 2:1" + topic);
+        eventually(() -> assertThat(run("TopicCommand", "--describe" + topic))
+                .contains("PartitionCount: 1", "Replicas: 2,1")
+                .doesNotContain("retention.ms"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Clients.OLDEST, Clients.NEWEST})
+    void shouldChangeTheSettingsOfATopicABrokerAndAllBrokers(String version) throws Exception {
+        tools = TOOLS.get(version);
+        String name = "configs-" + version.charAt(0);
+        create(name, 1, 2);
+
+        changeAndRestore(
+                "--topic " + name,
+                "cleanup.policy=[compact,delete]",
+                "DYNAMIC_TOPIC_CONFIG:cleanup.policy=compact,delete");
+        changeAndRestore(
+                "--broker 2", "log.retention.bytes=123456789", "DYNAMIC_BROKER_CONFIG:log.retention.bytes=123456789");
+        changeAndRestore(
+                "--broker-defaults", "log.roll.ms=7200000", "DYNAMIC_DEFAULT_BROKER_CONFIG:log.roll.ms=7200000");
+
+        assertThat(run("ConfigCommand", "--describe --all --broker 3"))
+                .contains(
+                        "broker.id=3",
+                        "num.partitions=",
+                        "default.replication.factor=",
+                        "message.max.bytes=1048588",
+                        "min.insync.replicas=");
+        assertThat(tools.run("ConfigCommand", "--alter --add-config retention.ms=soon --topic " + name)
+                        .status())
+                .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Clients.OLDEST, Clients.NEWEST})
+    void shouldShowOffsetsAndSizesAndDeleteRecords(String version) throws Exception {
+        tools = TOOLS.get(version);
+        String name = "records-" + version.charAt(0);
+        create(name, 3, 1);
+        produce(name, 10, 1_000);
+
+        assertThat(run("GetOffsetShell", "--topic " + name)).isEqualToIgnoringNewLines(name + ":0:10");
+        assertThat(run("LogDirsCommand", "--describe --broker-list 3 --topic-list " + name))
+                .containsPattern("\"partition\":\"" + name + "-0\",\"size\":1\\d{4},");
+        assertThat(run("LogDirsCommand", "--describe --broker-list 2 --topic-list " + name))
+                .contains("\"partitions\":[]");
+
+        assertThat(run("DeleteRecordsCommand", "--offset-json-file " + partitionFile(name, "\"offset\":4")))
+                .contains("low_watermark: 4");
+        assertThat(run("GetOffsetShell", "--time earliest --topic " + name)).isEqualToIgnoringNewLines(name + ":0:4");
+        assertThat(run("DeleteRecordsCommand", "--offset-json-file " + partitionFile(name, "\"offset\":11")))
+                .contains("OffsetOutOfRange");
+    }
+
+    @Test
+    void shouldElectThePreferredLeader() throws Exception {
+        create("elect", 2, 1);
+        // Kafka's tools cannot move leadership away from the preferred replica.
+        Program.run(List.of(
+                        System.getProperty("tidemark.home") + "/bin/tidemark",
+                        "partition",
+                        "transfer-leader",
+                        "elect/0",
+                        "1",
+                        "--bootstrap",
+                        cluster.local().bootstrap()))
+                .succeeded();
+        eventually(() -> assertThat(partition("elect").leader().id()).isEqualTo(1));
+        String election = "--election-type preferred --topic elect --partition 0";
+
+        assertThat(run("LeaderElectionCommand", election)).contains("Successfully completed leader election");
+
+        eventually(() -> assertThat(partition("elect").leader().id()).isEqualTo(2));
+        assertThat(run("LeaderElectionCommand", election)).contains("Valid replica already elected");
+        assertThat(run("LeaderElectionCommand", "--election-type unclean --all-topic-partitions"))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldExecuteAGeneratedPlan() throws Exception {
+        create("generate", 1);
+        produce("generate", 10, 1_000);
+        Path topics = file("{\"version\":1,\"topics\":[{\"topic\":\"generate\"}]}");
+
+        String proposal =
+                run("ReassignPartitionsCommand", "--generate --broker-list 3 --topics-to-move-json-file " + topics);
+        String plan = "--reassignment-json-file " + file(proposal.substring(proposal.lastIndexOf("{\"version\"")));
+        run("ReassignPartitionsCommand", "--execute " + plan);
+
+        eventually(() ->
+                assertThat(run("ReassignPartitionsCommand", "--verify " + plan)).contains("generate-0 is completed"));
+        eventually(() -> assertThat(replicas("generate")).containsExactly(3));
+        assertThat(run("GetOffsetShell", "--topic generate")).contains("generate:0:10");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Clients.OLDEST, Clients.NEWEST})
+    void shouldThrottleListCancelAndFinishAReassignment(String version) throws Exception {
+        tools = TOOLS.get(version);
+        String name = "move-" + version.charAt(0);
+        create(name, 1, 2);
+        produce(name, 16, 500_000);
+        String plan = plan(name, 3, 2);
+
+        run("ReassignPartitionsCommand", "--execute --throttle 1000 " + plan);
+        assertThat(run("ReassignPartitionsCommand", "--list"))
+                .contains(name + "-0: replicas: 3,2,1. adding: 3. removing: 1.");
+        assertThat(run("ReassignPartitionsCommand", "--verify " + plan)).contains("still in progress");
+        assertThat(run("ConfigCommand", "--describe --broker 3")).contains("follower.replication.throttled.rate=1000 ");
+
+        assertThat(run("ReassignPartitionsCommand", "--cancel " + plan)).contains("Successfully cancelled");
+        eventually(() -> assertThat(replicas(name)).containsExactly(1, 2));
+        assertThat(run("ReassignPartitionsCommand", "--list")).contains("No partition reassignments found");
+
+        run("ReassignPartitionsCommand", "--execute --throttle 1000 " + plan);
+        run("ReassignPartitionsCommand", "--execute --additional --throttle 100000000 " + plan);
+        eventually(() ->
+                assertThat(run("ReassignPartitionsCommand", "--verify " + plan)).contains("is completed", "Clearing"));
+        eventually(() -> assertThat(replicas(name)).containsExactly(3, 2));
+        eventually(() -> assertThat(run("ConfigCommand", "--describe --broker 3")
+                        + run("ConfigCommand", "--describe --topic " + name))
+                .doesNotContain("throttled"));
+    }
+
+    private void changeAndRestore(String entity, String setting, String synonym) {
+        String key = setting.substring(0, setting.indexOf('='));
+        run("ConfigCommand", "--alter --add-config " + setting + " " + entity);
+        eventually(
+                () -> assertThat(run("ConfigCommand", "--describe " + entity)).contains(synonym));
+        run("ConfigCommand", "--alter --delete-config " + key + " " + entity);
+        eventually(
+                () -> assertThat(run("ConfigCommand", "--describe " + entity)).doesNotContain(key));
+    }
+
+    private String run(String tool, String arguments) {
+        return tools.run(tool, arguments).succeeded();
+    }
+
+    /** A tool may ask a broker that has not heard of a change yet. */
+    private static void eventually(ThrowingRunnable assertion) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .ignoreExceptionsInstanceOf(ExecutionException.class)
+                .untilAsserted(assertion);
+    }
+
+    /** Creates a topic of one partition. */
+    private static void create(String topic, Integer... replicas) throws Exception {
+        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas)))))
+                .all()
+                .get();
+        eventually(() -> assertThat(replicas(topic)).containsExactly(replicas));
+    }
+
+    private static void produce(String topic, int records, int bytes) throws Exception {
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.bootstrap()),
+                new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            List<Future<RecordMetadata>> sent = Stream.generate(
+                            () -> producer.send(new ProducerRecord<>(topic, new byte[bytes])))
+                    .limit(records)
+                    .toList();
+            for (Future<RecordMetadata> each : sent) {
+                each.get();
+            }
+        }
+    }
+
+    private static TopicPartitionInfo partition(String topic) throws Exception {
+        return admin.describeTopics(List.of(topic))
+                .topicNameValues()
+                .get(topic)
+                .get()
+                .partitions()
+                .get(0);
+    }
+
+    private static List<Integer> replicas(String topic) throws Exception {
+        return partition(topic).replicas().stream().map(Node::id).toList();
+    }
+
+    private static String plan(String topic, Integer... replicas) throws IOException {
+        return "--reassignment-json-file " + partitionFile(topic, "\"replicas\":" + List.of(replicas));
+    }
+
+    private static Path partitionFile(String topic, String field) throws IOException {
+        return file("{\"version\":1,\"partitions\":[{\"topic\":\"%s\",\"partition\":0,%s}]}".formatted(topic, field));
+    }
+
+    private static Path file(String text) throws IOException {
+        return Files.writeString(Files.createTempFile(directory, "input", ".json"), text);
+    }
+}
