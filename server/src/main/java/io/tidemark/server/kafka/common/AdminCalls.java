@@ -5,18 +5,14 @@ import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Clock;
 import io.tidemark.server.api.AdminRequest;
+import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.Responder;
 import io.tidemark.server.kafka.Exchange;
-import io.tidemark.server.api.Caller;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +21,6 @@ import org.slf4j.LoggerFactory;
  * may then never run. Thread-safe.
  */
 public final class AdminCalls {
-    /** Calls of one {@link #all} that are in flight together. */
-    static final int MAX_CONCURRENT = 16;
-
     private static final Logger LOG = LoggerFactory.getLogger(AdminCalls.class);
     private static final int DEFAULT_TIMEOUT_MS = 30_000;
     private static final int MAX_TIMEOUT_MS = 10 * 60_000;
@@ -67,7 +60,8 @@ public final class AdminCalls {
 
     /** Makes one call, unless the deadline has passed. {@code done} runs once, on any thread. */
     public <Q, A extends Message> void one(AdminRequest<Q, A> kind, Q request, Consumer<Result<A>> done) {
-        Responder<A> responder = responder(kind, done);
+        exchange.cancelOnClose(() -> onClose.keySet().forEach(this::cancel));
+        Responder<A> responder = new CallResponder<>(kind, done);
         if (timeLeft().isZero()) {
             responder.fail(Responder.Failure.TIMED_OUT, "the request timed out before this part was started");
         } else {
@@ -75,67 +69,10 @@ public final class AdminCalls {
         }
     }
 
-    /** Makes a call for each request, a few at a time. {@code done} runs once, on any thread, with the results in order. */
-    public <Q, A extends Message> void all(AdminRequest<Q, A> kind, List<Q> requests, Consumer<List<Result<A>>> done) {
-        if (requests.isEmpty()) {
-            done.accept(List.of());
-            return;
-        }
-        FanOut<Q, A> fanOut = new FanOut<>(kind, requests, done);
-        for (int i = 0; i < MAX_CONCURRENT; i++) {
-            fanOut.startNext();
-        }
-    }
-
-    /** A responder for another operation of the request layer, with this request's deadline. */
-    public <A extends Message> Responder<A> responder(AdminRequest<?, A> kind, Consumer<Result<A>> done) {
-        exchange.cancelOnClose(() -> onClose.keySet().forEach(this::cancel));
-        return new CallResponder<>(kind, done);
-    }
-
     private void cancel(Responder<?> call) {
         Runnable action = onClose.remove(call);
         if (action != null) {
             action.run();
-        }
-    }
-
-    private final class FanOut<Q, A extends Message> {
-        private final AdminRequest<Q, A> kind;
-        private final List<Q> requests;
-        private final Consumer<List<Result<A>>> done;
-        private final AtomicReferenceArray<Result<A>> results;
-        private final AtomicInteger started = new AtomicInteger();
-        private final AtomicInteger finished = new AtomicInteger();
-        private final AtomicInteger owed = new AtomicInteger();
-
-        FanOut(AdminRequest<Q, A> kind, List<Q> requests, Consumer<List<Result<A>>> done) {
-            this.kind = kind;
-            this.requests = requests;
-            this.done = done;
-            this.results = new AtomicReferenceArray<>(requests.size());
-        }
-
-        /** One thread at a time starts calls, in a loop: calls that end at once would otherwise overflow the stack. */
-        void startNext() {
-            if (owed.getAndIncrement() > 0) {
-                return;
-            }
-            do {
-                int index = started.getAndIncrement();
-                if (index < requests.size() && exchange.isWanted()) {
-                    one(kind, requests.get(index), result -> finish(index, result));
-                }
-            } while (owed.decrementAndGet() > 0);
-        }
-
-        private void finish(int index, Result<A> result) {
-            results.set(index, result);
-            if (finished.incrementAndGet() == requests.size()) {
-                done.accept(IntStream.range(0, requests.size()).mapToObj(results::get).toList());
-            } else {
-                startNext();
-            }
         }
     }
 

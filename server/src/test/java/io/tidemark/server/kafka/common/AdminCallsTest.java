@@ -13,10 +13,7 @@ import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,56 +23,27 @@ final class AdminCallsTest {
     private final RecordingExchange<Object> exchange = new RecordingExchange<>(0, Caller.ANONYMOUS);
     private final List<Responder<?>> started = new ArrayList<>();
     private final List<AdminCalls.Result<CreateTopicResponse>> results = new ArrayList<>();
-    private Consumer<Responder<?>> onCall = started::add;
 
     private final AdminCalls.Target target = new AdminCalls.Target() {
         @Override
         public <Q, A extends Message> void call(
                 Caller caller, AdminRequest<Q, A> kind, Q request, Responder<A> responder) {
-            onCall.accept(responder);
+            started.add(responder);
         }
     };
-
-    @Test
-    void shouldBoundTheCallsInFlightAndKeepTheOrderOfResults() {
-        int count = AdminCalls.MAX_CONCURRENT + 1;
-        start(count, 1_000);
-        assertThat(started).hasSize(AdminCalls.MAX_CONCURRENT);
-
-        started.get(3).fail(Responder.Failure.NOT_AUTHORIZED, "3");
-        assertThat(started).hasSize(count);
-        for (int i = count - 1; i >= 0; i--) {
-            assertThat(results).isEmpty();
-            started.get(i).fail(Responder.Failure.TIMED_OUT, Integer.toString(i));
-        }
-
-        assertThat(results)
-                .extracting(AdminCalls.Result::message)
-                .isEqualTo(IntStream.range(0, count).mapToObj(Integer::toString).toList());
-        assertThat(results.get(3).error()).isEqualTo(ErrorCode.AUTHORIZATION_FAILED);
-    }
-
-    // Fails if: a call that ends at once starts the next one recursively
-    @Test
-    void shouldGatherManyCallsThatEndAtOnce() {
-        onCall = responder -> responder.fail(Responder.Failure.NOT_AUTHORIZED, "no");
-        start(20_000, 1_000);
-        assertThat(results).hasSize(20_000);
-    }
+    private final AdminCalls calls = new AdminCalls(target, clock, exchange, 1_000);
 
     @Test
     void shouldStartNoCallAfterTheDeadline() {
-        start(AdminCalls.MAX_CONCURRENT + 5, 1_000);
+        start();
         clock.advance(Duration.ofMillis(400));
         assertThat(started.get(0).timeLeft(Duration.ZERO)).isEqualTo(Duration.ofMillis(600));
 
         clock.advance(Duration.ofMillis(600));
-        List.copyOf(started).forEach(call -> call.fail(Responder.Failure.TIMED_OUT, "late"));
+        start();
 
-        assertThat(started).hasSize(AdminCalls.MAX_CONCURRENT);
-        assertThat(results)
-                .hasSize(AdminCalls.MAX_CONCURRENT + 5)
-                .allMatch(result -> result.error() == ErrorCode.REQUEST_TIMED_OUT);
+        assertThat(started).hasSize(1);
+        assertThat(results).extracting(AdminCalls.Result::error).containsExactly(ErrorCode.REQUEST_TIMED_OUT);
     }
 
     @ParameterizedTest
@@ -86,15 +54,15 @@ final class AdminCallsTest {
     }
 
     @Test
-    void shouldCancelEveryCallAndStartNoMoreWhenTheClientDisconnects() {
+    void shouldCancelEveryCallWhenTheClientDisconnects() {
         List<Responder<?>> cancelled = new ArrayList<>();
-        start(AdminCalls.MAX_CONCURRENT + 1, 1_000);
+        start();
+        start();
         started.forEach(call -> call.whenGone(() -> cancelled.add(call)));
 
         exchange.disconnect();
-        started.get(0).fail(Responder.Failure.TIMED_OUT, "gone");
 
-        assertThat(cancelled).hasSize(AdminCalls.MAX_CONCURRENT).containsExactlyInAnyOrderElementsOf(started);
+        assertThat(cancelled).hasSize(2).containsExactlyInAnyOrderElementsOf(started);
     }
 
     @ParameterizedTest
@@ -108,11 +76,7 @@ final class AdminCallsTest {
         assertThat(AdminErrors.ofTopic(error)).isEqualTo(expected);
     }
 
-    private void start(int count, int timeoutMs) {
-        new AdminCalls(target, clock, exchange, timeoutMs)
-                .all(
-                        AdminRequest.CREATE_TOPIC,
-                        Collections.nCopies(count, CreateTopicRequest.getDefaultInstance()),
-                        results::addAll);
+    private void start() {
+        calls.one(AdminRequest.CREATE_TOPIC, CreateTopicRequest.getDefaultInstance(), results::add);
     }
 }
