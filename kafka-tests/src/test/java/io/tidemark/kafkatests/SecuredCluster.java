@@ -1,0 +1,135 @@
+package io.tidemark.kafkatests;
+
+import io.tidemark.certificates.TestAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+
+/** One Tidemark broker with mutual TLS and ACLs, whose Kafka listener offers every mechanism over SASL_SSL. Its super user is {@code admin}. */
+public final class SecuredCluster implements Cluster {
+    public static final String ADMIN_PASSWORD = "root-of-all-rights";
+    public static final String ZOOKEEPER_PASSWORD = "open-sesame";
+
+    private final Path directory;
+    private final TestAuthority authority;
+    private final Path adminCertificate;
+    private final Path digest;
+    private final TidemarkCluster cluster;
+
+    public SecuredCluster(Path directory) throws IOException {
+        this.directory = directory;
+        authority = TestAuthority.in(directory.resolve("tls"));
+        adminCertificate = authority.client("admin");
+        digest = Files.writeString(directory.resolve("digest"), "tidemark:" + ZOOKEEPER_PASSWORD);
+        cluster = new TidemarkCluster(
+                directory.resolve("cluster"),
+                1,
+                Map.of(
+                        "tls.cert.file", authority.broker(1).toString(),
+                        "tls.ca.file", authority.ca().toString(),
+                        "zookeeper.digest.file", digest.toString(),
+                        "acl.enable", "true",
+                        "acl.super.users", "admin",
+                        "kafka.security.protocol", "SASL_SSL",
+                        "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"));
+        try {
+            tidemark("user create admin --password-stdin", ADMIN_PASSWORD).succeeded();
+        } catch (AssertionError e) {
+            close();
+            throw e;
+        }
+    }
+
+    public TestAuthority authority() {
+        return authority;
+    }
+
+    @Override
+    public String bootstrap() {
+        return cluster.bootstrap();
+    }
+
+    /** As the super user. */
+    @Override
+    public Admin admin() {
+        return Admin.create(sasl("SCRAM-SHA-512", "admin", ADMIN_PASSWORD));
+    }
+
+    /** The settings of a Java client without a certificate; the caller may add to them. */
+    public Map<String, Object> tls() {
+        return new HashMap<>(Map.of(
+                "bootstrap.servers",
+                bootstrap(),
+                "security.protocol",
+                "SSL",
+                "ssl.truststore.type",
+                "PEM",
+                "ssl.truststore.location",
+                authority.ca().toString()));
+    }
+
+    /** The settings of a Java client with a password. */
+    public Map<String, Object> sasl(String mechanism, String user, String password) {
+        String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
+        Map<String, Object> settings = tls();
+        settings.put("security.protocol", "SASL_SSL");
+        settings.put("sasl.mechanism", mechanism);
+        settings.put(
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.%s required username=\"%s\" password=\"%s\";"
+                        .formatted(module, user, password));
+        return settings;
+    }
+
+    /** Runs a {@code tidemark} command as the super user. Spaces separate its words. */
+    public Program tidemark(String words, String input) {
+        return run(
+                words,
+                input,
+                "-b",
+                cluster.local().bootstrap(),
+                "--tls-ca",
+                authority.ca().toString(),
+                "--tls-cert",
+                adminCertificate.toString());
+    }
+
+    /** Every ZooKeeper node with its content, as {@code tidemark zk} prints them. */
+    public String zooKeeperNodes() throws IOException {
+        String setting = Files.readAllLines(brokerFile()).stream()
+                .filter(line -> line.startsWith("zookeeper.connect="))
+                .findFirst()
+                .orElseThrow();
+        return run("zk tree -o json", "", "-z", setting.split("=", 2)[1], "--digest-file", digest.toString())
+                .succeeded();
+    }
+
+    /** Restarts the broker with another {@code kafka.security.protocol}. */
+    public void restartWith(String protocol) throws IOException {
+        Files.writeString(
+                brokerFile(),
+                Files.readString(brokerFile()).replaceFirst("(kafka\\.security\\.protocol=).*", "$1" + protocol));
+        cluster.local().restart("1");
+    }
+
+    private Path brokerFile() {
+        return directory.resolve("cluster/broker-1/server.properties");
+    }
+
+    private static Program run(String words, String input, String... options) {
+        List<String> command = new ArrayList<>(List.of(System.getProperty("tidemark.home") + "/bin/tidemark"));
+        command.addAll(List.of(words.split(" ")));
+        command.addAll(List.of(options));
+        return Program.run(command, input);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
