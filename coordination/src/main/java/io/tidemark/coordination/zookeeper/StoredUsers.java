@@ -47,8 +47,8 @@ public final class StoredUsers {
         try {
             // Unlike protobuf's parser, this one also refuses text after the object.
             if (!JsonParser.parseString(text).isJsonObject()) {
- return bad;
-}
+                return bad;
+            }
         } catch (JsonParseException e) {
             return bad;
         }

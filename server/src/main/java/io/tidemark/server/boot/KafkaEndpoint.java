@@ -59,8 +59,8 @@ final class KafkaEndpoint {
         List<Route<?, ?>> routes = new ArrayList<>(
                 DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
         routes.addAll(UserRoutes.routes(api.users()));
-        routes.addAll(
-                AdminRoutes.routes(api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness("kafka")));
+        routes.addAll(AdminRoutes.routes(
+                api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness("kafka")));
         return routes;
     }
 
