@@ -86,7 +86,8 @@ final class AdminRig {
                     Runnable::run,
                     null,
                     scheduler),
-            new AclApi(this::store, this::aclPolicy));
+            new AclApi(this::store, this::aclPolicy),
+            null);
 
     @SuppressWarnings("unchecked") // The test scripts the response that belongs to the request.
     private <A> void decide(Object request, Consumer<Forwarded<A>> reply) {
