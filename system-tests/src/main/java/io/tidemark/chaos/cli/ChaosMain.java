@@ -53,6 +53,8 @@ public final class ChaosMain {
 
     /** Ends the process with the command's exit code. */
     public static void main(String[] arguments) {
+        // Kafka's clients log every fault that they meet; the history has their errors.
+        System.getProperties().putIfAbsent("org.slf4j.simpleLogger.log.org.apache.kafka", "off");
         System.exit(commandLine().execute(arguments));
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.cli;
 
 import io.tidemark.chaos.cluster.ClusterPlan;
+import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.chaos.nemesis.Nemesis;
 import io.tidemark.chaos.schedule.Scenario;
@@ -56,6 +57,12 @@ final class RunOptions {
     @Option(names = "--disks", paramLabel = "KIND", description = "injected (the default), or mounted as root.")
     private ClusterPlan.DiskKind disks = ClusterPlan.DiskKind.INJECTED;
 
+    @Option(
+            names = "--client",
+            paramLabel = "KIND",
+            description = "native (the default), or kafka for Kafka's Java client.")
+    private ClientKind client = ClientKind.NATIVE;
+
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
 
@@ -79,7 +86,8 @@ final class RunOptions {
         List<Nemesis> chosen = nemeses.isEmpty()
                 ? scenario.nemeses()
                 : nemeses.stream().distinct().toList();
-        return scenario.schedule(seed, duration == null ? DEFAULT_DURATION : parse(duration), chosen, rate, cluster);
+        return scenario.schedule(seed, duration == null ? DEFAULT_DURATION : parse(duration), chosen, rate, cluster)
+                .withClient(client);
     }
 
     private static Duration parse(String text) {

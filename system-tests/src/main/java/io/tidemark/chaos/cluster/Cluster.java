@@ -1,5 +1,6 @@
 package io.tidemark.chaos.cluster;
 
+import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.cli.support.Pause;
@@ -45,7 +46,8 @@ public final class Cluster implements AutoCloseable {
     public Cluster(Path home, ClusterPlan plan, Testbed testbed, Recording recording) {
         this.plan = plan;
         this.testbed = testbed;
-        this.deployment = new Deployment(home, plan, testbed);
+        this.deployment =
+                new Deployment(home, plan, testbed, recording.info().workload().client());
         for (Host host : plan.servers()) {
             servers.put(host, new Server(host, deployment.install(host), testbed, recording));
         }
@@ -89,9 +91,11 @@ public final class Cluster implements AutoCloseable {
         return Objects.requireNonNull(servers.get(host));
     }
 
-    /** Where the workload connects, over links that faults strike. */
-    public List<Endpoint> bootstrap() {
-        return brokers().stream().map(deployment::advertised).toList();
+    /** Where clients of that kind connect, over links that faults strike. */
+    public List<Endpoint> bootstrap(ClientKind client) {
+        return brokers().stream()
+                .map(broker -> deployment.advertised(broker, client))
+                .toList();
     }
 
     /** A broker's client listener itself. */

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.cluster;
 
 import io.tidemark.chaos.broker.ChaosBroker;
+import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.network.Network;
 import io.tidemark.model.Endpoint;
@@ -26,11 +27,13 @@ final class Deployment {
     private final ClusterPlan plan;
     private final Testbed testbed;
     private final Map<Host, Listeners> listeners = new HashMap<>();
+    private final Map<Host, InetSocketAddress> kafkaListeners = new HashMap<>();
 
     /** @param auxiliary HTTP of a broker, leader election of a ZooKeeper server */
     record Listeners(InetSocketAddress client, InetSocketAddress peer, InetSocketAddress auxiliary) {}
 
-    Deployment(Path home, ClusterPlan plan, Testbed testbed) {
+    /** @param client of the workload; the brokers get a Kafka listener only for Kafka's */
+    Deployment(Path home, ClusterPlan plan, Testbed testbed, ClientKind client) {
         this.home = home;
         this.plan = plan;
         this.testbed = testbed;
@@ -40,6 +43,9 @@ final class Deployment {
                     host,
                     new Listeners(
                             network.listenAddress(host), network.listenAddress(host), network.listenAddress(host)));
+            if (client == ClientKind.KAFKA && host.role() == Host.Role.BROKER) {
+                kafkaListeners.put(host, network.listenAddress(host));
+            }
         }
     }
 
@@ -47,8 +53,12 @@ final class Deployment {
         return Objects.requireNonNull(listeners.get(host));
     }
 
-    Endpoint advertised(Host broker) {
-        return route(Host.CLIENTS, listeners(broker).client());
+    Endpoint advertised(Host broker, ClientKind client) {
+        return route(
+                Host.CLIENTS,
+                client == ClientKind.KAFKA
+                        ? Objects.requireNonNull(kafkaListeners.get(broker))
+                        : listeners(broker).client());
     }
 
     static Endpoint endpoint(InetSocketAddress address) {
@@ -116,7 +126,12 @@ final class Deployment {
         settings.put("broker.id", Integer.toString(host.id()));
         settings.put("log.dirs", testbed.disks().logDirectory(host).toString());
         settings.put("listeners", "client://" + endpoint(own.client()));
-        settings.put("advertised.listeners", "client://" + advertised(host));
+        settings.put("advertised.listeners", "client://" + advertised(host, ClientKind.NATIVE));
+        InetSocketAddress kafka = kafkaListeners.get(host);
+        if (kafka != null) {
+            settings.put("kafka.listeners", "kafka://" + endpoint(kafka));
+            settings.put("kafka.advertised.listeners", "kafka://" + advertised(host, ClientKind.KAFKA));
+        }
         settings.put("security.protocol", "plaintext");
         settings.put("peer.listeners", "peer://" + endpoint(own.peer()));
         settings.put("http.listeners", "http://" + endpoint(own.auxiliary()));

@@ -4,8 +4,10 @@ import io.tidemark.model.TopicPartition;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What the clients of a run do.
@@ -13,13 +15,15 @@ import java.util.stream.IntStream;
  * @param brokers how many there are; each topic has as many partitions, so that every broker leads
  * @param recordsPerSecond of all producers together, while nothing holds them up
  * @param topicConfigs settings of the topics that replace the workload's own
+ * @param client native if the file does not name one
  */
 public record WorkloadPlan(
         int brokers,
         int recordsPerSecond,
         List<ProducerKind> producers,
         Consumers consumers,
-        Map<String, String> topicConfigs) {
+        Map<String, String> topicConfigs,
+        ClientKind client) {
     /** The topic that keeps every record. */
     public static final String EVENTS = "chaos-events";
 
@@ -33,6 +37,7 @@ public record WorkloadPlan(
         if (brokers < 1 || recordsPerSecond < 1 || producers.isEmpty()) {
             throw new IllegalArgumentException("a workload needs a broker, a producer and a positive rate");
         }
+        client = Objects.requireNonNullElse(client, ClientKind.NATIVE);
         producers = List.copyOf(producers);
         topicConfigs = Collections.unmodifiableMap(new TreeMap<>(topicConfigs));
     }
@@ -44,10 +49,17 @@ public record WorkloadPlan(
         SKIPPING
     }
 
-    /** Every kind of producer, and correct consumers. */
+    /** The native client with every kind of producer that it has, and correct consumers. */
     public static WorkloadPlan of(int brokers) {
-        return new WorkloadPlan(
-                brokers, DEFAULT_RECORDS_PER_SECOND, List.of(ProducerKind.values()), Consumers.CORRECT, Map.of());
+        return of(brokers, ClientKind.NATIVE);
+    }
+
+    /** Every kind of producer that the client has, and correct consumers. */
+    public static WorkloadPlan of(int brokers, ClientKind client) {
+        List<ProducerKind> producers = Stream.of(ProducerKind.values())
+                .filter(kind -> kind != ProducerKind.NO_RETRIES || client == ClientKind.KAFKA)
+                .toList();
+        return new WorkloadPlan(brokers, DEFAULT_RECORDS_PER_SECOND, producers, Consumers.CORRECT, Map.of(), client);
     }
 
     /** The topics that are written to. */
@@ -64,21 +76,21 @@ public record WorkloadPlan(
 
     /** The same at another number of records per second. */
     public WorkloadPlan withRate(int other) {
-        return new WorkloadPlan(brokers, other, producers, consumers, topicConfigs);
+        return new WorkloadPlan(brokers, other, producers, consumers, topicConfigs, client);
     }
 
     /** The same with other producers. */
     public WorkloadPlan withProducers(List<ProducerKind> other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, other, consumers, topicConfigs);
+        return new WorkloadPlan(brokers, recordsPerSecond, other, consumers, topicConfigs, client);
     }
 
     /** The same with other consumers. */
     public WorkloadPlan withConsumers(Consumers other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, producers, other, topicConfigs);
+        return new WorkloadPlan(brokers, recordsPerSecond, producers, other, topicConfigs, client);
     }
 
     /** The same with other topic settings. */
     public WorkloadPlan withTopicConfigs(Map<String, String> other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, other);
+        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, other, client);
     }
 }

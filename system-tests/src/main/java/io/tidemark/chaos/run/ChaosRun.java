@@ -2,6 +2,7 @@ package io.tidemark.chaos.run;
 
 import io.tidemark.chaos.cluster.Cluster;
 import io.tidemark.chaos.cluster.Testbed;
+import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
@@ -54,6 +55,7 @@ public final class ChaosRun {
                     home + " is not an unpacked distribution: it has no bin/tidemark-server");
         }
         schedule.cluster().requireRights(System.getProperty("user.name"));
+        Workload.requireLibrary(schedule.client());
         try (Recording recording = Recording.begin(folder, schedule.info(), new SystemClock());
                 Testbed testbed = Testbed.open(folder, schedule.cluster(), schedule.seed());
                 Cluster cluster = new Cluster(home, schedule.cluster(), testbed, recording)) {
@@ -75,7 +77,7 @@ public final class ChaosRun {
                             broker -> cluster.testbed().disks().switches(broker).acknowledgeEarly());
         }
         cluster.start();
-        try (Admin admin = Tidemark.admin(new Admin.Settings(cluster.bootstrap(), SET_UP_TIMEOUT))) {
+        try (Admin admin = Tidemark.admin(new Admin.Settings(cluster.bootstrap(ClientKind.NATIVE), SET_UP_TIMEOUT))) {
             Workload.createTopics(admin, recording.info().workload());
         }
     }
@@ -83,7 +85,8 @@ public final class ChaosRun {
     private void torture() {
         say("starting the workload");
         try (Observer observer = Observer.start(recording, schedule.cluster().brokers(), this::observed);
-                Workload workload = Workload.start(recording, cluster.bootstrap(), new SystemRandomness())) {
+                Workload workload =
+                        Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness())) {
             new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule);
             recording.healed();
             say("all faults are healed; waiting for the replicas");

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.schedule;
 
 import io.tidemark.chaos.cluster.ClusterPlan;
+import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.WorkloadPlan;
@@ -92,7 +93,8 @@ public enum Scenario {
                 durationMs,
                 recordsPerSecond,
                 cluster.withDefaults(brokerConfigs()).withDefaults(demotion()),
-                rounds);
+                rounds,
+                ClientKind.NATIVE);
     }
 
     WorkloadPlan workload(WorkloadPlan standard) {

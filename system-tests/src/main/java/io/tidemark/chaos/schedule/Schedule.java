@@ -1,6 +1,7 @@
 package io.tidemark.chaos.schedule;
 
 import io.tidemark.chaos.cluster.ClusterPlan;
+import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.WorkloadPlan;
 import java.util.List;
@@ -14,9 +15,16 @@ import java.util.TreeMap;
  *
  * @param durationMs the workload runs at least so long
  * @param recordsPerSecond of all producers together
+ * @param client native if the file does not name one
  */
 public record Schedule(
-        Scenario scenario, long seed, long durationMs, int recordsPerSecond, ClusterPlan cluster, List<Round> rounds) {
+        Scenario scenario,
+        long seed,
+        long durationMs,
+        int recordsPerSecond,
+        ClusterPlan cluster,
+        List<Round> rounds,
+        ClientKind client) {
     /** Copies the list; throws {@link IllegalArgumentException} for a cluster on which the scenario cannot show its point. */
     public Schedule {
         Objects.requireNonNull(scenario, "unknown scenario");
@@ -26,6 +34,12 @@ public record Schedule(
                     + " needs --disks injected: truncating a log succeeds on a file system that is really full");
         }
         rounds = List.copyOf(rounds);
+        client = Objects.requireNonNullElse(client, ClientKind.NATIVE);
+    }
+
+    /** The same with a workload on another client. */
+    public Schedule withClient(ClientKind other) {
+        return new Schedule(scenario, seed, durationMs, recordsPerSecond, cluster, rounds, other);
     }
 
     /** What the checks and the report need to know of it. */
@@ -35,8 +49,9 @@ public record Schedule(
         settings.put("zookeepers", Integer.toString(cluster.zookeepers()));
         settings.put("network", cluster.network().name().toLowerCase(Locale.ROOT));
         settings.put("disks", cluster.disks().name().toLowerCase(Locale.ROOT));
+        settings.put("client", client.name().toLowerCase(Locale.ROOT));
         WorkloadPlan workload =
-                scenario.workload(WorkloadPlan.of(cluster.brokers()).withRate(recordsPerSecond));
+                scenario.workload(WorkloadPlan.of(cluster.brokers(), client).withRate(recordsPerSecond));
         return new RunInfo(scenario.toString(), seed, durationMs, settings, workload, scenario.promises());
     }
 }

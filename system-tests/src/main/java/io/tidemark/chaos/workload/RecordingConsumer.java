@@ -1,20 +1,13 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.WorkloadPlan;
-import io.tidemark.client.Tidemark;
-import io.tidemark.client.TidemarkException;
-import io.tidemark.client.consumer.Consumer;
-import io.tidemark.client.consumer.ConsumerConfig;
-import io.tidemark.client.consumer.ConsumerRecord;
-import io.tidemark.client.consumer.LogTruncatedException;
-import io.tidemark.client.net.Wire;
+import io.tidemark.chaos.workload.ConsumerClient.Fetched;
 import io.tidemark.history.Action;
 import io.tidemark.history.Action.Start;
 import io.tidemark.history.Action.Transfer;
 import io.tidemark.history.ReadRecords;
 import io.tidemark.history.RecordedClient;
 import io.tidemark.history.Step;
-import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,32 +16,29 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** One consumer whose assignments and polls go into the history. Used by one thread at a time. */
 final class RecordingConsumer implements AutoCloseable {
     private static final Transfer ASKED = Transfer.of(Action.Function.POLL, List.of(new Step.Asked()));
-    private static final Duration REQUEST = Duration.ofSeconds(3);
-    private static final Duration MAX_WAIT = Duration.ofMillis(500);
-    private static final int FETCH_BYTES = 1 << 20;
-    private static final int PARTITION_BYTES = 128 << 10;
     private static final int SKIP_ONE_IN = 200;
 
-    private final ConsumerConfig config;
+    private final Supplier<ConsumerClient> clients;
     private final Ledger ledger;
     private final WorkloadPlan.Consumers behaviour;
     private final RecordedClient recorded;
     private final Map<Integer, Long> lastValues = new TreeMap<>();
     private List<TopicPartition> assigned = List.of();
-    private Consumer consumer;
+    private boolean hasReadSinceAssignment;
+    private ConsumerClient consumer;
 
-    RecordingConsumer(List<Endpoint> bootstrap, Ledger ledger, WorkloadPlan.Consumers behaviour) {
-        this.config = new ConsumerConfig(
-                bootstrap, ConsumerConfig.OnOutOfRange.FAIL, FETCH_BYTES, PARTITION_BYTES, MAX_WAIT, REQUEST);
+    RecordingConsumer(Supplier<ConsumerClient> clients, Ledger ledger, WorkloadPlan.Consumers behaviour) {
+        this.clients = clients;
         this.ledger = ledger;
         this.behaviour = behaviour;
         this.recorded = ledger.newThread();
-        this.consumer = Tidemark.consumer(config);
+        this.consumer = clients.get();
     }
 
     /** Reads all partitions from offset 0. */
@@ -68,23 +58,26 @@ final class RecordingConsumer implements AutoCloseable {
     void crash() {
         SortedMap<TopicPartition, Long> positions = positions();
         consumer.close();
-        consumer = Tidemark.consumer(config);
+        consumer = clients.get();
         assign(positions, Start.KEPT);
     }
 
     /** Polls once, and answers false if that failed. A poll without records is left out of the history. */
     boolean poll(Duration timeout) {
-        try {
-            record(consumer.poll(timeout));
-            return true;
-        } catch (LogTruncatedException cut) {
-            failed(ASKED.toldOf(new TreeMap<>(Map.of(key(cut.partition()), cut.firstDivergingOffset()))), cut);
-            goBack(cut.partition(), cut.firstDivergingOffset());
-        } catch (TidemarkException refused) {
-            failed(ASKED, refused);
-            positions().forEach(consumer::seek);
+        ConsumerClient.Polled polled = consumer.poll(timeout);
+        if (polled instanceof ConsumerClient.Failure failure) {
+            failed(failure);
+            return false;
         }
-        return false;
+        record(((ConsumerClient.Records) polled).records());
+        return true;
+    }
+
+    /** Polls once, unless the current assignment has returned records already. */
+    void pollForFirstRecords() {
+        if (!hasReadSinceAssignment) {
+            poll(Duration.ZERO);
+        }
     }
 
     /** Tells the checker that this consumer did not get as far as it should have. */
@@ -104,11 +97,7 @@ final class RecordingConsumer implements AutoCloseable {
 
     /** Asks the leader; empty if none answers within a few seconds. */
     OptionalLong highWatermark(TopicPartition partition) {
-        try {
-            return OptionalLong.of(consumer.endOf(partition, Wire.LogPosition.LATEST, REQUEST));
-        } catch (TidemarkException unavailable) {
-            return OptionalLong.empty();
-        }
+        return consumer.highWatermark(partition);
     }
 
     @Override
@@ -116,14 +105,9 @@ final class RecordingConsumer implements AutoCloseable {
         consumer.close();
     }
 
-    private void goBack(TopicPartition partition, long offset) {
-        SortedMap<TopicPartition, Long> positions = positions();
-        positions.put(partition, offset);
-        jump(positions);
-    }
-
     private void assign(SortedMap<TopicPartition, Long> offsets, Start start) {
         assigned = List.copyOf(offsets.keySet());
+        hasReadSinceAssignment = false;
         Action assignment = new Action.Assignment(
                 Action.Via.ASSIGN, assigned.stream().map(this::key).toList(), start);
         recorded.invoke(assignment);
@@ -131,32 +115,38 @@ final class RecordingConsumer implements AutoCloseable {
         recorded.ok(assignment);
     }
 
-    private void record(List<ConsumerRecord> records) {
-        SortedMap<Integer, List<ConsumerRecord>> byKey = records.stream()
+    private void record(List<Fetched> records) {
+        SortedMap<Integer, List<Fetched>> byKey = records.stream()
                 .filter(record -> behaviour == WorkloadPlan.Consumers.CORRECT || record.offset() % SKIP_ONE_IN != 1)
                 .collect(Collectors.groupingBy(record -> key(record.partition()), TreeMap::new, Collectors.toList()));
         List<ReadRecords> read = new ArrayList<>();
         byKey.forEach((key, given) -> {
-            ConsumerRecord last = given.get(given.size() - 1);
+            Fetched last = given.get(given.size() - 1);
             ledger.saw(key, last.offset());
-            lastValues.put(key, Payloads.valueOf(last.record().value()));
+            lastValues.put(key, last.value());
             read.add(ReadRecords.of(
                     key,
-                    given.stream().mapToLong(ConsumerRecord::offset).toArray(),
-                    given.stream()
-                            .mapToLong(
-                                    record -> Payloads.valueOf(record.record().value()))
-                            .toArray()));
+                    given.stream().mapToLong(Fetched::offset).toArray(),
+                    given.stream().mapToLong(Fetched::value).toArray()));
         });
         if (!read.isEmpty()) {
+            hasReadSinceAssignment = true;
             recorded.invoke(ASKED);
             recorded.ok(Transfer.of(Action.Function.POLL, List.of(new Step.Poll(read))));
         }
     }
 
-    private void failed(Transfer poll, RuntimeException why) {
+    /** After a truncation it goes back to the first offset that is gone. */
+    private void failed(ConsumerClient.Failure failure) {
+        SortedMap<Integer, Long> truncated = new TreeMap<>();
+        failure.truncated().forEach((partition, offset) -> truncated.put(key(partition), offset));
         recorded.invoke(ASKED);
-        recorded.fail(poll, String.valueOf(why.getMessage()));
+        recorded.fail(ASKED.toldOf(truncated), failure.error());
+        if (!truncated.isEmpty()) {
+            SortedMap<TopicPartition, Long> positions = positions();
+            positions.putAll(failure.truncated());
+            jump(positions);
+        }
     }
 
     private SortedMap<TopicPartition, Long> positions() {

@@ -1,29 +1,19 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.ProducerKind;
-import io.tidemark.client.Tidemark;
-import io.tidemark.client.TidemarkException;
-import io.tidemark.client.producer.Producer;
-import io.tidemark.client.producer.ProducerConfig;
-import io.tidemark.client.producer.ProducerConfig.Idempotence;
-import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.history.Phase;
 import io.tidemark.history.RecordedClient;
 import io.tidemark.history.SendMode;
 import io.tidemark.history.Step.Send;
-import io.tidemark.model.Acks;
-import io.tidemark.model.Endpoint;
-import io.tidemark.model.TopicPartition;
-import io.tidemark.record.Codec;
 import io.tidemark.runtime.Randomness;
 import io.tidemark.sim.client.SendOutcome;
 import io.tidemark.sim.client.SendRound;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +22,7 @@ import org.jspecify.annotations.Nullable;
  * no other. Confined to the workload's loop.
  */
 final class RecordingProducer implements AutoCloseable {
-    /** Records of an operation, on average. */
-    static final int MEAN_RECORDS = 5;
-
-    /** A few records each, so that an operation often has several batches in flight. */
-    private static final ProducerConfig.Limits LIMITS = new ProducerConfig.Limits(256, 1 << 20, 8 << 20, 5);
-
-    private static final ProducerConfig.Times TIMES = new ProducerConfig.Times(
-            Duration.ofMillis(1), Duration.ofSeconds(3), Duration.ofSeconds(20), Duration.ofSeconds(3));
+    private static final int MEAN_RECORDS = 5;
 
     /** The window of record keys slides, so that compaction has work and every part of the run leaves records behind. */
     private static final int RECORD_KEY_WINDOW = 20;
@@ -47,24 +30,19 @@ final class RecordingProducer implements AutoCloseable {
     private static final int VALUES_PER_RECORD_KEY = 50;
 
     private final ProducerKind kind;
-    private final ProducerConfig config;
+    private final Supplier<ProducerClient> clients;
     private final SendMode mode;
     private final Ledger ledger;
     private final Randomness random;
     private final Executor loop;
     private final List<Lane> lanes = new ArrayList<>();
-    private Producer producer;
+    private ProducerClient producer;
 
-    RecordingProducer(ProducerKind kind, List<Endpoint> bootstrap, Ledger ledger, Randomness random, Executor loop) {
+    RecordingProducer(
+            ProducerKind kind, Supplier<ProducerClient> clients, Ledger ledger, Randomness random, Executor loop) {
         this.kind = kind;
-        this.mode = mode(kind);
-        this.config = new ProducerConfig(
-                bootstrap,
-                Acks.valueOf(mode.acks().name()),
-                Idempotence.valueOf(mode.idempotence().name()),
-                kind == ProducerKind.KEYED ? Codec.LZ4 : Codec.NONE,
-                LIMITS,
-                TIMES);
+        this.mode = kind.mode();
+        this.clients = clients;
         this.ledger = ledger;
         this.random = random;
         this.loop = loop;
@@ -73,16 +51,12 @@ final class RecordingProducer implements AutoCloseable {
                 lanes.add(new Lane(key, ledger.newThread()));
             }
         }
-        this.producer = Tidemark.producer(config);
+        this.producer = clients.get();
     }
 
-    private static SendMode mode(ProducerKind kind) {
-        return switch (kind) {
-            case IDEMPOTENT, KEYED -> SendMode.STRICT;
-            case PLAIN -> new SendMode(SendMode.Acks.ALL, SendMode.Idempotence.OFF);
-            case ACKS_LEADER -> new SendMode(SendMode.Acks.LEADER, SendMode.Idempotence.OFF);
-            case ACKS_NONE -> new SendMode(SendMode.Acks.NONE, SendMode.Idempotence.OFF);
-        };
+    /** Records of an operation, on average. Without retries it is one: an operation with mixed outcomes would hide a refusal. */
+    int meanRecords() {
+        return kind == ProducerKind.NO_RETRIES ? 1 : MEAN_RECORDS;
     }
 
     /** Begins an operation on each lane that has none under way. */
@@ -102,13 +76,13 @@ final class RecordingProducer implements AutoCloseable {
     /** Drops the client with all that is under way, and goes on with a new one. */
     void crash() {
         close();
-        producer = Tidemark.producer(config);
+        producer = clients.get();
     }
 
     @Override
     public void close() {
         lanes.forEach(Lane::abandon);
-        producer.close(Duration.ZERO);
+        producer.close();
     }
 
     @Override
@@ -129,7 +103,7 @@ final class RecordingProducer implements AutoCloseable {
 
         void send() {
             List<Send> sends = Stream.generate(this::draw)
-                    .limit(1L + random.nextInt(2 * MEAN_RECORDS - 1))
+                    .limit(1L + random.nextInt(2 * meanRecords() - 1))
                     .toList();
             SendRound begun = new SendRound(sends, mode);
             round = begun;
@@ -137,14 +111,13 @@ final class RecordingProducer implements AutoCloseable {
             for (int i = 0; i < sends.size(); i++) {
                 int number = i;
                 Send send = sends.get(i);
-                try {
-                    var unused = producer.trySend(
-                            record(send),
-                            (partition, offset, failure) ->
-                                    loop.execute(() -> answered(begun, number, send, SendOutcome.of(offset, failure))));
-                } catch (TidemarkException notTaken) {
-                    answered(begun, number, send, SendOutcome.of(Send.UNKNOWN_OFFSET, notTaken));
-                }
+                ByteBuffer recordKey =
+                        send.hasRecordKey() ? StandardCharsets.UTF_8.encode("key-" + send.recordKey()) : null;
+                producer.send(
+                        ledger.partitions().get(key),
+                        recordKey,
+                        Payloads.of(send.value()),
+                        outcome -> loop.execute(() -> answered(begun, number, send, outcome)));
             }
         }
 
@@ -154,14 +127,6 @@ final class RecordingProducer implements AutoCloseable {
                     ? value / VALUES_PER_RECORD_KEY + random.nextInt(RECORD_KEY_WINDOW)
                     : Send.NO_RECORD_KEY;
             return new Send(key, value, Send.UNKNOWN_OFFSET, recordKey);
-        }
-
-        private ProducerRecord record(Send send) {
-            TopicPartition partition = ledger.partitions().get(key);
-            ByteBuffer recordKey =
-                    send.hasRecordKey() ? StandardCharsets.UTF_8.encode("key-" + send.recordKey()) : null;
-            return new ProducerRecord(
-                    partition.topic(), partition.partition(), null, recordKey, Payloads.of(send.value()), List.of());
         }
 
         private void answered(SendRound of, int number, Send send, SendOutcome outcome) {

@@ -1,5 +1,6 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.Recording;
@@ -44,6 +45,7 @@ public final class Workload implements AutoCloseable {
     private final ClientThread loop = new ClientThread("chaos-workload");
     private final Recording recording;
     private final List<Endpoint> bootstrap;
+    private final ClientKind client;
     private final Randomness random;
     private final Ledger ledger;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -55,6 +57,7 @@ public final class Workload implements AutoCloseable {
     private Workload(Recording recording, List<Endpoint> bootstrap, Randomness random) {
         this.recording = recording;
         this.bootstrap = List.copyOf(bootstrap);
+        this.client = recording.info().workload().client();
         this.random = random;
         this.ledger =
                 new Ledger(recording.history(), recording.info().workload().partitions());
@@ -84,6 +87,15 @@ public final class Workload implements AutoCloseable {
         }
     }
 
+    /** Throws {@link IllegalArgumentException} if that client's library is not on the class path. */
+    public static void requireLibrary(ClientKind client) {
+        if (client == ClientKind.KAFKA
+                && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
+            throw new IllegalArgumentException(
+                    "--client kafka needs system-tests/target/chaos-lib/kafka-clients.jar on the class path");
+        }
+    }
+
     /** Starts the clients of the recording's plan. Its topics must exist and be empty. */
     public static Workload start(Recording recording, List<Endpoint> bootstrap, Randomness random) {
         Workload workload = new Workload(recording, bootstrap, random);
@@ -109,7 +121,8 @@ public final class Workload implements AutoCloseable {
      */
     public void drain() {
         finishLoad();
-        try (RecordingConsumer last = new RecordingConsumer(bootstrap, ledger, Consumers.CORRECT)) {
+        try (RecordingConsumer last =
+                new RecordingConsumer(() -> ConsumerClient.open(client, bootstrap), ledger, Consumers.CORRECT)) {
             guarded(new FinalRead(recording, ledger, last)::run).run();
         }
     }
@@ -153,14 +166,14 @@ public final class Workload implements AutoCloseable {
     private void open() {
         WorkloadPlan plan = recording.info().workload();
         for (ProducerKind kind : plan.producers()) {
-            RecordingProducer producer =
-                    new RecordingProducer(kind, bootstrap, ledger, random, task -> loop.execute(guarded(task)));
+            RecordingProducer producer = new RecordingProducer(
+                    kind,
+                    () -> ProducerClient.open(client, kind, bootstrap),
+                    ledger,
+                    random,
+                    task -> loop.execute(guarded(task)));
             producers.add(producer);
-            every(
-                    RecordingProducer.MEAN_RECORDS
-                            * plan.brokers()
-                            * plan.producers().size(),
-                    producer::send);
+            every(producer.meanRecords() * plan.brokers() * plan.producers().size(), producer::send);
         }
         for (Consumers behaviour : List.of(plan.consumers(), Consumers.CORRECT)) {
             RecordingConsumer consumer = newConsumer(behaviour);
@@ -170,13 +183,18 @@ public final class Workload implements AutoCloseable {
         }
         RecordingConsumer rereader = newConsumer(Consumers.CORRECT);
         every(RECORDS_PER_REREAD, () -> reread(rereader));
+        if (client == ClientKind.KAFKA) {
+            // Kafka's consumer uses the network only inside poll, so a single poll after a jump would return nothing.
+            every(RECORDS_PER_POLL, rereader::pollForFirstRecords);
+        }
     }
 
     /** Each asks another broker first. */
     private RecordingConsumer newConsumer(Consumers behaviour) {
         List<Endpoint> rotated = new ArrayList<>(bootstrap);
         Collections.rotate(rotated, consumers.size());
-        RecordingConsumer consumer = new RecordingConsumer(rotated, ledger, behaviour);
+        RecordingConsumer consumer =
+                new RecordingConsumer(() -> ConsumerClient.open(client, rotated), ledger, behaviour);
         consumers.add(consumer);
         return consumer;
     }

@@ -3,8 +3,12 @@ package io.tidemark.chaos.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonObject;
 import io.tidemark.chaos.cluster.ClusterPlan;
+import io.tidemark.chaos.model.ClientKind;
+import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.chaos.nemesis.Nemesis;
 import io.tidemark.chaos.nemesis.Target;
 import java.time.Duration;
@@ -28,6 +32,22 @@ final class ScheduleTest {
             assertThat(tenMinutes(scenario, 2).rounds())
                     .isNotEqualTo(tenMinutes(scenario, 1).rounds());
         }
+    }
+
+    @Test
+    void shouldKeepItsClientInItsFileAndTakeAFileWithoutOneForNative() {
+        Schedule plain = tenMinutes(Scenario.RANDOM, 1);
+        JsonObject json =
+                RunFolder.JSON.toJsonTree(plain.withClient(ClientKind.KAFKA)).getAsJsonObject();
+
+        WorkloadPlan kafka =
+                RunFolder.JSON.fromJson(json, Schedule.class).info().workload();
+        assertThat(kafka.client()).isEqualTo(ClientKind.KAFKA);
+        assertThat(kafka.producers()).contains(ProducerKind.NO_RETRIES);
+
+        json.remove("client");
+        assertThat(RunFolder.JSON.fromJson(json, Schedule.class)).isEqualTo(plain);
+        assertThat(plain.info().workload().producers()).doesNotContain(ProducerKind.NO_RETRIES);
     }
 
     @Test

@@ -1,0 +1,62 @@
+package io.tidemark.chaos.workload;
+
+import io.tidemark.chaos.model.ProducerKind;
+import io.tidemark.history.SendMode;
+import io.tidemark.model.Endpoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The settings of Kafka's clients: Kafka's defaults, with the sizes and timeouts of the native workload. Pure. */
+final class KafkaSettings {
+    private KafkaSettings() {}
+
+    static Map<String, Object> producer(ProducerKind kind, List<Endpoint> bootstrap) {
+        Map<String, Object> settings = common(bootstrap, ProducerClient.REQUEST_TIMEOUT);
+        settings.put(
+                "acks",
+                switch (kind.mode().acks()) {
+                    case NONE -> "0";
+                    case LEADER -> "1";
+                    case ALL -> "all";
+                });
+        settings.put("enable.idempotence", kind.mode().idempotence() == SendMode.Idempotence.ON);
+        settings.put("retries", kind == ProducerKind.NO_RETRIES ? 0 : Integer.MAX_VALUE);
+        settings.put("compression.type", kind == ProducerKind.KEYED ? "lz4" : "none");
+        settings.put("batch.size", ProducerClient.BATCH_BYTES);
+        settings.put("buffer.memory", ProducerClient.BUFFER_BYTES);
+        settings.put("linger.ms", millis(ProducerClient.LINGER));
+        settings.put("delivery.timeout.ms", millis(ProducerClient.DELIVERY_TIMEOUT));
+        // All clients share one thread, so a send must not wait for metadata or memory.
+        settings.put("max.block.ms", 0);
+        return settings;
+    }
+
+    static Map<String, Object> consumer(List<Endpoint> bootstrap) {
+        Map<String, Object> settings = common(bootstrap, ConsumerClient.REQUEST_TIMEOUT);
+        // With any other value the consumer would move its position after a truncation and not report it.
+        settings.put("auto.offset.reset", "none");
+        settings.put("fetch.max.bytes", ConsumerClient.FETCH_BYTES);
+        settings.put("max.partition.fetch.bytes", ConsumerClient.PARTITION_BYTES);
+        settings.put("fetch.max.wait.ms", millis(ConsumerClient.MAX_WAIT));
+        // Polls come at a fixed rate, so this decides how quickly a consumer catches up after a fault.
+        settings.put("max.poll.records", 2_000);
+        return settings;
+    }
+
+    private static Map<String, Object> common(List<Endpoint> bootstrap, Duration requestTimeout) {
+        Map<String, Object> settings = new TreeMap<>();
+        settings.put(
+                "bootstrap.servers", bootstrap.stream().map(Endpoint::toString).toList());
+        settings.put("request.timeout.ms", millis(requestTimeout));
+        // The default since Kafka 4.0. Without it a client whose last metadata named only brokers that are now down
+        // waits for those.
+        settings.put("metadata.recovery.strategy", "rebootstrap");
+        return settings;
+    }
+
+    private static int millis(Duration time) {
+        return Math.toIntExact(time.toMillis());
+    }
+}
