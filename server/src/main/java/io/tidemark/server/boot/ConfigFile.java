@@ -2,6 +2,8 @@ package io.tidemark.server.boot;
 
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ConfigOutcome;
+import io.tidemark.server.broker.ExitStatus;
+import io.tidemark.server.broker.StartFailure;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +25,7 @@ final class ConfigFile {
     /** For clients. What is wrong with the content is not told: such errors quote it, and a secret may have strayed there. */
     static ConfigOutcome<BrokerConfig> readAgain(Optional<Path> startedWith) {
         if (startedWith.isEmpty()) {
-            return invalid("the broker was not started with a file");
+            return invalid("the broker was not started from a configuration file");
         }
         Path file = startedWith.get().toAbsolutePath();
         Properties written;
@@ -35,7 +37,8 @@ final class ConfigFile {
         try {
             return new ConfigOutcome.Valid<>(parse(file, written));
         } catch (StartFailure e) {
-            return invalid(file + " is not valid, so a restart would fail; tidemark-server --check-config says why");
+            return invalid(
+                    file + " is not valid, so a restart would fail; tidemark-server --check-config shows the errors");
         }
     }
 

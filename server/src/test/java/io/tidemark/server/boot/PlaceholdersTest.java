@@ -3,6 +3,7 @@ package io.tidemark.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.server.broker.StartFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,7 +38,7 @@ final class PlaceholdersTest {
                         StartFailure.class,
                         failure -> assertThat(failure.status()).isEqualTo(78))
                 .hasMessageContainingAll(
-                        "\"a\": the environment has no variable UNSET",
+                        "\"a\": environment variable UNSET is not set",
                         "\"b\": cannot read",
                         "\"c\": /dev/zero is larger than 65536 bytes",
                         "\"d\": a placeholder is",

@@ -5,16 +5,13 @@ import static io.tidemark.server.status.States.partition;
 import static io.tidemark.server.status.States.topic;
 import static io.tidemark.server.status.States.update;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -103,7 +100,7 @@ final class StatusPagesTest {
         StatusReport.Office office = new StatusReport.Office(3, true, List.of(3, 9), List.of(9), List.of(), 2, 1);
         String html = StatusHtml.of(report(view(), List.of(), office));
         String json = StatusJson.of(report(view(), List.of(), office));
-        assertThat(html).contains("In office as the controller").contains("<td>3, 9</td>");
+        assertThat(html).contains("Active controller").contains("<td>3, 9</td>");
         assertThat(json)
                 .contains("\"office\":{\"controllerEpoch\":3,\"starting\":true,\"missingBrokers\":[3,9],"
                         + "\"brokersInQuestion\":[9],\"departingBrokers\":[],\"recoveryElections\":2,"
@@ -127,13 +124,9 @@ final class StatusPagesTest {
     }
 
     @Test
-    void shouldWriteJsonOfEveryKind() {
-        Map<String, Object> map = new LinkedHashMap<>();
-        map.put("a\"\\b", "x\n\t\u0001\u2028");
-        map.put("list", List.of(1, 2L, true));
-        map.put("none", null);
-        assertThat(JsonText.of(map))
-                .isEqualTo("{\"a\\\"\\\\b\":\"x\\u000a\\u0009\\u0001\\u2028\",\"list\":[1,2,true],\"none\":null}\n");
-        assertThatThrownBy(() -> JsonText.of(List.of(1.5))).isInstanceOf(IllegalArgumentException.class);
+    void shouldEscapeControlCharactersAndHtmlInJson() {
+        assertThat(StatusJson.readiness(BrokerState.STARTING, List.of("a\"\\b\n\u0001\u2028<&>")))
+                .isEqualTo("{\"ready\":false,\"state\":\"STARTING\","
+                        + "\"missing\":[\"a\\\"\\\\b\\n\\u0001\\u2028\\u003c\\u0026\\u003e\"]}\n");
     }
 }
