@@ -19,11 +19,13 @@ import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.Routes;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
+import io.tidemark.server.kafka.users.UserRoutes;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -53,12 +55,15 @@ final class KafkaEndpoint {
 
     /** The APIs that are served and advertised, besides ApiVersions and those of SASL. */
     private List<Route<?, ?>> routes(BrokerApi api) {
-        return DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics());
+        List<Route<?, ?>> routes = new ArrayList<>(
+                DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
+        routes.addAll(UserRoutes.routes(api.users()));
+        return routes;
     }
 
     /** The mechanisms of {@link KafkaConfig#saslMechanisms}. */
     private List<SaslMechanism> saslMechanisms() {
-        return List.of();
+        return inside.users().mechanisms(config.kafka().saslMechanisms());
     }
 
     private KafkaContext context(BrokerApi api, ClientBudgets budgets) {
