@@ -42,8 +42,10 @@ final class KafkaAclToolIT {
                         authority.broker(1).toString(),
                         "tls.ca.file",
                         authority.ca().toString(),
-                        "zookeeper.digest.file", Files.writeString(directory.resolve("digest"), "tidemark:test-only").toString(),
-"acl.enable",
+                        "zookeeper.digest.file",
+                        Files.writeString(directory.resolve("digest"), "tidemark:test-only")
+                                .toString(),
+                        "acl.enable",
                         "true",
                         "acl.super.users",
                         "admin"));
