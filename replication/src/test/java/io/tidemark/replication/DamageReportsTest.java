@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** DESIGN 3, CORRUPT: which replica is reported, and how often. */
+/** CORRUPT: which replica is reported, and how often. */
 final class DamageReportsTest {
     private static final int SELF = 2;
     private static final int LEADER = 1;
@@ -43,7 +43,7 @@ final class DamageReportsTest {
         assertThat(reported).isEmpty();
     }
 
-    // DESIGN 3: a leader asks the controller to move leadership
+    // a leader asks the controller to move leadership
     // Fails if: LocalReplicaState.damageReport answers for followers alone
     @Test
     void shouldReportADamagedLeader() {
@@ -58,7 +58,7 @@ final class DamageReportsTest {
         assertThat(reported).containsExactly(inEpoch(3));
     }
 
-    // DESIGN 3: whoever is counted on is to leave both sets first
+    // whoever is counted on is to leave both sets first
     // Fails if: LocalReplicaState.damageReport takes a member of the in-sync set for one that is about to cut
     @Test
     void shouldReportADamagedMemberOfTheInSyncSet() {
@@ -73,7 +73,7 @@ final class DamageReportsTest {
         assertThat(reported).containsExactly(inEpoch(3));
     }
 
-    // DESIGN 3: one that nobody counts on is reported for what it proved in this epoch, and cuts by itself in the next
+    // one that nobody counts on is reported for what it proved in this epoch, and cuts by itself in the next
     // Fails if: LocalReplicaState.followerPosition does not note that it was asked
     @Test
     void shouldReportAFollowerThatHasFetchedInTheEpochAndNoneThatIsAboutToCut() {

@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** DESIGN 3, CORRUPT: a leader whose disk changed a bit, from the report to the cut. Broker 1 on a simulated disk. */
+/** CORRUPT: a leader whose disk changed a bit, from the report to the cut. Broker 1 on a simulated disk. */
 final class DamagedReplicaTest {
     private static final Path LOGS = Path.of("/logs");
     private static final TopicPartition T0 = States.PARTITION;

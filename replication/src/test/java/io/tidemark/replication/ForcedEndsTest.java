@@ -34,7 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A leader in sync mode on a real log, its flusher on a manual loop (DESIGN section 5, "Sync mode"). */
+/** A leader in sync mode on a real log, its flusher on a manual loop. */
 final class ForcedEndsTest {
     private static final Path DIRECTORY = Path.of("/logs");
     private static final TopicPartition P0 = new TopicPartition("t", 0);
@@ -111,7 +111,7 @@ final class ForcedEndsTest {
                 new FetchEntry(TestLogs.TOPIC_ID, P0, 5, offset, offset == 0 ? -1 : 5, 0, 1 << 20), TWO, 0);
     }
 
-    // I12, DESIGN section 5: unforced records may be fetched, not committed.
+    // I12: unforced records may be fetched, not committed.
     // Fails if: LocalReplicaState.countedEnd() answers log.end() in sync mode
     @Test
     void shouldCommitWhatAFollowerHasOnceTheLeaderHasForcedIt() {

@@ -109,7 +109,7 @@ final class IsrProposalsTest {
 
     @Test
     void shouldNotTakeAStateWithTheSamePartitionEpochForAnAnswer() {
-        // DESIGN 5: released only by a state whose partition epoch is greater than the proposal's
+        // released only by a state whose partition epoch is greater than the proposal's
         IsrProposal proposal = proposeGrowth();
         answer(0, new Answer.State(state(5, 1, 1)));
         assertThat(partition.pendingProposal()).contains(proposal);

@@ -177,7 +177,7 @@ final class ReplicaManagerTest {
 
     @Test
     void shouldStopWhatAFullUpdateDoesNotNameAndKeepItsData() {
-        // DESIGN 6: absence never deletes data
+        // absence never deletes data
         broker.full(alone(0, 0), named(T1, States.TOPIC_ID, alone(0, 0)));
         append(broker.replica(T0));
         broker.news();

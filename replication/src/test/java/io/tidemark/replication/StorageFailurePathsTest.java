@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * S15, DESIGN 5: "no acknowledgement leaves it after the error", whichever thread met it. While the broker tells the
+ * S15: "no acknowledgement leaves it after the error", whichever thread met it. While the broker tells the
  * controller and halts, its other threads go on: here a producer comes in between, and one that waits is committed.
  */
 final class StorageFailurePathsTest {

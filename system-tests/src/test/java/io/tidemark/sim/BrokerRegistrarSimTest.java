@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Brokers stay registered, or are again soon, whatever happens to ZooKeeper and the way to it (KNOWN_BUGS 45, 46). */
+/** Brokers stay registered, or are again soon, whatever happens to ZooKeeper and the way to it. */
 final class BrokerRegistrarSimTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
     private static final int BROKERS = 3;

@@ -78,7 +78,7 @@ final class FastDetectionSimTest {
         return Duration.ofNanos(world.clock().monotonicNs() - beganNs);
     }
 
-    // DESIGN 6, issue 6 (2a): a leader's process ends, and another leads in a moment.
+    // a leader's process ends, and another leads in a moment.
     // Fails if: SimPeers or GrpcBrokerCommands does not tell of streams that break
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
@@ -91,7 +91,7 @@ final class FastDetectionSimTest {
         cluster.healAndVerify(PATIENCE);
     }
 
-    // DESIGN 6, issue 6 (2b): a leader that is the controller, too.
+    // a leader that is the controller, too.
     // Fails if: DeadController never takes over
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
@@ -104,7 +104,7 @@ final class FastDetectionSimTest {
         cluster.healAndVerify(PATIENCE);
     }
 
-    // DESIGN 6: both at once; the broker that is left has nobody to ask.
+    // both at once; the broker that is left has nobody to ask.
     // Fails if: FailureProbe takes the silence of a dead broker for an objection
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
@@ -128,7 +128,7 @@ final class FastDetectionSimTest {
         assertThat(untilAnotherLeads(leader)).isGreaterThan(Duration.ofSeconds(4));
     }
 
-    // DESIGN 6: silent failures (power, cut cable) cost the session timeout.
+    // silent failures (power, cut cable) cost the session timeout.
     // Fails if: SimConnect or GrpcPeerProbe takes silence for a refusal
     @Test
     void shouldWaitForTheSessionOfAMachineWithoutPower() {
@@ -143,7 +143,7 @@ final class FastDetectionSimTest {
         cluster.await("another leads", () -> cluster.leader().isPresent(), PATIENCE);
     }
 
-    // DESIGN 6: cut links fence nobody while ZooKeeper hears of all.
+    // cut links fence nobody while ZooKeeper hears of all.
     // Fails if: DeadBrokers takes a broken stream for a death
     @Test
     void shouldFenceNobodyForACutLink() {
@@ -173,7 +173,7 @@ final class FastDetectionSimTest {
         cluster.transferLeader(chance.pick(cluster.brokerIds()));
     }
 
-    // DESIGN 6, issue 6 (2): stops of a second fence no living broker, whatever becomes of its connections meanwhile.
+    // stops of a second fence no living broker, whatever becomes of its connections meanwhile.
     // Fails if: DeadBrokers takes a broken stream for a death
     @Test
     void shouldFenceNobodyWhoIsStoppedForASecond() {
@@ -201,7 +201,7 @@ final class FastDetectionSimTest {
         assertThat(node(ZkPaths.CONTROLLER)).isEqualTo(office);
     }
 
-    // DESIGN 6: listen first, then register; deregister, then close: a stop and a start are nobody's death.
+    // listen first, then register; deregister, then close: a stop and a start are nobody's death.
     // Fails if: SimProcess registers before it listens
     @Test
     void shouldTakeNobodyForDeadWhoStopsOrStarts() {

@@ -44,7 +44,7 @@ final class FileCrashTest {
         produce(cluster, "after " + nth);
     }
 
-    // DESIGN 9: crashes between any two steps; here of a first start
+    // crashes between any two steps; here of a first start
     // Fails if: Storage.claim refuses a directory that a broken start has left behind
     @Test
     void shouldStartAgainAfterACrashInAnyFileCallOfItsFirstStart() {
@@ -71,7 +71,7 @@ final class FileCrashTest {
         }
     }
 
-    // DESIGN 9: crashes between any two steps; here of a start that recovers logs
+    // crashes between any two steps; here of a start that recovers logs
     // Fails if: AtomicFile.write writes to the file itself
     @Test
     void shouldStartAgainAfterACrashInAnyFileCallOfALaterStart() {
@@ -105,7 +105,7 @@ final class FileCrashTest {
         assertThat(crashes).isGreaterThan((int) Math.min(calls, MOST_CALLS) / 2);
     }
 
-    // DESIGN 9: crashes between any two steps; here of appends and of what is written beside them
+    // crashes between any two steps; here of appends and of what is written beside them
     // Fails if: LogRecovery takes a torn batch for a whole one
     @Test
     void shouldStartAgainAfterACrashInAnyFileCallOfAnAppend() {

@@ -56,7 +56,7 @@ final class RandomRunTest {
         assertThat(again).isEqualTo(run);
     }
 
-    // DESIGN section 9: what a run without a trace finds is seen when its seed runs again with one.
+    // what a run without a trace finds is seen when its seed runs again with one.
     // Fails if: SimWorld.note draws from a randomness of the run, or adds to the digest
     @Test
     void shouldRunTheSameWithAndWithoutATrace() {

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Each fault of a link, for single calls, and what it does to callers (DESIGN section 9). */
+/** Each fault of a link, for single calls, and what it does to callers. */
 final class SimNetworkTest extends NetworkRig {
     // Fails if: SimNetwork.faults(from, to) answers the link of the other direction
     @Test

@@ -76,7 +76,7 @@ final class SimProcessTest {
                 .isEqualTo(1);
     }
 
-    // DESIGN 6: an unclean exit on the same boot proves that the logs are the same
+    // an unclean exit on the same boot proves that the logs are the same
     // Fails if: Storage.stamp leaves out the boot id
     @Test
     void shouldStayTheSameIncarnationAfterACrashAndNotAfterAPowerLoss() {
@@ -96,7 +96,7 @@ final class SimProcessTest {
         assertThat(incarnations(follower)).isEqualTo(2);
     }
 
-    // DESIGN 6: leaders move before the process is gone, and the marker of a clean stop outlives the page cache
+    // leaders move before the process is gone, and the marker of a clean stop outlives the page cache
     // Fails if: Logs.close does not close the logs cleanly
     @Test
     void shouldHandOverAndStayTheSameIncarnationAfterACleanStop() {
@@ -186,7 +186,7 @@ final class SimProcessTest {
         cluster.healAndVerify(PATIENCE);
     }
 
-    // DESIGN 5: the controller hears of it on the open stream, before the process is gone
+    // the controller hears of it on the open stream, before the process is gone
     // Fails if: SimPeers.announceStorageFailure sends nothing
     @Test
     void shouldTellTheControllerSoThatAnotherLeadsAtOnce() {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each fault of a link, for streams, and what it does to callers (DESIGN section 9). */
+/** Each fault of a link, for streams, and what it does to callers. */
 final class SimStreamTest extends NetworkRig {
     @Test
     void shouldCarryCallsAndAnswersInOrder() {

@@ -114,7 +114,6 @@ final class SimWorldTest {
         loop.execute(this::again);
     }
 
-    // DESIGN section 2, rule 3
     // Fails if: SimWorld.mark is left out of the digest, or the trace is part of it
     @Test
     void shouldDigestWhatHappensAndNotWhatIsNoted() {

@@ -54,7 +54,7 @@ final class SyncModeTest {
         assertThat(excused).isPositive();
     }
 
-    // DESIGN section 9: the simulator must be shown to find planted faults.
+    // the simulator must be shown to find planted faults.
     // Fails if: SlowDiskLoops runs a force at once
     @Test
     void shouldFindThatUnforcedRecordsAreCounted() {

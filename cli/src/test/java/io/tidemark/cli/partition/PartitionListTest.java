@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** OPERATIONS 1.2: partition list and its conditions. */
+/** Partition list and its conditions. */
 final class PartitionListTest {
     private static final List<Integer> REPLICAS = List.of(1, 2, 3);
     private static final Metadata CLUSTER = cluster();

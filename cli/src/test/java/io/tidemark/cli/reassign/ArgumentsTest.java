@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** OPERATIONS 1.3: a throttle has a unit, and none that can be misread. */
+/** A throttle has a unit, and none that can be misread. */
 final class ArgumentsTest {
     @ParameterizedTest
     @CsvSource({

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** OPERATIONS 1.3: the plan file, ours and Kafka's. */
+/** The plan file, ours and Kafka's. */
 final class PlanFileTest {
     private static final TopicPartition NAME = new TopicPartition("t", 0);
     private static final ClusterLayout.Partition PARTITION = new ClusterLayout.Partition(

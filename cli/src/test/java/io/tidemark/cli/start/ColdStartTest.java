@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** OPERATIONS 1.1: what needs no cluster does not wait for the machinery that reaches one. */
+/** What needs no cluster does not wait for the machinery that reaches one. */
 final class ColdStartTest {
     @TempDir
     private Path directory;

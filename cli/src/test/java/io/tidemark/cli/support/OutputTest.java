@@ -9,7 +9,7 @@ import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** OPERATIONS 1.1: tables for people, JSON as a contract, data on standard output alone. */
+/** Tables for people, JSON as a contract, data on standard output alone. */
 final class OutputTest {
     private record Thing(String name, long size) {}
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** OPERATIONS 1.1: long work shows how far it is, and never disturbs data. */
+/** Long work shows how far it is, and never disturbs data. */
 final class ProgressTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
-/** OPERATIONS 1.2: times are typed with their units. */
+/** Times are typed with their units. */
 final class SecondsTest {
     // Fails if: a unit is misread, or one of these options lacks the converter.
     @ParameterizedTest

@@ -262,7 +262,7 @@ final class DeleteRecordsHandlerTest {
         assertThat(only().error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
     }
 
-    /** DESIGN section 3: the log start is on disk before anybody hears of it. */
+    /** The log start is on disk before anybody hears of it. */
     @Test
     void shouldRecordTheLogStartBeforeItAnswers() {
         // given

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads far from a log's end do not run where the network is served (KNOWN_BUGS 42). The loops here run when a test says so. */
+/** Reads far from a log's end do not run where the network is served. The loops here run when a test says so. */
 final class ColdReadsTest {
     private static final TopicPartition COLD = new TopicPartition("t", 0);
     private static final TopicPartition HOT = new TopicPartition("t", 1);
@@ -81,7 +81,6 @@ final class ColdReadsTest {
                 .error();
     }
 
-    // KNOWN_BUGS 42
     // Fails if: ConsumerFetches.fetch reads whatever it is asked for where it is called
     @Test
     void shouldReadForAConsumerElsewhereWhatIsFarFromTheEnd() {
@@ -98,7 +97,6 @@ final class ColdReadsTest {
         assertThat(told.get(1).get(0).batches().hasRemaining()).isTrue();
     }
 
-    // KNOWN_BUGS 42
     // Fails if: ReplicaFetches.fetch reads whatever is marked where it is called
     @Test
     void shouldReadForAFollowerElsewhereWhatIsFarFromTheEnd() {
@@ -113,7 +111,7 @@ final class ColdReadsTest {
         assertThat(replicaError(HOT)).isEqualTo(ErrorCode.NONE);
     }
 
-    // KNOWN_BUGS 42: progress counts at once, whatever is read later
+    // progress counts at once, whatever is read later
     // Fails if: ReplicaFetches.fetch counts on the cold loops
     @Test
     void shouldCountAFollowersProgressBeforeItsColdReads() {
@@ -135,7 +133,7 @@ final class ColdReadsTest {
         assertThat(broker.partition(third).view().highWatermark()).isEqualTo(1);
     }
 
-    // KNOWN_BUGS 42: bounded; who finds no room is told at once, and what is hot is read nevertheless
+    // bounded; who finds no room is told at once, and what is hot is read nevertheless
     // Fails if: ColdReads.tryRun takes whatever comes
     @Test
     void shouldRefuseColdReadsForWhichThereIsNoRoom() {
@@ -166,7 +164,7 @@ final class ColdReadsTest {
         assertThat(told.get(told.size() - 1).get(0).error()).isEqualTo(ErrorCode.NONE);
     }
 
-    // KNOWN_BUGS 42: the last pass of a fetch that waited runs on whatever thread ended the wait
+    // the last pass of a fetch that waited runs on whatever thread ended the wait
     // Fails if: ConsumerFetches.lastPass reads where it is called
     @Test
     void shouldEndAWaitElsewhereWhenItHasBecomeCold() {
@@ -185,7 +183,6 @@ final class ColdReadsTest {
         assertThat(told.get(0).get(0).batches().hasRemaining()).isTrue();
     }
 
-    // KNOWN_BUGS 42
     // Fails if: OffloadedFetch.run does not ask whether it was called off
     @Test
     void shouldNotAnswerWhatWasCalledOffBeforeItsTurn() {
@@ -206,7 +203,7 @@ final class ColdReadsTest {
         assertThat(broker.waiting()).isZero();
     }
 
-    // KNOWN_BUGS 42: nothing is left behind by who vanishes after its first pass
+    // nothing is left behind by who vanishes after its first pass
     // Fails if: OffloadedFetch.cancel does not reach what waits
     @Test
     void shouldCallOffTheWaitThatFollowsAColdPass() {

@@ -61,7 +61,7 @@ final class ReplicaFetchTest {
         assertThat(offsets(P0)).containsExactly(1L, 2L);
     }
 
-    /** DESIGN section 5: progress and high watermark first, then the read, so that the answer carries the moved one. */
+    /** Progress and high watermark first, then the read, so that the answer carries the moved one. */
     @Test
     void shouldCountEverythingBeforeItReads() {
         // given
@@ -101,7 +101,7 @@ final class ReplicaFetchTest {
         assertThat(last().results()).isEmpty();
     }
 
-    /** S32: an append ends the wait; the high watermark's move does not (DESIGN section 4). */
+    /** S32: an append ends the wait; the high watermark's move does not. */
     @Test
     void shouldWaitForAppendsAndNotForTheHighWatermark() {
         // Fails if: PurgatorySignals.advanced wakes sessions
@@ -192,7 +192,7 @@ final class ReplicaFetchTest {
         assertThat(offsets(P0)).containsExactly(0L);
     }
 
-    /** DESIGN section 5: what one loop pass appends costs one exchange for each follower. */
+    /** What one loop pass appends costs one exchange for each follower. */
     @Test
     void shouldCollectTheAppendsOfOnePass() {
         // given

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower whose own log is damaged cuts at the bad batch and fetches again, once nobody counts on it (DESIGN section 3). */
+/** A follower whose own log is damaged cuts at the bad batch and fetches again, once nobody counts on it. */
 final class DamagedFollowerTest {
     private static final TopicPartition P0 = new TopicPartition("t", 0);
     private static final int LEADER = 1;
@@ -64,7 +64,7 @@ final class DamagedFollowerTest {
         return log().damage().orElseThrow();
     }
 
-    // DESIGN 3, I1: whoever may be elected keeps what was committed, damaged or not
+    // I1: whoever may be elected keeps what was committed, damaged or not
     // Fails if: LocalReplicaState.cutAtDamage does not ask for the in-sync set
     @Test
     void shouldKeepItsLogWhileItIsInSync() {
@@ -83,7 +83,7 @@ final class DamagedFollowerTest {
         assertThat(log().end().offset()).isEqualTo(BATCHES + 1);
     }
 
-    // DESIGN 3: "a follower cuts at the batch and refetches"; the leader has what was committed
+    // "a follower cuts at the batch and refetches"; the leader has what was committed
     // Fails if: ReplicaFetcherThread.follow does not cut, or cuts without telling its state
     @Test
     void shouldCutAtTheBatchAndFetchAgainOnceNobodyCountsOnIt() {

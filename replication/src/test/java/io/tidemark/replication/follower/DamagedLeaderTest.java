@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** DESIGN 3, CORRUPT: a leader whose log is damaged, after the controller has moved leadership off it. */
+/** CORRUPT: a leader whose log is damaged, after the controller has moved leadership off it. */
 final class DamagedLeaderTest {
     private static final TopicPartition P0 = new TopicPartition("t", 0);
     private static final int DAMAGED = 1;
@@ -40,7 +40,7 @@ final class DamagedLeaderTest {
         }
     }
 
-    // DESIGN 3: it leaves both sets, leadership moves, then it cuts and fetches again, and comes back in sync
+    // it leaves both sets, leadership moves, then it cuts and fetches again, and comes back in sync
     // Fails if: LocalReplicaState.cutAtDamage takes an end shown in any epoch for one of this, or
     // ReplicaFetcherThread.follow
     // does not cut

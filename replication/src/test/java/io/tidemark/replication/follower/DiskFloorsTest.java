@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leader X and follower Y at the floors of free space (OPERATIONS 2). Both hold offsets 0 to 2. */
+/** Leader X and follower Y at the floors of free space. Both hold offsets 0 to 2. */
 final class DiskFloorsTest {
     private static final TopicPartition P0 = new TopicPartition("t", 0);
     private static final int X = 1;

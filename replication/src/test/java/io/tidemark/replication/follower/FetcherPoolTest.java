@@ -172,7 +172,7 @@ final class FetcherPoolTest {
         assertThat(cluster.broker(LEADER).sessions().size()).isEqualTo(1);
     }
 
-    /** DESIGN section 5, sync mode: the next fetch, which proves the records, waits until they are forced. */
+    /** Sync mode: the next fetch, which proves the records, waits until they are forced. */
     @Test
     void shouldNotFetchBeforeWhatItAppendedIsForced() {
         // given
@@ -271,7 +271,7 @@ final class FetcherPoolTest {
         assertThat(cluster.batches(FOLLOWER, P2)).isEmpty();
     }
 
-    /** S15, DESIGN 5: a fetch acknowledges what was copied, so a broker whose disk failed elsewhere sends none. */
+    /** S15: a fetch acknowledges what was copied, so a broker whose disk failed elsewhere sends none. */
     // Fails if: ReplicaFetcherThread.pump does not ask the latch
     @Test
     void shouldAskForNothingMoreOnceAnotherThreadMetAStorageFailure() {

@@ -274,7 +274,7 @@ final class FetcherStateTest {
         assertThat(pause.untilNs() - fetcher.nowNs).isLessThanOrEqualTo(20_000_000);
     }
 
-    /** The position moves only after a successful append (DESIGN section 5). */
+    /** The position moves only after a successful append. */
     @Test
     void shouldAskFromTheSamePlaceAfterARefusedAppend() {
         // scenario 41. Fails if: onStep moves the position whatever came of the step

@@ -32,7 +32,6 @@ final class CutAtDamageTest {
                 Movement.NONE);
     }
 
-    // DESIGN 3
     // Fails if: LocalReplicaState.cutAtDamage cuts a sound log
     @Test
     void shouldLeaveASoundLogAlone() {
@@ -44,7 +43,7 @@ final class CutAtDamageTest {
         assertThat(log.end().offset()).isEqualTo(6);
     }
 
-    // DESIGN 3: below its own high watermark, for the leader has what was committed
+    // below its own high watermark, for the leader has what was committed
     // Fails if: LocalReplicaState.cutAtDamage refuses below the high watermark
     @Test
     void shouldCutBelowItsHighWatermarkWhenNobodyCountsOnIt() {
@@ -62,7 +61,7 @@ final class CutAtDamageTest {
         assertThat(partition.followerPosition().orElseThrow().fetchOffset()).isEqualTo(2);
     }
 
-    // I1, DESIGN 6: a member of the in-sync or the eligible set may be elected
+    // I1: a member of the in-sync or the eligible set may be elected
     // Fails if: LocalReplicaState.cutAtDamage forgets the eligible set
     @Test
     void shouldKeepWhatOthersCountOn() {
@@ -91,7 +90,7 @@ final class CutAtDamageTest {
         assertThat(partition.cutAtDamage(LEADER)).isInstanceOf(DamageStep.Cut.class);
     }
 
-    // DESIGN 3, I8: a proposal for what it has proved may be on its way; no such one is granted in the next epoch
+    // I8: a proposal for what it has proved may be on its way; no such one is granted in the next epoch
     // Fails if: LocalReplicaState.cutAtDamage does not ask in which epoch the end was shown, or a stop makes it forget
     // that
     @Test
@@ -116,7 +115,7 @@ final class CutAtDamageTest {
         assertThat(log.end().offset()).isEqualTo(2);
     }
 
-    // DESIGN 3: a leader refuses reads and keeps its log; leadership is to move
+    // a leader refuses reads and keeps its log; leadership is to move
     // Fails if: LocalReplicaState.cutAtDamage cuts whatever the role
     @Test
     void shouldKeepItsLogWhenItDoesNotFollowThatLeader() {

@@ -105,7 +105,7 @@ final class LeaderRoleRulesTest {
         assertThat(waived.hw()).isEqualTo(12);
     }
 
-    // I8, the two sets of DESIGN section 5
+    // I8, the in-sync and the eligible set
     // Fails if: LeaderRole.countsForGate does not ask for GATE_COUNTS_CONFIRMED.
     @Test
     void shouldNotCountAMemberThatIsOnlyProposedForTheGate() {

@@ -180,7 +180,7 @@ final class LeaderRoleTest {
     @Test
     void shouldNotAcknowledgeByAMemberThatIsOnlyProposed() {
         // I12, scenario 33. Fails if: the high watermark moves while the gate is closed
-        // given the two sets of DESIGN 5, min ISR 2, ISR {1, 2}
+        // given min ISR 2, ISR {1, 2}
         Leader leader = leader(States.led(1, 5).minIsr(2).at(1, 1, 2));
         leader.appendTo(3);
         leader.fetch(TWO, 3);
@@ -463,7 +463,7 @@ final class LeaderRoleTest {
 
     @Test
     void shouldCountWithTheForcedEndInSyncMode() {
-        // given DESIGN 5, sync mode: appended to 10, forced to 4, the follower has (forced) 7
+        // given sync mode: appended to 10, forced to 4, the follower has (forced) 7
         Leader leader = leader(States.led(1, 5).replicas(1, 2).at(1, 1, 2));
         LogEnd end = new LogEnd(10, 100, 5);
         LogEnd forced = new LogEnd(4, 40, 5);

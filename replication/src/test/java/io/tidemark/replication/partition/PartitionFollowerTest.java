@@ -100,7 +100,7 @@ final class PartitionFollowerTest {
 
     @Test
     void shouldRefuseBytesAndStayWhereItIs() {
-        // a batch of an epoch above that of the fetch (DESIGN 5)
+        // a batch of an epoch above that of the fetch
         Partition partition = follower(0, 5);
         FollowerStep step = partition.appendAsFollower(5, data(1, 0, batch(0, 6)));
         assertThat(step).isInstanceOf(FollowerStep.Refused.class);
@@ -138,7 +138,7 @@ final class PartitionFollowerTest {
 
     @Test
     void shouldDoACutBelowTheHighWatermarkAndCountIt() {
-        // DESIGN 5: a tripwire, not a stop; the high watermark follows down
+        // a tripwire, not a stop; the high watermark follows down
         log = MemoryLog.of(0, 0, 1, 1);
         Partition partition = follower(3, 5);
         partition.truncateAsFollower(5, new EpochEnd(0, 2));

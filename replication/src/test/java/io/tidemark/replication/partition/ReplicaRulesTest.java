@@ -126,7 +126,7 @@ final class ReplicaRulesTest {
         assertThat(waived.become(States.led(2, 5).at(2, 1), 0).change()).isEqualTo(Became.Change.STALE);
     }
 
-    // I12, DESIGN section 5, sync mode
+    // I12, sync mode
     // Fails if: ReplicaSettings.countsForcedEnds does not ask for SYNC_COUNTS_FORCED.
     @Test
     void shouldCountForcedEndsAloneInSyncMode() {

@@ -445,7 +445,7 @@ final class ProduceHandlerTest {
         assertThat(earlier.get(0).get(0).error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
     }
 
-    /** S15, DESIGN 5: a flusher, fetcher, checkpoint, command or cleaner thread may be the one that meets the failure. */
+    /** S15: a flusher, fetcher, checkpoint, command or cleaner thread may be the one that meets the failure. */
     // Fails if: ProduceHandler.results looks at failures of its own appends only.
     @ParameterizedTest
     @EnumSource(Acks.class)

@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** DescribeConfigs with {@code pending_restart} (OPERATIONS 1.2). */
+/** DescribeConfigs with {@code pending_restart}. */
 final class FileComparisonsTest {
     private static final Map<String, String> STARTED = Map.of(
             "broker.id", "1", "log.dirs", "d", "zookeeper.connect", "z:1/t", "num.partitions", "3", "broker.rack", "");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients may learn of a file that is read again (OPERATIONS 1.2). */
+/** What clients may learn of a file that is read again. */
 final class ConfigFileTest {
     private static final String REQUIRED = "broker.id=1\nlog.dirs=d\nzookeeper.connect=z:1/t\n";
 

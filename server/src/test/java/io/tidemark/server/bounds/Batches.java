@@ -34,7 +34,7 @@ final class Batches {
     /** A time that is certainly more than an hour ahead: the year 2100. */
     private static final long FUTURE_MS = 4_102_444_800_000L;
 
-    /** Last offset delta and record count of KNOWN_BUGS 2, for a batch of three records. */
+    /** Inconsistent last offset deltas and record counts, for a batch of three records. */
     private static final int[][] LYING_COUNTS = {
         {0, 3}, {15, 3}, {-3, 3}, {2, -3}, {2, 6}, {2, 0}, {-3, -2}, {5, 6}, {1, 2}
     };

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * KNOWN_BUGS 43 (grpc/grpc-java#1849, #10850): the timers of calls that are done leave their queues at once, at both ends. {@code mvn
+ * grpc/grpc-java#1849, #10850: the timers of calls that are done leave their queues at once, at both ends. {@code mvn
  * verify -Pslow -pl server -am -Dit.test=QuickCallsIT} makes a million.
  */
 final class QuickCallsIT {

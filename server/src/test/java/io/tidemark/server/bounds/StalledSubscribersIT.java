@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * KNOWN_BUGS 40: ten subscribers that stop reading hold little of the broker's memory, harm nobody, and miss nothing when they read on.
+ * Ten subscribers that stop reading hold little of the broker's memory, harm nobody, and miss nothing when they read on.
  *
  * <p>The default run has 10 MB in each of ten partitions, which is almost four times the bound; {@code mvn verify -Pslow -pl server -am
  * -Dit.test=StalledSubscribersIT} has 100 MB in each.

@@ -16,7 +16,7 @@ final class NewDirectoriesTest {
     private static final int LOSSES = 50;
     private static final Path DIRECTORY = Path.of("/data/tidemark/logs");
 
-    // DESIGN 6: a directory whose id was registered must not be gone after a power loss, with all that is in it
+    // a directory whose id was registered must not be gone after a power loss, with all that is in it
     // Fails if: NewDirectories.create leaves the new names unforced
     @Test
     void shouldKeepADirectoryItMadeThroughAPowerLoss() throws Exception {

@@ -62,7 +62,7 @@ final class PeerFailureListenerTest {
         return opinions;
     }
 
-    // DESIGN 6, fast detection: the second opinion is made of two connections, too.
+    // fast detection: the second opinion is made of two connections, too.
     // Fails if: PeerFailureListener.probe connects once
     @Test
     void shouldHaveAnOpinionAboutABrokerThatItKnows() {

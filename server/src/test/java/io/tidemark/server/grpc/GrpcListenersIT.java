@@ -175,7 +175,7 @@ final class GrpcListenersIT {
         await().until(() -> waiting.get() == 0);
     }
 
-    /** KNOWN_BUGS 40: what a reader does not take is neither sent nor read ahead for, and nothing is lost or reordered. */
+    /** What a reader does not take is neither sent nor read ahead for, and nothing is lost or reordered. */
     @Test
     void shouldStopReadingForAReaderThatStopsAndGoOnWithIt() throws Exception {
         // given
@@ -239,7 +239,7 @@ final class GrpcListenersIT {
         }
     }
 
-    /** KNOWN_BUGS 41: a definite error, and other streams are not harmed. */
+    /** A definite error, and other streams are not harmed. */
     @Test
     void shouldRefuseAMessageOverTheLimitWithADefiniteError() {
         // given
@@ -263,7 +263,7 @@ final class GrpcListenersIT {
         assertThat(other.messages().get(0).getResults(0).getBaseOffset()).isEqualTo(5 << 20);
     }
 
-    /** KNOWN_BUGS 41: what is stored reaches followers, however large it is beside the clients' limit. */
+    /** What is stored reaches followers, however large it is beside the clients' limit. */
     @Test
     void shouldGiveFollowersMoreThanAClientMaySend() throws Exception {
         // given
@@ -291,7 +291,7 @@ final class GrpcListenersIT {
         assertThat(answers.messages().get(0).getResults(0).getBatches().size()).isEqualTo(20 << 20);
     }
 
-    /** KNOWN_BUGS 42: many more waiting calls than threads, and peers are still answered. */
+    /** Many more waiting calls than threads, and peers are still answered. */
     @Test
     void shouldAnswerPeersWhileClientsWait() {
         // given

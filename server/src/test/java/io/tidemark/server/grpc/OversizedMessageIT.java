@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** KNOWN_BUGS 41: a client that sends more than is taken hears of it, and nobody else does. */
+/** A client that sends more than is taken hears of it, and nobody else does. */
 final class OversizedMessageIT {
     private static final int OVER_THE_LIMIT_BYTES = (8 << 20) + 1;
 

@@ -102,7 +102,6 @@ final class ResponseStreamTest {
                 .isEqualTo(1);
     }
 
-    /** KNOWN_BUGS 40. */
     @Test
     void shouldQueueWhileTheTransportIsNotReadyAndGoOnWhenItIs() {
         // given
@@ -323,7 +322,7 @@ final class ResponseStreamTest {
         assertThat(streams.count()).isZero();
     }
 
-    /** S15, DESIGN 5: an acknowledgement that the transport has not taken yet must not leave after a storage failure. */
+    /** S15: an acknowledgement that the transport has not taken yet must not leave after a storage failure. */
     // Fails if: AnswerStream.write hands a queued answer to the transport without asking whether the storage failed.
     @Test
     void shouldEndInsteadOfAnsweringAfterAStorageFailure() {

@@ -112,7 +112,6 @@ final class BrokerMetersTest {
         assertThat(value("tidemark_log_dir_free_bytes{dir=\"/data\"}")).isEqualTo(12_345);
     }
 
-    // DESIGN 3
     // Fails if: Census.count does not ask the logs
     @Test
     void shouldCountReplicasWithADamagedLog() throws Exception {

@@ -32,7 +32,7 @@ final class FastDetectionIT extends TwoBrokers {
         return new GrpcBrokerCommands(one.connections, one.peerSettings, one.loop, listener);
     }
 
-    // DESIGN 6, fast detection: the push stream stays open, and both ends learn of its end.
+    // fast detection: the push stream stays open, and both ends learn of its end.
     // Fails if: PeerStream.Conversation.end tells only those who wait for an answer
     @Test
     void shouldTellWhenAPushStreamBreaksThoughNothingIsUnderWay() throws Exception {
@@ -59,7 +59,7 @@ final class FastDetectionIT extends TwoBrokers {
         assertThat(heard.breaks).isEmpty();
     }
 
-    // DESIGN 6, fast detection: a broker learns that its controller's stream is gone.
+    // fast detection: a broker learns that its controller's stream is gone.
     // Fails if: BrokerCommandService.push tells nobody of the end
     @Test
     void shouldTellTheBrokerThatTheControllersStreamEnded() {
@@ -75,7 +75,7 @@ final class FastDetectionIT extends TwoBrokers {
         await().until(() -> two.suspicions.endedStreams.get() == 1);
     }
 
-    // DESIGN 6, fast detection: a refusal is told from an answer and from silence.
+    // fast detection: a refusal is told from an answer and from silence.
     // Fails if: GrpcPeerProbe takes every failed connection for a refusal
     @Test
     void shouldTellRefusedConnectionsFromOthers() throws Exception {
@@ -149,7 +149,7 @@ final class FastDetectionIT extends TwoBrokers {
         }
     }
 
-    // DESIGN 6, fast detection: a second opinion, or silence.
+    // fast detection: a second opinion, or silence.
     // Fails if: GrpcPeerProbe takes an unreachable broker for a confirmation
     @Test
     void shouldAskAnotherBrokerForItsOpinion() throws Exception {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a broker takes from its peers. */
 final class PeerSettingsTest {
-    /** KNOWN_BUGS 41: replication of stored data never depends on a client's limit. */
+    /** Replication of stored data never depends on a client's limit. */
     @Test
     void shouldTakeFromPeersWhateverTheirListenersMaySend() {
         // given a broker whose batches are small beside the answers that hold many of them

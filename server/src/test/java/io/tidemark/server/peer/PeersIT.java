@@ -146,7 +146,6 @@ final class PeersIT extends TwoBrokers {
         assertThat(answers).isEmpty();
     }
 
-    /** KNOWN_BUGS 44. */
     @Test
     void shouldReachARestartedBrokerSoon() throws Exception {
         // given
@@ -375,7 +374,7 @@ final class PeersIT extends TwoBrokers {
         assertThat(next(answers)).isEqualTo(new ControllerChannel.ShutdownAnswer(ErrorCode.NONE, List.of(PARTITION)));
     }
 
-    // DESIGN 3: a broker tells the controller that its copy is damaged
+    // a broker tells the controller that its copy is damaged
     // Fails if: GrpcControllerChannel.report leaves a field out, or takes a refusal for success
     @Test
     void shouldCarryTheReportOfADamage() throws Exception {
@@ -451,7 +450,7 @@ final class PeersIT extends TwoBrokers {
         }
     }
 
-    /** KNOWN_BUGS 43: finished calls leave no timers behind. */
+    /** Finished calls leave no timers behind. */
     @Test
     void shouldKeepNoTimersOfFinishedCalls() throws Exception {
         // given

@@ -206,7 +206,7 @@ final class PlainApiIT {
 
     @Test
     void shouldRefuseARecordThatIsTooLarge() throws Exception {
-        // KNOWN_BUGS 41: the default limit, and a topic's own
+        // the default limit, and a topic's own
         broker.createTopic("small", 1, Map.of("max.message.bytes", "1000"));
         broker.createTopic("usual", 1, Map.of());
         assertThat(refusal(record("small", "x".repeat(1_000))).getStatus().getCode())
@@ -397,7 +397,7 @@ final class PlainApiIT {
 
     @Test
     void shouldHoldOnlyASliceForAReaderThatStalls() throws Exception {
-        // KNOWN_BUGS 40, small: the large form is a system test's
+        // small: the large form is a system test's
         broker.createTopic("stalled", 1, Map.of());
         fill("stalled", 40_000, 1_000);
         Reader reader = Reader.subscribe(streams(), earliest("stalled"), Reader.Pace.STALLED);

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** DESIGN section 8: who gets in, and what they may do. */
+/** Who gets in, and what they may do. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SecurityIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class AccountableTest {
     private static final BatchMark RECORD = Marks.batch(0, 0, "r");
 
-    // I12, DESIGN section 6: what the eligible set is for, said without it
+    // I12: what the eligible set is for, said without it
     // Fails if: Accountable.move always takes the ISR, or always keeps who answered before
     @ParameterizedTest(name = "{0} -> {1}")
     @CsvSource({

@@ -13,7 +13,7 @@ final class CleanedBelowHighWatermarkTest {
     private final PartitionState state = CheckRig.state(1, 0, 0, 1, 2, 3);
     private final CleanedBelowHighWatermark invariant = new CleanedBelowHighWatermark();
 
-    // I18, DESIGN section 3: nothing past the committed bound is cleanable; a cut may lower the mark afterwards
+    // I18: nothing past the committed bound is cleanable; a cut may lower the mark afterwards
     // Fails if: CleanedBelowHighWatermark forgets the highest mark
     @Test
     void shouldAcceptWhatWasOnceBelowTheHighWatermark() {

@@ -71,7 +71,7 @@ final class MarksInOrderTest {
         refuses("I1: broker 2 cut its log below its high watermark after clean elections");
     }
 
-    // I1, DESIGN section 5: what the tripwire allows
+    // I1: what the tripwire allows
     // Fails if: MarksInOrder.afterEvent does not ask how leaders were elected
     @Test
     void shouldAcceptACutBelowTheHighWatermarkAfterARecoveryElection() {

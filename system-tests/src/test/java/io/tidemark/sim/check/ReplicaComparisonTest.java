@@ -6,7 +6,7 @@ import io.tidemark.sim.check.ReplicaComparison.Replica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** DESIGN section 9: replica comparison, wherever it is made. */
+/** Replica comparison, wherever it is made. */
 final class ReplicaComparisonTest {
     private static final BatchMark A = Marks.batch(0, 0, "a", "b");
     private static final BatchMark B = Marks.batch(2, 0, "c");

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** DESIGN section 6, step by step: what a controller may write, and what not. Members are written {@code id#incarnation}. */
+/** Step by step: what a controller may write, and what not. Members are written {@code id#incarnation}. */
 final class StateStepsTest {
     private final CheckRig rig = new CheckRig();
     private final StateSteps invariant = new StateSteps(Unclean.FORBIDDEN);

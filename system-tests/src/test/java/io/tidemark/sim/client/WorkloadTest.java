@@ -74,7 +74,7 @@ final class WorkloadTest {
         }
     }
 
-    // DESIGN section 9. Fails if: a client draws from a randomness that is not its own run's
+    // Fails if: a client draws from a randomness that is not its own run's
     @Test
     void shouldRunTheSameFromTheSameSeed() {
         List<Object> first = new ArrayList<>();

@@ -56,7 +56,6 @@ final class FaultMixTest {
         assertThat(minimums).containsExactly(1, 2);
     }
 
-    // DESIGN section 9.3
     // Fails if: FaultMix.draw() spares clusters in async mode what takes data
     @Test
     void shouldDrawEveryFaultOfDisksInAsyncModeToo() {

@@ -69,7 +69,7 @@ final class SimRunTest {
                 .hasSize(6);
     }
 
-    // DESIGN section 9: the simulator must be shown to find planted faults.
+    // the simulator must be shown to find planted faults.
     // Fails if: SimRun.settings() leaves out the truncation mode
     @Test
     void shouldFindTruncationToTheHighWatermark() {
@@ -77,7 +77,7 @@ final class SimRunTest {
                 .hasValueSatisfying(name -> assertThat(name).matches("[A-Z]\\w+"));
     }
 
-    // I12, DESIGN section 9. Fails if: SimRun.settings() leaves out the rules
+    // I12. Fails if: SimRun.settings() leaves out the rules
     @Test
     void shouldFindThatUnforcedRecordsAreCounted() {
         assertThat(firstViolation(Mix.ORDINARY.with(SafetyRules.without(SafetyRule.SYNC_COUNTS_FORCED))))

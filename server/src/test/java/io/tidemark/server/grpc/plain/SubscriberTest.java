@@ -167,7 +167,7 @@ final class SubscriberTest {
 
     @Test
     void shouldDemandNothingWhileTheTransportIsNotReady() {
-        // KNOWN_BUGS 40 (grpc/grpc-java#7584)
+        // grpc/grpc-java#7584
         call.ready = false;
         start(0);
         assertThat(port.demandBytes).isZero();
