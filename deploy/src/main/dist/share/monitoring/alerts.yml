@@ -1,5 +1,5 @@
 ---
-# Severity "page" needs somebody now, "warning" within a working day. Test with: promtool test rules alerts.test.yml
+# Severity "page" needs attention now, "warning" within a working day. Test with: promtool test rules alerts.test.yml
 groups:
   - name: tidemark-availability
     rules:
