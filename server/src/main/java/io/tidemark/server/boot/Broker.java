@@ -1,6 +1,7 @@
 package io.tidemark.server.boot;
 
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.io.Files.LockHeldException;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerContext;
@@ -103,12 +104,13 @@ public final class Broker {
         }
     }
 
-    private static StartFailure startFailure(Throwable cause) {
+    static StartFailure startFailure(Throwable cause) {
         if (cause instanceof StartFailure failure) {
             return failure;
         }
         if (cause instanceof KafkaStorageException) {
-            return new StartFailure(ExitStatus.STORAGE_FAILURE, String.valueOf(cause.getMessage()));
+            String message = cause.getCause() instanceof LockHeldException held ? held.getMessage() + "; is another broker running with the same log.dirs?" : String.valueOf(cause.getMessage());
+return new StartFailure(ExitStatus.STORAGE_FAILURE, message);
         }
         LOG.error("the start failed", cause);
         return new StartFailure(ExitStatus.FAILED, "cannot start: " + cause);
