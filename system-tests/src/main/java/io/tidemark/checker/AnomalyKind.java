@@ -7,7 +7,7 @@ import io.tidemark.history.Action.Via;
 public enum AnomalyKind {
     INCONSISTENT_OFFSETS("inconsistent-offsets", Origin.KAFKA, Allowed.NEVER, "one offset held two values"),
     DUPLICATE("duplicate", Origin.KAFKA, Allowed.NEVER, "a value is at two offsets"),
-    LOST_WRITE("lost-write", Origin.KAFKA, Allowed.NEVER, "readers passed an acknowledged record and nobody read it"),
+    LOST_WRITE("lost-write", Origin.KAFKA, Allowed.NEVER, "all readers skipped an acknowledged record"),
     UNSEEN("unseen", Origin.KAFKA, Allowed.NEVER, "acknowledged records that no poll returned"),
     G1A("G1a", Origin.KAFKA, Allowed.NEVER, "a poll returned a record whose send had failed"),
     PRECOMMITTED_READ("precommitted-read", Origin.KAFKA, Allowed.NEVER, "an operation polled what it sent itself"),

@@ -39,7 +39,7 @@ final class EdnEventReader {
 
     private HistoryEvent event() throws EdnException {
         String type = name("type");
-        Phase phase = Phase.labelled(type).orElseThrow(() -> flaw("type", "is none of invoke, ok, fail, info"));
+        Phase phase = Phase.labelled(type).orElseThrow(() -> flaw("type", "must be one of invoke, ok, fail, info"));
         int process = process();
         return new HistoryEvent(number("index"), number("time"), phase, process, action(process, name("f")), error());
     }
@@ -154,7 +154,7 @@ final class EdnEventReader {
     private SendMode mode() throws EdnException {
         Acks acks = SendMode.STRICT.acks();
         if (field("acks") != null) {
-            acks = Acks.labelled(name("acks")).orElseThrow(() -> flaw("acks", "is none of :none, :leader, :all"));
+            acks = Acks.labelled(name("acks")).orElseThrow(() -> flaw("acks", "must be one of :none, :leader, :all"));
         }
         return new SendMode(acks, isSet("idempotent", true) ? Idempotence.ON : Idempotence.OFF);
     }
@@ -167,7 +167,7 @@ final class EdnEventReader {
         }
         for (Edn entry : items("rebalance-log", log)) {
             if (!(entry instanceof Edn.Table table)) {
-                throw flaw("rebalance-log", "has an entry that is no map");
+                throw flaw("rebalance-log", "has an entry that is not a map");
             }
             Edn moved = table.entries().get(new Edn.Name("keys"));
             if (moved != null) {
@@ -184,7 +184,7 @@ final class EdnEventReader {
             return cuts;
         }
         if (!(truncated instanceof Edn.Table table)) {
-            throw flaw("truncated", "is no map");
+            throw flaw("truncated", "is not a map");
         }
         for (Map.Entry<Edn, Edn> cut : table.entries().entrySet()) {
             cuts.put(small("truncated", cut.getKey()), number("truncated", cut.getValue()));
@@ -218,7 +218,7 @@ final class EdnEventReader {
         if (value instanceof Edn.Sequence sequence) {
             return sequence.items();
         }
-        throw flaw(field, "has " + value.print() + " where values in a row are due");
+        throw flaw(field, "has " + value.print() + " where a sequence is expected");
     }
 
     private long offset(Edn value) throws EdnException {
@@ -245,14 +245,14 @@ final class EdnEventReader {
         if (value instanceof Edn.Int number) {
             return number.value();
         }
-        throw flaw(field, "has " + value.print() + " where a number is due");
+        throw flaw(field, "has " + value.print() + " where a number is expected");
     }
 
     private String name(String field) throws EdnException {
         if (required(field) instanceof Edn.Name name) {
             return name.value();
         }
-        throw flaw(field, "is no keyword");
+        throw flaw(field, "is not a keyword");
     }
 
     private boolean isSet(String field, boolean assumed) throws EdnException {

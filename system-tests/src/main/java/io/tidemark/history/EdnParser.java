@@ -47,7 +47,7 @@ final class EdnParser {
         }
         skipBlanks();
         if (isAtEnd()) {
-            throw flaw("the line ends where a value is due");
+            throw flaw("the line ends where a value is expected");
         }
         char c = text.charAt(at);
         return switch (c) {
@@ -153,7 +153,7 @@ final class EdnParser {
         for (int i = 0; i < 4; i++) {
             int digit = isAtEnd() ? -1 : Character.digit(text.charAt(at), 16);
             if (digit < 0) {
-                throw flaw("four hexadecimal digits are due");
+                throw flaw("four hexadecimal digits are expected");
             }
             value = value * 16 + digit;
             at++;

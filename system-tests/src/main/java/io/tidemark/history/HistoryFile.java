@@ -70,7 +70,7 @@ public final class HistoryFile {
                 }
             }
             return lines.isStuck()
-                    ? Optional.of(new Unreadable(lineNumber + 1, 1, "a line beyond the bound of length"))
+                    ? Optional.of(new Unreadable(lineNumber + 1, 1, "the line is too long"))
                     : Optional.empty();
         } catch (CharacterCodingException e) {
             return Optional.of(new Unreadable(lineNumber + 1, 1, "not UTF-8 (near this line)"));

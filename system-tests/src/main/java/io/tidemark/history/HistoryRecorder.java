@@ -26,7 +26,7 @@ public final class HistoryRecorder {
     /** Time is counted from now on. */
     public HistoryRecorder(Clock clock, EventSink sink, long maxEvents) {
         if (maxEvents <= 0) {
-            throw new IllegalArgumentException("a recorder has room for something: " + maxEvents);
+            throw new IllegalArgumentException("maxEvents must be positive: " + maxEvents);
         }
         this.clock = clock;
         this.sink = sink;

@@ -108,7 +108,7 @@ final class JsonEventReader {
             return Decoded.bad(1, "index, timeNs or process is missing or negative");
         }
         Phase known = Phase.labelled(phase)
-                .orElseThrow(() -> new IllegalArgumentException("phase is none of invoke, ok, fail, info"));
+                .orElseThrow(() -> new IllegalArgumentException("phase must be one of invoke, ok, fail, info"));
         return Decoded.of(new HistoryEvent(index, timeNs, known, process, action(), error));
     }
 
@@ -132,7 +132,7 @@ final class JsonEventReader {
 
     private Transfer transfer(Function function) {
         Acks promised = Acks.labelled(acks)
-                .orElseThrow(() -> new IllegalArgumentException("acks is none of none, leader, all: " + acks));
+                .orElseThrow(() -> new IllegalArgumentException("acks must be one of none, leader, all: " + acks));
         return new Transfer(function, steps, new SendMode(promised, idempotence), rebalanced, truncated);
     }
 
@@ -142,7 +142,7 @@ final class JsonEventReader {
                 return known;
             }
         }
-        throw new IllegalArgumentException("start is none of kept, beginning, final_read: " + start);
+        throw new IllegalArgumentException("start must be one of kept, beginning, final_read: " + start);
     }
 
     private int process() throws IOException {

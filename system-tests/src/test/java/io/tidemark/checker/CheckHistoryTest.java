@@ -36,7 +36,7 @@ final class CheckHistoryTest {
 
                         KIND                   STANDING       CASES  MEANING
                         inconsistent-offsets   bad                2  one offset held two values
-                        lost-write             bad                2  readers passed an acknowledged record and nobody read it
+                        lost-write             bad                2  all readers skipped an acknowledged record
                         unseen                 bad                1  acknowledged records that no poll returned
 
                         inconsistent-offsets:

@@ -37,7 +37,8 @@ final class Addresses {
                 addresses.keys(BrokerKeys.PEER_LISTENERS, BrokerKeys.PEER_ADVERTISED_LISTENERS),
                 addresses.keys(BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_ADVERTISED_LISTENERS)));
         KafkaKeys.listener(config)
-                .ifPresent(kafka -> listeners.add(new Keys(KafkaKeys.LISTENERS, KafkaKeys.ADVERTISED_LISTENERS, kafka)));
+                .ifPresent(
+                        kafka -> listeners.add(new Keys(KafkaKeys.LISTENERS, KafkaKeys.ADVERTISED_LISTENERS, kafka)));
         for (int i = 0; i < listeners.size(); i++) {
             Keys listener = listeners.get(i);
             addresses.checkListener(listener);
@@ -89,7 +90,7 @@ final class Addresses {
     private void checkDialed(ConfigKey<?> key, Endpoint endpoint) {
         checkHost(key, endpoint.host());
         if (endpoint.port() == 0) {
-            errors.add("\"" + key + "\": nobody can connect to port 0 of " + endpoint.host());
+            errors.add("\"" + key + "\": clients cannot connect to port 0 of " + endpoint.host());
         }
     }
 

@@ -186,7 +186,7 @@ final class BrokerKeys {
                     "log.cleaner.dedupe.buffer.size", 1 << 20, 64L << 30)
             .withDefault("134217728")
             .doc("Memory for the keys of one pass, all cleaner threads together."
-                    + " Marks of replaced records take up to an eighth more.");
+                    + " A bitmap of superseded records uses up to an eighth more.");
     static final ConfigKey<Integer> LOG_CLEANER_IO_BUFFER = ConfigKey.integer(
                     "log.cleaner.io.buffer.size", 512, 1 << 30)
             .withDefault("262144")

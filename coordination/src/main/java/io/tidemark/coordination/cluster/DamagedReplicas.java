@@ -73,7 +73,7 @@ final class DamagedReplicas {
             draft.refuse(
                     report.token(),
                     ErrorCode.INELIGIBLE_REPLICA,
-                    "nobody but broker " + damaged + " has " + report.partition() + " and can lead it");
+                    "only broker " + damaged + " has " + report.partition() + " and can lead it");
             return;
         }
         List<Member> isr = inSync.isPresent() ? others : List.of(leader.get());

@@ -167,7 +167,7 @@ final class ZkMessages {
     }
 
     private static Movement movement(StoredMovement stored, List<Integer> replicas) {
-        require(replicas.containsAll(stored.getAddingList()), "an adding broker that is no replica");
+        require(replicas.containsAll(stored.getAddingList()), "an adding broker that is not a replica");
         require(Collections.disjoint(replicas, stored.getDeletingList()), "a replica that is to delete its copy");
         return new Movement(
                 stored.getAddingList(), stored.getRemovingList(), stored.getBytesPerSecond(), stored.getDeletingList());

@@ -107,7 +107,7 @@ final class GrpcTransport implements Transport.Peers {
                     host.config(),
                     host.configFile(),
                     host.runtime(),
-                    inside(broker, acls, commandService, peerContext));
+                    components(broker, acls, commandService, peerContext));
             host.onListening().accept(listeners);
             if (!host.config().unresponsiveTimeout().isZero()) {
                 host.runtime().watchRequestThreads();
@@ -118,11 +118,11 @@ final class GrpcTransport implements Transport.Peers {
         }
     }
 
-    private Listeners.Inside inside(
+    private Listeners.Components components(
             BrokerAssembly broker, AclStore acls, BrokerCommandService commandService, StreamContext peerContext) {
         ReplicationAssembly replicas = broker.replication();
         LocalLeader leader = new LocalLeader(replicas.deletions()::delete);
-        return new Listeners.Inside(
+        return new Listeners.Components(
                 broker.identity().clusterId(),
                 host.security(),
                 acls,

@@ -38,15 +38,19 @@ final class KafkaEndpoint {
 
     private final BrokerConfig config;
     private final BrokerRuntime runtime;
-    private final Listeners.Inside inside;
+    private final Listeners.Components components;
     private final @Nullable KafkaListener listener;
 
     KafkaEndpoint(
-            BrokerConfig config, BrokerRuntime runtime, Listeners.Inside inside, BrokerApi api, ClientBudgets budgets)
+            BrokerConfig config,
+            BrokerRuntime runtime,
+            Listeners.Components components,
+            BrokerApi api,
+            ClientBudgets budgets)
             throws IOException {
         this.config = config;
         this.runtime = runtime;
-        this.inside = inside;
+        this.components = components;
         Optional<Listener> address = config.kafka().listener();
         this.listener = address.isEmpty() ? null : start(address.get(), context(api, budgets));
     }
@@ -74,13 +78,13 @@ final class KafkaEndpoint {
                 new Disconnects(runtime.registry(), refusals(), runtime.clock()),
                 runtime.clock(),
                 // The first push that a broker accepts is a full one.
-                () -> inside.metadata().view().controllerEpoch() >= 0,
+                () -> components.metadata().view().controllerEpoch() >= 0,
                 runtime.storageFailures()::isTripped);
     }
 
     private KafkaSecurity security() {
         KafkaConfig.Protocol protocol = config.kafka().protocol();
-        Security security = inside.security();
+        Security security = components.security();
         Refusals refusals = refusals();
         Optional<Supplier<Credentials>> own = protocol.usesTls() ? security.credentials() : Optional.empty();
         if (protocol.usesSasl()) {

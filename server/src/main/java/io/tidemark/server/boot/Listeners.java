@@ -83,8 +83,8 @@ final class Listeners {
     private final FileComparisons fileComparisons;
     private final EventLoops.Loop describer;
 
-    /** What the services answer from. */
-    record Inside(
+    /** The parts of the broker that the services use. */
+    record Components(
             String clusterId,
             Security security,
             AclStore acls,
@@ -102,85 +102,85 @@ final class Listeners {
             TopicMeters topics,
             SortedMap<String, PageSource> pages) {}
 
-    Listeners(BrokerConfig config, Optional<Path> configFile, BrokerRuntime foundation, Inside inside)
+    Listeners(BrokerConfig config, Optional<Path> configFile, BrokerRuntime runtime, Components components)
             throws IOException {
         StreamContext clients = new StreamContext(
                 new OpenStreams(),
                 new InFlightBytes(config.requests().clientBudgetBytes()),
-                meters(foundation),
-                foundation.storageFailures()::isTripped);
+                meters(runtime),
+                runtime.storageFailures()::isTripped);
         budgets = new ClientBudgets(
                 ClientBudgets.Sizes.ofThisProcess(NettyLoops.maxDirectMemory()),
                 clients.streams().unsentBytes(),
-                foundation.clock());
-        timeSearches = timeSearches(foundation, inside);
+                runtime.clock());
+        timeSearches = timeSearches(runtime, components);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
-        describer = foundation.loops().open("describe-replicas");
-        health = inside.health();
+        describer = runtime.loops().open("describe-replicas");
+        health = components.health();
         plainAccess = new PlainAccess(
-                plainLimits(config, foundation, inside.metadata()),
+                plainLimits(config, runtime, components.metadata()),
                 new PlainAccess.Cluster(
-                        inside.clusterId(), config.brokerId(), inside.metadata(), config.peerOverrides()),
-                inside.security().credentials(),
-                foundation.registry());
+                        components.clusterId(), config.brokerId(), components.metadata(), config.peerOverrides()),
+                components.security().credentials(),
+                runtime.registry());
         publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
-        plain = plainService(foundation, clients);
-        api = api(config, foundation, inside);
+        plain = plainService(runtime, clients);
+        api = api(config, runtime, components);
         listeners = GrpcListeners.start(
                 ListenerSettings.of(
                         config.clientListener().bind(), config.peerListener().bind(), messageLimits(config)),
-                forClients(foundation, inside, clients),
-                forPeers(inside, clients),
-                inside.health(),
-                foundation.registry());
-        listeners.collectIn(foundation.passes());
+                forClients(runtime, components, clients),
+                forPeers(components, clients),
+                components.health(),
+                runtime.registry());
+        listeners.collectIn(runtime.passes());
         plainAccess.listening(
                 new Endpoint(config.clientListener().bind().host(), listeners.clientPort()),
                 config.clientListener().advertisedWith(listeners.clientPort()));
-        kafka = new KafkaEndpoint(config, foundation, inside, api, budgets);
-        jvmMeters = new JvmMeters(foundation.registry());
+        kafka = new KafkaEndpoint(config, runtime, components, api, budgets);
+        jvmMeters = new JvmMeters(runtime.registry());
+        LoadMeters.sampleBackpressure(runtime.registry(), runtime.scheduler(), "clients", clients.budget()::hasRoom);
         LoadMeters.sampleBackpressure(
-                foundation.registry(), foundation.scheduler(), "clients", clients.budget()::hasRoom);
-        LoadMeters.sampleBackpressure(
-                foundation.registry(),
-                foundation.scheduler(),
+                runtime.registry(),
+                runtime.scheduler(),
                 "peers",
-                inside.peers().budget()::hasRoom);
-        http = HttpEndpoint.start(config.httpListener().bind(), inside.pages());
+                components.peers().budget()::hasRoom);
+        http = HttpEndpoint.start(config.httpListener().bind(), components.pages());
     }
 
-    private static TimeSearches timeSearches(BrokerRuntime foundation, Inside inside) {
-        TimeSearches started = TimeSearches.start(inside.replicas().local(), foundation.clock());
+    private static TimeSearches timeSearches(BrokerRuntime runtime, Components components) {
+        TimeSearches started = TimeSearches.start(components.replicas().local(), runtime.clock());
         Gauge.builder("tidemark.executor.queue.size", started, TimeSearches::underWay)
                 .description("tasks that wait for a thread")
                 .tag("pool", "tidemark-time-search")
-                .register(foundation.registry());
+                .register(runtime.registry());
         return started;
     }
 
     /** The one request layer of this broker, which every listener for clients calls. */
-    private BrokerApi api(BrokerConfig config, BrokerRuntime foundation, Inside inside) {
-        ReplicationAssembly replicas = inside.replicas();
+    private BrokerApi api(BrokerConfig config, BrokerRuntime runtime, Components components) {
+        ReplicationAssembly replicas = components.replicas();
         return new BrokerApi(
-                new ProduceApi(inside.topics().produces(replicas.produces()::produce), inside.producerIds()::allocate),
+                new ProduceApi(
+                        components.topics().produces(replicas.produces()::produce), components.producerIds()::allocate),
                 new FetchApi(
-                        inside.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
+                        components.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
                         config.requests().fetchMaxBytes()),
                 new OffsetsApi(OffsetsPort.of(replicas.local()), timeSearches, EpochEndsPort.of(replicas.local())),
                 new MetadataApi(
-                        inside.metadata()::view,
-                        inside.clusterId(),
+                        components.metadata()::view,
+                        components.clusterId(),
                         config.brokerId(),
                         config.texts(),
                         fileComparisons),
                 new AdminApi(
-                        inside.route(),
-                        inside.leaders(),
-                        () -> replicas.inventory().take(foundation.files()),
+                        components.route(),
+                        components.leaders(),
+                        () -> replicas.inventory().take(runtime.files()),
                         describer,
-                        inside.strays(),
-                        foundation.scheduler()),
-                new AclApi(inside.acls()::alter, inside.security()::policy));
+                        components.strays(),
+                        runtime.scheduler()),
+                new AclApi(components.acls()::alter, components.security()::policy));
     }
 
     private List<BindableService> dataPath(StreamContext clients) {
@@ -190,54 +190,53 @@ final class Listeners {
                 new MetadataService(api.metadata(), clients));
     }
 
-    private GrpcListeners.Services forClients(BrokerRuntime foundation, Inside inside, StreamContext clients) {
+    private GrpcListeners.Services forClients(BrokerRuntime runtime, Components components, StreamContext clients) {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(new AdminService(api.admin(), clients), new AclService(api.acls(), clients), plain));
         return new GrpcListeners.Services(
                 services,
                 clients,
-                inside.security().clientGuard(),
-                Optional.of(new ClientLimits(budgets, foundation.registry(), foundation.clock())));
+                components.security().clientGuard(),
+                Optional.of(new ClientLimits(budgets, runtime.registry(), runtime.clock())));
     }
 
     /**
      * Includes the data path, for the plain API of a broker that cannot reach the client listener. That keeps the clients' context,
      * so its requests count against the clients' budget and its streams end with the clients'.
      */
-    private GrpcListeners.Services forPeers(Inside inside, StreamContext clients) {
-        StreamContext peers = inside.peers();
-        ControllerService controller = new ControllerService(inside.controller(), peers);
+    private GrpcListeners.Services forPeers(Components components, StreamContext clients) {
+        StreamContext peers = components.peers();
+        ControllerService controller = new ControllerService(components.controller(), peers);
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(
                 new ReplicaFetchService(
-                        inside.topics().replicaFetches(inside.replicas().fetches()::fetchAsReplica), peers),
-                inside.commands(),
+                        components.topics().replicaFetches(components.replicas().fetches()::fetchAsReplica), peers),
+                components.commands(),
                 controller,
                 controller.adminCalls(),
-                new LeaderService(inside.leader(), peers)));
-        return new GrpcListeners.Services(services, peers, inside.security().peerGuard());
+                new LeaderService(components.leader(), peers)));
+        return new GrpcListeners.Services(services, peers, components.security().peerGuard());
     }
 
-    private static PlainAccess.Limits plainLimits(
-            BrokerConfig config, BrokerRuntime foundation, MetadataCache metadata) {
+    private static PlainAccess.Limits plainLimits(BrokerConfig config, BrokerRuntime runtime, MetadataCache metadata) {
         TopicSettings topics = new TopicSettings(config.brokerId(), config.log(), metadata);
         return new PlainAccess.Limits(
                 messageLimits(config).clientMaxBytes(),
                 config.log().messages().maxBytes(),
+                topic ->
+                        topics.messages(topic).latestTimestampMs(runtime.clock().wallMs()),
                 topic -> topics.messages(topic)
-                        .latestTimestampMs(foundation.clock().wallMs()),
-                topic -> topics.messages(topic)
-                        .earliestTimestampMs(foundation.clock().wallMs()));
+                        .earliestTimestampMs(runtime.clock().wallMs()));
     }
 
     /** With the clients' streams, and a budget of its own: see there why. */
-    private PlainService plainService(BrokerRuntime foundation, StreamContext clients) {
+    private PlainService plainService(BrokerRuntime runtime, StreamContext clients) {
         PlainService service = new PlainService(
                 publishes,
                 new LimitedSubscriptions(plainAccess.subscriptions(), budgets.subscriberBytes()),
                 new StreamContext(clients.streams(), new InFlightBytes(PLAIN_BUDGET_BYTES), clients.meters()),
-                foundation.scheduler());
-        service.meter(foundation.registry());
+                runtime.scheduler());
+        service.meter(runtime.registry());
         return service;
     }
 
@@ -248,13 +247,13 @@ final class Listeners {
     }
 
     /** What the services for peers share; one for them all, so that a stop ends every stream. */
-    static StreamContext peerContext(BrokerConfig config, BrokerRuntime foundation) {
+    static StreamContext peerContext(BrokerConfig config, BrokerRuntime runtime) {
         return new StreamContext(
-                new OpenStreams(), new InFlightBytes(config.requests().peerBudgetBytes()), meters(foundation));
+                new OpenStreams(), new InFlightBytes(config.requests().peerBudgetBytes()), meters(runtime));
     }
 
-    private static RequestMeters meters(BrokerRuntime foundation) {
-        return new RequestMeters(foundation.registry(), foundation.clock());
+    private static RequestMeters meters(BrokerRuntime runtime) {
+        return new RequestMeters(runtime.registry(), runtime.clock());
     }
 
     int clientPort() {

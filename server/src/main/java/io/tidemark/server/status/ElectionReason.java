@@ -34,7 +34,7 @@ final class ElectionReason {
             return "there was no leader";
         }
         return live.contains(before.leader())
-                ? "broker " + before.leader() + " gave it up"
+                ? "leadership moved off broker " + before.leader()
                 : "broker " + before.leader() + " is gone";
     }
 }

@@ -37,9 +37,9 @@ final class FastDetectionIT extends TwoBrokers {
     @Test
     void shouldTellWhenAPushStreamBreaksThoughNothingIsUnderWay() throws Exception {
         // given
-        Heard heard = new Heard();
+        RecordingListener events = new RecordingListener();
         BlockingQueue<Push.Answer> answers = new LinkedBlockingQueue<>();
-        try (GrpcBrokerCommands commands = commands(heard)) {
+        try (GrpcBrokerCommands commands = commands(events)) {
             commands.push(two.registration(), push(1), answers::add);
             next(answers);
 
@@ -48,15 +48,15 @@ final class FastDetectionIT extends TwoBrokers {
             two.close();
 
             // then
-            assertThat(next(heard.breaks)).isEqualTo("2@102");
+            assertThat(next(events.breaks)).isEqualTo("2@102");
 
             // when: nobody is there to open it to
             commands.hold(registration);
 
             // then
-            assertThat(next(heard.breaks)).isEqualTo("2@102");
+            assertThat(next(events.breaks)).isEqualTo("2@102");
         }
-        assertThat(heard.breaks).isEmpty();
+        assertThat(events.breaks).isEmpty();
     }
 
     // fast detection: a broker learns that its controller's stream is gone.
@@ -64,7 +64,7 @@ final class FastDetectionIT extends TwoBrokers {
     @Test
     void shouldTellTheBrokerThatTheControllersStreamEnded() {
         // given
-        GrpcBrokerCommands commands = commands(new Heard());
+        GrpcBrokerCommands commands = commands(new RecordingListener());
         commands.hold(two.registration());
         await().until(() -> two.commands.announceStorageFailure() == 1);
 
@@ -90,8 +90,8 @@ final class FastDetectionIT extends TwoBrokers {
             assertThat(next(outcomes)).isEqualTo(PeerProbe.Outcome.UNKNOWN);
 
             // when: its accept queue is full, as that of a stopped process
-            try (FullDoor door = new FullDoor()) {
-                probe.connect(door.endpoint(), outcomes::add);
+            try (FullBacklog backlog = new FullBacklog()) {
+                probe.connect(backlog.endpoint(), outcomes::add);
                 assertThat(next(outcomes)).isEqualTo(PeerProbe.Outcome.UNKNOWN);
             }
 
@@ -123,11 +123,11 @@ final class FastDetectionIT extends TwoBrokers {
     }
 
     /** A listener that accepts nobody, and whose queue is full. */
-    private static final class FullDoor implements AutoCloseable {
+    private static final class FullBacklog implements AutoCloseable {
         private final ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         private final List<SocketChannel> queue = new ArrayList<>();
 
-        FullDoor() throws IOException {
+        FullBacklog() throws IOException {
             for (int i = 0; i < 8; i++) {
                 SocketChannel waiting = SocketChannel.open();
                 waiting.configureBlocking(false);

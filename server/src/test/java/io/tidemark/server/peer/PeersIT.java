@@ -211,7 +211,7 @@ final class PeersIT extends TwoBrokers {
         BlockingQueue<Push.Answer> answers = new LinkedBlockingQueue<>();
 
         // when
-        try (GrpcBrokerCommands commands = commands(new Heard())) {
+        try (GrpcBrokerCommands commands = commands(new RecordingListener())) {
             for (long sequence = 1; sequence <= 20; sequence++) {
                 commands.push(two.registration(), push(sequence), answers::add);
             }
@@ -233,7 +233,7 @@ final class PeersIT extends TwoBrokers {
         BlockingQueue<Optional<Push.Answer>> answers = new LinkedBlockingQueue<>();
 
         // when
-        try (GrpcBrokerCommands commands = commands(new Heard())) {
+        try (GrpcBrokerCommands commands = commands(new RecordingListener())) {
             commands.push(two.registration(), push(1), answer -> answers.add(Optional.ofNullable(answer)));
             assertThat(next(answers)).isEmpty();
             two.close();
@@ -247,9 +247,9 @@ final class PeersIT extends TwoBrokers {
     @Test
     void shouldHearOfAStorageFailure() throws Exception {
         // given
-        Heard heard = new Heard();
+        RecordingListener events = new RecordingListener();
         BlockingQueue<Push.Answer> answers = new LinkedBlockingQueue<>();
-        try (GrpcBrokerCommands commands = commands(heard)) {
+        try (GrpcBrokerCommands commands = commands(events)) {
             commands.push(two.registration(), push(1), answers::add);
             next(answers);
 
@@ -258,7 +258,7 @@ final class PeersIT extends TwoBrokers {
 
             // then
             assertThat(told).isEqualTo(1);
-            assertThat(next(heard.storageFailures)).isEqualTo("2@102");
+            assertThat(next(events.storageFailures)).isEqualTo("2@102");
             commands.push(two.registration(), push(2), answers::add);
             assertThat(next(answers).sequence()).isEqualTo(2);
         }
@@ -269,7 +269,7 @@ final class PeersIT extends TwoBrokers {
         // given
         BlockingQueue<Optional<Identity>> answers = new LinkedBlockingQueue<>();
         BrokerRegistration registration = two.registration();
-        GrpcBrokerCommands commands = commands(new Heard());
+        GrpcBrokerCommands commands = commands(new RecordingListener());
 
         // when
         commands.identify(registration, answer -> answers.add(Optional.ofNullable(answer)));
@@ -290,7 +290,7 @@ final class PeersIT extends TwoBrokers {
     void shouldAskHowFarLogsGo() throws Exception {
         // given
         BlockingQueue<Optional<LogEnds>> answers = new LinkedBlockingQueue<>();
-        GrpcBrokerCommands commands = commands(new Heard());
+        GrpcBrokerCommands commands = commands(new RecordingListener());
 
         // when
         commands.describeLogEnds(

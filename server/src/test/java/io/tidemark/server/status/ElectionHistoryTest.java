@@ -79,7 +79,7 @@ final class ElectionHistoryTest {
     @Test
     void shouldSayWhyAsFarAsTheStatesTell() {
         PartitionState led = partition(0, 2, 4, 2, 3);
-        assertThat(reason(led, partition(0, 3, 5, 3), 1, 2, 3)).isEqualTo("broker 2 gave it up");
+        assertThat(reason(led, partition(0, 3, 5, 3), 1, 2, 3)).isEqualTo("leadership moved off broker 2");
         assertThat(reason(led, partition(0, -1, 5, 3), 1)).isEqualTo("broker 2 is gone; no replica may lead");
         assertThat(reason(led, partition(0, 1, 5, 1), 1, 3))
                 .isEqualTo("broker 2 is gone; a replica outside the in-sync set leads");

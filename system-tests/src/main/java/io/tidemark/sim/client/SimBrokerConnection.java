@@ -37,16 +37,16 @@ final class SimBrokerConnection implements BrokerConnection {
     private final SimNetwork network;
     private final ProcessThreads threads;
     private final SimHost broker;
-    private final ClientDoor door;
+    private final SimClientListener listener;
     private final SimStream produces;
     private final Set<Lane> lanes = new LinkedHashSet<>();
     private boolean closed;
 
-    SimBrokerConnection(SimNetwork network, ProcessThreads threads, SimHost broker, ClientDoor door) {
+    SimBrokerConnection(SimNetwork network, ProcessThreads threads, SimHost broker, SimClientListener listener) {
         this.network = network;
         this.threads = threads;
         this.broker = broker;
-        this.door = door;
+        this.listener = listener;
         this.produces = network.open(MessageKind.PRODUCE, threads, broker);
     }
 
@@ -57,7 +57,7 @@ final class SimBrokerConnection implements BrokerConnection {
         }
         produces.<List<Wire.ProduceResult>>call(
                 Duration.ofMillis(call.timeoutMs()).plus(MARGIN),
-                reply -> door.produce(call, reply),
+                reply -> listener.produce(call, reply),
                 results -> answer.accept(replyOf(results)));
     }
 
@@ -76,7 +76,7 @@ final class SimBrokerConnection implements BrokerConnection {
     public void metadata(Wire.MetadataCall call, Consumer<Reply<Metadata>> answer) {
         this.<Metadata, Metadata>call(
                 MessageKind.METADATA,
-                reply -> reply.accept(door.metadata(call)),
+                reply -> reply.accept(listener.metadata(call)),
                 told -> answer.accept(replyOf(told)),
                 answer);
     }
@@ -84,7 +84,7 @@ final class SimBrokerConnection implements BrokerConnection {
     @Override
     public void initProducerId(Consumer<Reply<Wire.ProducerIdentity>> answer) {
         this.<Reply<Wire.ProducerIdentity>, Wire.ProducerIdentity>call(
-                MessageKind.INIT_PRODUCER, door::initProducerId, told -> answer.accept(flat(told)), answer);
+                MessageKind.INIT_PRODUCER, listener::initProducerId, told -> answer.accept(flat(told)), answer);
     }
 
     @Override
@@ -92,7 +92,7 @@ final class SimBrokerConnection implements BrokerConnection {
         CancellableAnswer<Reply<List<Wire.OffsetResult>>> wanted = new CancellableAnswer<>(answer);
         this.<List<Wire.OffsetResult>, List<Wire.OffsetResult>>call(
                 MessageKind.LIST_OFFSETS,
-                reply -> reply.accept(door.listOffsets(queries)),
+                reply -> reply.accept(listener.listOffsets(queries)),
                 told -> wanted.accept(replyOf(told)),
                 wanted);
         return wanted;
@@ -102,7 +102,7 @@ final class SimBrokerConnection implements BrokerConnection {
     public <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
         this.<A, T>call(
                 MessageKind.ADMIN,
-                reply -> door.admin(request.method(), request.message(), reply),
+                reply -> listener.admin(request.method(), request.message(), reply),
                 told -> answer.accept(told == null ? unanswered() : request.reply(told, String.valueOf(broker.id()))),
                 answer);
     }
@@ -161,7 +161,7 @@ final class SimBrokerConnection implements BrokerConnection {
         public void fetch(Wire.FetchCall call, Consumer<Reply<List<Wire.FetchResult>>> answer) {
             stream.<List<Wire.FetchResult>>call(
                     Duration.ofMillis(call.maxWaitMs()).plus(MARGIN),
-                    reply -> door.fetch(call, reply),
+                    reply -> listener.fetch(call, reply),
                     results -> answer.accept(replyOf(results)));
         }
 

@@ -26,7 +26,7 @@ public final class SimClientTransport implements ClientTransport {
                 .filter(candidate -> candidate.endpoint().equals(broker))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no machine has the address " + broker));
-        return new SimBrokerConnection(site.network(), threads, host, new ClientDoor(host, site));
+        return new SimBrokerConnection(site.network(), threads, host, new SimClientListener(host, site));
     }
 
     @Override

@@ -37,7 +37,7 @@ final class Conditions {
 
     /** The host that is meant; throws {@link Failure} if nobody has the role. */
     int host(Target target) {
-        return roles.resolve(target).orElseThrow(() -> new Failure("nobody is " + target.text()));
+        return roles.resolve(target).orElseThrow(() -> new Failure("no broker is " + target.text()));
     }
 
     Gates.Place place(MessageKind kind, Link link) {
@@ -91,7 +91,7 @@ final class Conditions {
             return "the state is " + state().map(PartitionState::toString).orElse("not there");
         }
         if (condition instanceof Condition.Leads) {
-            return cluster.leader().map(id -> id + " leads").orElse("nobody leads");
+            return cluster.leader().map(id -> id + " leads").orElse("no leader");
         }
         if (condition instanceof Condition.Waiting waiting) {
             return gates.waiting(place(waiting.kind(), waiting.link())) + " wait";

@@ -146,7 +146,7 @@ public final class ScriptRunner {
 
     private void overlook(String invariant) {
         if (!cluster.checks().overlook(invariant)) {
-            throw new Failure("nothing is checked under the name of " + invariant);
+            throw new Failure("unknown check: " + invariant);
         }
     }
 

@@ -190,13 +190,13 @@ public final class SimScript {
 
         Parsed finish(int lastLine) {
             if (title == null) {
-                return new Parsed.Bad(lastLine, "nothing says \"scenario\" and what it is about");
+                return new Parsed.Bad(lastLine, "the \"scenario\" line is missing");
             }
             if (waiver == null) {
                 return new Parsed.Bad(lastLine, "no \"rule\" is named");
             }
             if (shape == null) {
-                return new Parsed.Bad(lastLine, "nothing says how many \"brokers\" there are");
+                return new Parsed.Bad(lastLine, "the \"brokers\" line is missing");
             }
             return new Parsed.Script(new SimScript(title, new Claim(waiver, invariant), seed, shape, steps));
         }

@@ -50,7 +50,7 @@ final class ProducerActorTest {
     }
 
     // KAFKA-7692, I13: what was written is not written again, and its sender learns where it is
-    // Fails if: ProducerActor gives its producers no idempotence, or ClientDoor copies no producer stamp
+    // Fails if: ProducerActor gives its producers no idempotence, or SimClientListener copies no producer stamp
     @Test
     void shouldWriteOnceWhatAnIdempotentProducerTriesAgain() {
         Workload workload = run.workload(ClientRun.calm(), ClientRun.idempotent(CLIENT, 0));

@@ -165,7 +165,7 @@ final class SimBrokerConnectionTest {
         assertThat(errorOf(told)).isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
     }
 
-    // Fails if: ClientDoor hands out the client's own bytes, into which the leader writes offsets
+    // Fails if: SimClientListener hands out the client's own bytes, into which the leader writes offsets
     @Test
     void shouldServeALateCopyFromTheBytesThatWereSent() {
         // given

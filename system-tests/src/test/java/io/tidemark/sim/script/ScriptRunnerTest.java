@@ -33,7 +33,7 @@ final class ScriptRunnerTest {
         "expect isr 1, not as expected: the state is ",
         "expect leader 2, not as expected: 1 leads",
         "deliver fetch 1 -> 2, only 0 wait at fetch 1 -> 2",
-        "overlook Nothing, nothing is checked under the name of Nothing",
+        "overlook Nothing, unknown check: Nothing",
         "release fetch 1 -> 2, only 0 wait at fetch 1 -> 2",
     })
     void shouldTellTheLineOfWhatFails(String statement, String problem) {
@@ -51,7 +51,7 @@ final class ScriptRunnerTest {
     void shouldFailWhereNobodyHasTheRole() {
         ScriptResult result = play(HEAD + "crash 1 2\nproduce m0 to leader\n", Trace.OFF);
 
-        assertThat(result).isEqualTo(new ScriptResult.Failed(8, "nobody is leader"));
+        assertThat(result).isEqualTo(new ScriptResult.Failed(8, "no broker is leader"));
     }
 
     // Fails if: Gates.drop() takes the gate away, or deliver() lets all through

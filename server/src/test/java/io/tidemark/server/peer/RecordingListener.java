@@ -4,7 +4,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** What a controller hears of brokers, as "id@epoch". */
-final class Heard implements GrpcBrokerCommands.Listener {
+final class RecordingListener implements GrpcBrokerCommands.Listener {
     final BlockingQueue<String> storageFailures = new LinkedBlockingQueue<>();
     final BlockingQueue<String> breaks = new LinkedBlockingQueue<>();
 

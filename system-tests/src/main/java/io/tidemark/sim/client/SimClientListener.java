@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * answers. Runs in the process that runs on the host when a request arrives. Batches are copied on their way in and out, as by a
  * real wire: a leader writes offsets into what it is given, and a request may arrive twice.
  */
-final class ClientDoor {
+final class SimClientListener {
     private static final Duration CONTROLLER_TIMEOUT = Duration.ofMillis(1_500);
 
     private final SimHost host;
@@ -52,7 +52,7 @@ final class ClientDoor {
     private final SimNetwork network;
     private final AnswerObserver answers;
 
-    ClientDoor(SimHost host, ClientSite site) {
+    SimClientListener(SimHost host, ClientSite site) {
         this.host = host;
         this.hosts = site.hosts();
         this.network = site.network();
@@ -69,7 +69,8 @@ final class ClientDoor {
                 .produces()
                 .produce(new Produce.Request(call.acks(), call.timeoutMs(), parts), results -> {
                     observe(call, results);
-                    answer.accept(results.stream().map(ClientDoor::told).toList());
+                    answer.accept(
+                            results.stream().map(SimClientListener::toWire).toList());
                 });
     }
 
@@ -101,7 +102,7 @@ final class ClientDoor {
         }
     }
 
-    private static Wire.ProduceResult told(Produce.Result result) {
+    private static Wire.ProduceResult toWire(Produce.Result result) {
         return new Wire.ProduceResult(
                 result.partition(),
                 result.error(),
@@ -127,10 +128,10 @@ final class ClientDoor {
                 .fetch(
                         new ConsumerFetch.Request(call.maxWaitMs(), call.minBytes(), call.maxBytes(), entries),
                         results -> answer.accept(
-                                results.stream().map(ClientDoor::told).toList()));
+                                results.stream().map(SimClientListener::toWire).toList()));
     }
 
-    private static Wire.FetchResult told(ConsumerFetch.Result result) {
+    private static Wire.FetchResult toWire(ConsumerFetch.Result result) {
         EpochEnd diverging = result.diverging();
         return new Wire.FetchResult(
                 result.partition(),
@@ -167,13 +168,13 @@ final class ClientDoor {
                 .allocate(given -> answer.accept(
                         given.error() == ErrorCode.NONE
                                 ? Reply.of(new Wire.ProducerIdentity(given.producerId(), (short) 0))
-                                : Reply.failed(given.error(), "no producer id can be had now")));
+                                : Reply.failed(given.error(), "could not allocate a producer id")));
     }
 
     List<Wire.OffsetResult> listOffsets(List<Wire.OffsetQuery> queries) {
         LocalReplicas replicas = host.running().replication().local();
         return queries.stream()
-                .map(query -> told(query.partition(), lookup(replicas, query)))
+                .map(query -> toWire(query.partition(), lookup(replicas, query)))
                 .toList();
     }
 
@@ -192,7 +193,7 @@ final class ClientDoor {
         };
     }
 
-    private static Wire.OffsetResult told(TopicPartition partition, OffsetLookup lookup) {
+    private static Wire.OffsetResult toWire(TopicPartition partition, OffsetLookup lookup) {
         if (lookup instanceof OffsetLookup.Found found) {
             return new Wire.OffsetResult(partition, ErrorCode.NONE, "", found.offset());
         }
