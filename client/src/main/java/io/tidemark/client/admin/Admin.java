@@ -33,6 +33,8 @@ import io.tidemark.model.StrayRemoval;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.User;
+import io.tidemark.model.UserChange;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -343,6 +345,16 @@ public final class Admin implements AutoCloseable {
     /** Creates and deletes ACLs, all or none; answers those that made a difference, when that is durable. */
     public CompletableFuture<AclChange> alterAcls(AclChange change, Wire.Effect effect) {
         return ask(AdminRequests.alterAcls(change, effect));
+    }
+
+    /** The SASL users, as any one broker has them. */
+    public CompletableFuture<List<User>> describeUsers() {
+        return ask(AdminRequests.describeUsers());
+    }
+
+    /** Creates, changes or deletes a SASL user; completes when that is durable. */
+    public CompletableFuture<UserChange.Result> alterUser(UserChange change) {
+        return change(AdminRequests.alterUser(change));
     }
 
     /** Releases connections; what is open fails. */

@@ -17,13 +17,16 @@ import io.tidemark.server.kafka.KafkaListener;
 import io.tidemark.server.kafka.KafkaSecurity;
 import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.Routes;
+import io.tidemark.server.kafka.admin.AdminRoutes;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
+import io.tidemark.server.kafka.users.UserRoutes;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -57,12 +60,17 @@ final class KafkaEndpoint {
 
     /** The APIs that are served and advertised, besides ApiVersions and those of SASL. */
     private List<Route<?, ?>> routes(BrokerApi api) {
-        return DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics());
+        List<Route<?, ?>> routes = new ArrayList<>(
+                DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
+        routes.addAll(UserRoutes.routes(api.users()));
+        routes.addAll(AdminRoutes.routes(
+                api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness("kafka")));
+        return routes;
     }
 
     /** The mechanisms of {@link KafkaConfig#saslMechanisms}. */
     private List<SaslMechanism> saslMechanisms() {
-        return List.of();
+        return components.users().mechanisms(config.kafka().saslMechanisms());
     }
 
     private KafkaContext context(BrokerApi api, ClientBudgets budgets) {

@@ -40,6 +40,7 @@ import io.tidemark.server.grpc.control.AdminService;
 import io.tidemark.server.grpc.control.BrokerCommandService;
 import io.tidemark.server.grpc.control.ControllerService;
 import io.tidemark.server.grpc.control.LeaderService;
+import io.tidemark.server.grpc.control.UserService;
 import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
 import io.tidemark.server.grpc.data.ProduceService;
@@ -88,6 +89,7 @@ final class Listeners {
             String clusterId,
             Security security,
             AclStore acls,
+            SaslUsers users,
             ReplicationAssembly replicas,
             MetadataCache metadata,
             ProducerIds producerIds,
@@ -139,7 +141,8 @@ final class Listeners {
                 config.clientListener().advertisedWith(listeners.clientPort()));
         kafka = new KafkaEndpoint(config, runtime, components, api, budgets);
         jvmMeters = new JvmMeters(runtime.registry());
-        LoadMeters.sampleBackpressure(runtime.registry(), runtime.scheduler(), "clients", clients.budget()::hasRoom);
+        LoadMeters.sampleBackpressure(
+                runtime.registry(), runtime.scheduler(), "clients", clients.budget()::hasRoom);
         LoadMeters.sampleBackpressure(
                 runtime.registry(),
                 runtime.scheduler(),
@@ -161,8 +164,7 @@ final class Listeners {
     private BrokerApi api(BrokerConfig config, BrokerRuntime runtime, Components components) {
         ReplicationAssembly replicas = components.replicas();
         return new BrokerApi(
-                new ProduceApi(
-                        components.topics().produces(replicas.produces()::produce), components.producerIds()::allocate),
+                new ProduceApi(components.topics().produces(replicas.produces()::produce), components.producerIds()::allocate),
                 new FetchApi(
                         components.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
                         config.requests().fetchMaxBytes()),
@@ -180,7 +182,8 @@ final class Listeners {
                         describer,
                         components.strays(),
                         runtime.scheduler()),
-                new AclApi(components.acls()::alter, components.security()::policy));
+                new AclApi(components.acls()::alter, components.security()::policy),
+                components.users().api(components.security()::policy));
     }
 
     private List<BindableService> dataPath(StreamContext clients) {
@@ -192,7 +195,11 @@ final class Listeners {
 
     private GrpcListeners.Services forClients(BrokerRuntime runtime, Components components, StreamContext clients) {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
-        services.addAll(List.of(new AdminService(api.admin(), clients), new AclService(api.acls(), clients), plain));
+        services.addAll(List.of(
+                new AdminService(api.admin(), clients),
+                new AclService(api.acls(), clients),
+                new UserService(api.users(), clients),
+                plain));
         return new GrpcListeners.Services(
                 services,
                 clients,
@@ -218,13 +225,14 @@ final class Listeners {
         return new GrpcListeners.Services(services, peers, components.security().peerGuard());
     }
 
-    private static PlainAccess.Limits plainLimits(BrokerConfig config, BrokerRuntime runtime, MetadataCache metadata) {
+    private static PlainAccess.Limits plainLimits(
+            BrokerConfig config, BrokerRuntime runtime, MetadataCache metadata) {
         TopicSettings topics = new TopicSettings(config.brokerId(), config.log(), metadata);
         return new PlainAccess.Limits(
                 messageLimits(config).clientMaxBytes(),
                 config.log().messages().maxBytes(),
-                topic ->
-                        topics.messages(topic).latestTimestampMs(runtime.clock().wallMs()),
+                topic -> topics.messages(topic)
+                        .latestTimestampMs(runtime.clock().wallMs()),
                 topic -> topics.messages(topic)
                         .earliestTimestampMs(runtime.clock().wallMs()));
     }
