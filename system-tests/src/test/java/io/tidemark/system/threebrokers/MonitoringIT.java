@@ -159,29 +159,18 @@ final class MonitoringIT extends CommandsIT {
 
     private static String tlsMetrics(Path directory, int zooKeeperPort) throws Exception {
         TestAuthority authority = TestAuthority.in(directory.resolve("tls"));
-        ConfigOutcome<BrokerConfig> parsed = BrokerConfig.parse(Map.of(
-                "broker.id",
-                "1",
-                "log.dirs",
-                directory.resolve("log").toString(),
-                "zookeeper.connect",
-                "127.0.0.1:" + zooKeeperPort,
-                "listeners",
-                "client://127.0.0.1:0",
-                "peer.listeners",
-                "peer://127.0.0.1:0",
-                "http.listeners",
-                "http://127.0.0.1:0",
-                "kafka.listeners",
-                "kafka://127.0.0.1:0",
-                "controlled.shutdown.enable",
-                "false",
-                "security.protocol",
-                "mtls",
-                "tls.ca.file",
-                authority.ca().toString(),
-                "tls.cert.file",
-                authority.broker(1).toString()));
+        ConfigOutcome<BrokerConfig> parsed = BrokerConfig.parse(Map.ofEntries(
+                Map.entry("broker.id", "1"),
+                Map.entry("log.dirs", directory.resolve("log").toString()),
+                Map.entry("zookeeper.connect", "127.0.0.1:" + zooKeeperPort),
+                Map.entry("listeners", "client://127.0.0.1:0"),
+                Map.entry("peer.listeners", "peer://127.0.0.1:0"),
+                Map.entry("http.listeners", "http://127.0.0.1:0"),
+                Map.entry("kafka.listeners", "kafka://127.0.0.1:0"),
+                Map.entry("controlled.shutdown.enable", "false"),
+                Map.entry("security.protocol", "mtls"),
+                Map.entry("tls.ca.file", authority.ca().toString()),
+                Map.entry("tls.cert.file", authority.broker(1).toString())));
         Broker broker = Broker.start(((ConfigOutcome.Valid<BrokerConfig>) parsed).config(), status -> {});
         try {
             return ThreeBrokers.scrape(broker.httpPort());
