@@ -109,8 +109,10 @@ public final class Broker {
             return failure;
         }
         if (cause instanceof KafkaStorageException) {
-            String message = cause.getCause() instanceof LockHeldException held ? held.getMessage() + "; is another broker running with the same log.dirs?" : String.valueOf(cause.getMessage());
-return new StartFailure(ExitStatus.STORAGE_FAILURE, message);
+            String message = cause.getCause() instanceof LockHeldException held
+                    ? held.getMessage() + "; is another broker running with the same log.dirs?"
+                    : String.valueOf(cause.getMessage());
+            return new StartFailure(ExitStatus.STORAGE_FAILURE, message);
         }
         LOG.error("the start failed", cause);
         return new StartFailure(ExitStatus.FAILED, "cannot start: " + cause);

@@ -141,8 +141,7 @@ final class Listeners {
                 config.clientListener().advertisedWith(listeners.clientPort()));
         kafka = new KafkaEndpoint(config, runtime, components, api, budgets);
         jvmMeters = new JvmMeters(runtime.registry());
-        LoadMeters.sampleBackpressure(
-                runtime.registry(), runtime.scheduler(), "clients", clients.budget()::hasRoom);
+        LoadMeters.sampleBackpressure(runtime.registry(), runtime.scheduler(), "clients", clients.budget()::hasRoom);
         LoadMeters.sampleBackpressure(
                 runtime.registry(),
                 runtime.scheduler(),
@@ -164,7 +163,8 @@ final class Listeners {
     private BrokerApi api(BrokerConfig config, BrokerRuntime runtime, Components components) {
         ReplicationAssembly replicas = components.replicas();
         return new BrokerApi(
-                new ProduceApi(components.topics().produces(replicas.produces()::produce), components.producerIds()::allocate),
+                new ProduceApi(
+                        components.topics().produces(replicas.produces()::produce), components.producerIds()::allocate),
                 new FetchApi(
                         components.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
                         config.requests().fetchMaxBytes()),
@@ -225,14 +225,13 @@ final class Listeners {
         return new GrpcListeners.Services(services, peers, components.security().peerGuard());
     }
 
-    private static PlainAccess.Limits plainLimits(
-            BrokerConfig config, BrokerRuntime runtime, MetadataCache metadata) {
+    private static PlainAccess.Limits plainLimits(BrokerConfig config, BrokerRuntime runtime, MetadataCache metadata) {
         TopicSettings topics = new TopicSettings(config.brokerId(), config.log(), metadata);
         return new PlainAccess.Limits(
                 messageLimits(config).clientMaxBytes(),
                 config.log().messages().maxBytes(),
-                topic -> topics.messages(topic)
-                        .latestTimestampMs(runtime.clock().wallMs()),
+                topic ->
+                        topics.messages(topic).latestTimestampMs(runtime.clock().wallMs()),
                 topic -> topics.messages(topic)
                         .earliestTimestampMs(runtime.clock().wallMs()));
     }

@@ -20,7 +20,9 @@ class StartFailureTest {
     void shouldBlameAnotherBrokerOnlyForALockedDirectory() {
         StartFailure locked = after(new LockHeldException(Path.of("/data/.lock")));
 
-        assertThat(locked).hasMessage("lock is held by another process: /data/.lock; is another broker running with the same log.dirs?");
+        assertThat(locked)
+                .hasMessage(
+                        "lock is held by another process: /data/.lock; is another broker running with the same log.dirs?");
         assertThat(locked.status()).isEqualTo(ExitStatus.STORAGE_FAILURE);
         assertThat(after(new IOException("Input/output error"))).hasMessageStartingWith("storage failure: ");
     }
