@@ -41,15 +41,19 @@ final class KafkaEndpoint {
 
     private final BrokerConfig config;
     private final BrokerRuntime runtime;
-    private final Listeners.Inside inside;
+    private final Listeners.Components components;
     private final @Nullable KafkaListener listener;
 
     KafkaEndpoint(
-            BrokerConfig config, BrokerRuntime runtime, Listeners.Inside inside, BrokerApi api, ClientBudgets budgets)
+            BrokerConfig config,
+            BrokerRuntime runtime,
+            Listeners.Components components,
+            BrokerApi api,
+            ClientBudgets budgets)
             throws IOException {
         this.config = config;
         this.runtime = runtime;
-        this.inside = inside;
+        this.components = components;
         Optional<Listener> address = config.kafka().listener();
         this.listener = address.isEmpty() ? null : start(address.get(), context(api, budgets));
     }
@@ -66,7 +70,7 @@ final class KafkaEndpoint {
 
     /** The mechanisms of {@link KafkaConfig#saslMechanisms}. */
     private List<SaslMechanism> saslMechanisms() {
-        return inside.users().mechanisms(config.kafka().saslMechanisms());
+        return components.users().mechanisms(config.kafka().saslMechanisms());
     }
 
     private KafkaContext context(BrokerApi api, ClientBudgets budgets) {
@@ -82,13 +86,13 @@ final class KafkaEndpoint {
                 new Disconnects(runtime.registry(), refusals(), runtime.clock()),
                 runtime.clock(),
                 // The first push that a broker accepts is a full one.
-                () -> inside.metadata().view().controllerEpoch() >= 0,
+                () -> components.metadata().view().controllerEpoch() >= 0,
                 runtime.storageFailures()::isTripped);
     }
 
     private KafkaSecurity security() {
         KafkaConfig.Protocol protocol = config.kafka().protocol();
-        Security security = inside.security();
+        Security security = components.security();
         Refusals refusals = refusals();
         Optional<Supplier<Credentials>> own = protocol.usesTls() ? security.credentials() : Optional.empty();
         if (protocol.usesSasl()) {
