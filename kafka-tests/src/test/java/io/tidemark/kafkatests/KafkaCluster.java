@@ -44,14 +44,22 @@ public final class KafkaCluster implements Cluster {
 
     private void launch(Path home, int id, Map<String, String> overrides) throws IOException {
         Map<String, String> settings = new TreeMap<>(Map.of(
-                "node.id", Integer.toString(id),
-                "process.roles", id == 1 ? "broker,controller" : "broker",
-                "controller.quorum.voters", "1@" + addresses.get(0),
-                "controller.listener.names", "CONTROLLER",
-                "listeners", "PLAINTEXT://" + addresses.get(id) + (id == 1 ? ",CONTROLLER://" + addresses.get(0) : ""),
-                "log.dirs", home.resolve("data").toString(),
-                "log.cleaner.dedupe.buffer.size", "4194304",
-                "offsets.topic.replication.factor", "1"));
+                "node.id",
+                Integer.toString(id),
+                "process.roles",
+                id == 1 ? "broker,controller" : "broker",
+                "controller.quorum.voters",
+                "1@" + addresses.get(0),
+                "controller.listener.names",
+                "CONTROLLER",
+                "listeners",
+                "PLAINTEXT://" + addresses.get(id) + (id == 1 ? ",CONTROLLER://" + addresses.get(0) : ""),
+                "log.dirs",
+                home.resolve("data").toString(),
+                "log.cleaner.dedupe.buffer.size",
+                "4194304",
+                "offsets.topic.replication.factor",
+                "1"));
         settings.putAll(overrides);
         String file = Files.write(
                         home.resolve("server.properties"),

@@ -61,7 +61,9 @@ public record Program(List<String> command, int status, String out, String err) 
 
     /** Its standard output; fails unless its status is 0. */
     public String succeeded() {
-        assertThat(status).as("status of %s, which printed:%n%s%s", command, out, err).isZero();
+        assertThat(status)
+                .as("status of %s, which printed:%n%s%s", command, out, err)
+                .isZero();
         return out;
     }
 }

@@ -65,8 +65,7 @@ public final class ConfigDef {
                 : Optional.of("unknown key \"" + name + "\"" + suggestion(name));
     }
 
-    private static void parseValue(
-            ConfigKey<?> key, String text, Map<String, Object> values, List<String> errors) {
+    private static void parseValue(ConfigKey<?> key, String text, Map<String, Object> values, List<String> errors) {
         try {
             values.put(key.name(), key.parse(text));
         } catch (IllegalArgumentException e) {

@@ -142,7 +142,10 @@ public final class LiveConfig {
         }
         for (ConfigKey<?> key : ReplicationThrottle.KEYS.keys()) {
             SortedMap<Source, String> values = new TreeMap<>();
-            putIfSet(values, Source.CLUSTER, policy.configsOf(BrokerPolicy.CLUSTER).get(key.name()));
+            putIfSet(
+                    values,
+                    Source.CLUSTER,
+                    policy.configsOf(BrokerPolicy.CLUSTER).get(key.name()));
             putIfSet(values, Source.BROKER, policy.configsOf(brokerId).get(key.name()));
             if (!values.isEmpty()) {
                 entries.add(entry(key, Source.BROKER, values));

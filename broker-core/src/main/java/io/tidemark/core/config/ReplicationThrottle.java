@@ -41,6 +41,7 @@ public final class ReplicationThrottle {
     private static ConfigKey<Long> rate(String name) {
         return ConfigKey.longInteger(name, 0, Long.MAX_VALUE)
                 .withDefault(Long.toString(Long.MAX_VALUE))
-                .doc("Bytes per second. A reassignment started by a Kafka client runs at the lowest rate of its brokers.");
+                .doc(
+                        "Bytes per second. A reassignment started by a Kafka client runs at the lowest rate of its brokers.");
     }
 }

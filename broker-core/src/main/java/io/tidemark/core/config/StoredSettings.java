@@ -107,7 +107,8 @@ public final class StoredSettings {
     public static boolean isOriginalBrokerKey(String key) {
         return key.equals("num.partitions")
                 || key.equals("default.replication.factor")
-                || LiveConfig.asTopicOverrides(Map.of(key, "")).keySet().stream().anyMatch(ORIGINAL_KEYS::contains);
+                || LiveConfig.asTopicOverrides(Map.of(key, "")).keySet().stream()
+                        .anyMatch(ORIGINAL_KEYS::contains);
     }
 
     /** Both parts together. An added key stands among the original ones only if it was put there by hand; then that value counts. */

@@ -75,26 +75,26 @@ public final class TopicConfig {
             .doc("As unclean.leader.election.enable of the broker.");
 
     private static final ConfigDef ALL = new ConfigDef(List.of(
-            CLEANUP_POLICY,
-            DELETE_RETENTION,
-            FILE_DELETE_DELAY,
-            FLUSH_INTERVAL,
-            FLUSH_MESSAGES,
-            INDEX_INTERVAL_BYTES,
-            MAX_COMPACTION_LAG,
-            MAX_MESSAGE_BYTES,
-            MIN_COMPACTION_LAG,
-            MIN_DIRTY_RATIO,
-            MIN_INSYNC_REPLICAS,
-            RETENTION_BYTES,
-            RETENTION_MS,
-            SEGMENT_AGE,
-            SEGMENT_BYTES,
-            SEGMENT_JITTER,
-            TIMESTAMP_AFTER_MAX,
-            TIMESTAMP_BEFORE_MAX,
-            TIMESTAMP_TYPE,
-            UNCLEAN_LEADER_ELECTION))
+                    CLEANUP_POLICY,
+                    DELETE_RETENTION,
+                    FILE_DELETE_DELAY,
+                    FLUSH_INTERVAL,
+                    FLUSH_MESSAGES,
+                    INDEX_INTERVAL_BYTES,
+                    MAX_COMPACTION_LAG,
+                    MAX_MESSAGE_BYTES,
+                    MIN_COMPACTION_LAG,
+                    MIN_DIRTY_RATIO,
+                    MIN_INSYNC_REPLICAS,
+                    RETENTION_BYTES,
+                    RETENTION_MS,
+                    SEGMENT_AGE,
+                    SEGMENT_BYTES,
+                    SEGMENT_JITTER,
+                    TIMESTAMP_AFTER_MAX,
+                    TIMESTAMP_BEFORE_MAX,
+                    TIMESTAMP_TYPE,
+                    UNCLEAN_LEADER_ELECTION))
             .withHidden(KafkaTopicKeys.ALL);
 
     private final Config config;
@@ -156,7 +156,8 @@ public final class TopicConfig {
     }
 
     private MessageConfig messages(MessageConfig defaults) {
-        Optional<Duration> either = config.given(KafkaTopicKeys.TIMESTAMP_DIFFERENCE_MAX).map(Duration::ofMillis);
+        Optional<Duration> either =
+                config.given(KafkaTopicKeys.TIMESTAMP_DIFFERENCE_MAX).map(Duration::ofMillis);
         return new MessageConfig(
                 config.given(MAX_MESSAGE_BYTES).orElse(defaults.maxBytes()),
                 config.given(TIMESTAMP_TYPE).orElse(defaults.timestampType()),

@@ -129,7 +129,8 @@ public final class LocalCluster {
             addresses.add(broker.address);
         }
         file.bootstrap = String.join(",", addresses);
-        file.kafkaBootstrap = String.join(",", file.brokers.stream().map(broker -> broker.kafkaAddress).toList());
+        file.kafkaBootstrap = String.join(
+                ",", file.brokers.stream().map(broker -> broker.kafkaAddress).toList());
         return file;
     }
 

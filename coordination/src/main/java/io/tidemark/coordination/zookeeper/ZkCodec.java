@@ -230,7 +230,8 @@ public final class ZkCodec {
             SortedMap<String, String> selected = new TreeMap<>(configs);
             selected.keySet().removeIf(keys.negate());
             if (!selected.isEmpty()) {
-                byBroker.put(id, StoredOverrides.newBuilder().putAllConfigs(selected).build());
+                byBroker.put(
+                        id, StoredOverrides.newBuilder().putAllConfigs(selected).build());
             }
         });
         return byBroker;
@@ -241,10 +242,11 @@ public final class ZkCodec {
         return decode(ZkPaths.BROKER_POLICY, text, BrokerPolicyNode.newBuilder(), read -> {
             SortedMap<Integer, SortedMap<String, String>> configs = new TreeMap<>();
             for (var part : List.of(read.getAdded().getOverridesMap(), read.getOverridesMap())) {
-                part.forEach((id, stored) -> configs.computeIfAbsent(id, any -> new TreeMap<>()).putAll(stored.getConfigsMap()));
+                part.forEach((id, stored) ->
+                        configs.computeIfAbsent(id, any -> new TreeMap<>()).putAll(stored.getConfigsMap()));
             }
             // The first release leaves the added overrides behind when it removes a broker.
-            read.getRemovedList().forEach(configs::remove);
+            configs.keySet().removeAll(read.getRemovedList());
             return new BrokerPolicy(
                     new TreeSet<>(read.getDrainedList()), new TreeSet<>(read.getRemovedList()), configs);
         });

@@ -30,7 +30,7 @@ final class AclBindings {
             List.of("UNKNOWN", "ANY", "TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER");
     private static final List<String> PATTERNS = List.of("UNKNOWN", "ANY", "MATCH", "LITERAL", "PREFIXED");
     private static final List<String> PERMISSIONS = List.of("UNKNOWN", "ANY", "DENY", "ALLOW");
-    private static final List<String> OPERATIONS = List.of(
+    private static final List<String> OPERATION_NAMES = List.of(
             "UNKNOWN",
             "ANY",
             "ALL",
@@ -64,7 +64,7 @@ final class AclBindings {
                 isPrefix ? PREFIXED : LITERAL,
                 USER + acl.principal(),
                 ANY_HOST,
-                OPERATIONS.indexOf(acl.access().operation().name()),
+                OPERATION_NAMES.indexOf(acl.access().operation().name()),
                 PERMISSIONS.indexOf(acl.permission().name()));
     }
 
@@ -113,7 +113,7 @@ final class AclBindings {
     }
 
     private static Operation operation(int id) {
-        String name = name(OPERATIONS, id);
+        String name = name(OPERATION_NAMES, id);
         String advice = switch (name) {
             case "DESCRIBE_CONFIGS" -> "; DESCRIBE includes it";
             case "ALTER_CONFIGS" -> "; ALTER includes it";
@@ -131,7 +131,7 @@ final class AclBindings {
         if (Stream.of(
                         name(RESOURCES, filter.resourceTypeFilter()),
                         name(PATTERNS, filter.patternTypeFilter()),
-                        name(OPERATIONS, filter.operation()),
+                        name(OPERATION_NAMES, filter.operation()),
                         name(PERMISSIONS, filter.permissionType()))
                 .anyMatch("UNKNOWN"::equals)) {
             throw invalid("the filter has an unknown resource type, pattern type, operation or permission");
