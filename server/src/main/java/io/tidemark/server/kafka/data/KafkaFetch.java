@@ -10,6 +10,7 @@ import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.runtime.Scheduler;
@@ -31,6 +32,7 @@ final class KafkaFetch {
     /** Delays a response that is empty because the broker is overloaded, so that the client does not spin. */
     static final Duration THROTTLE_PAUSE = Duration.ofMillis(100);
 
+    private static final int OLDEST_VERSION = 4;
     private static final int FIRST_VERSION_WITH_IDS = 13;
     private static final int NO_SESSION = 0;
 
@@ -64,6 +66,19 @@ final class KafkaFetch {
                 negative ? -1 : Math.max(-1, asked.lastFetchedEpoch()),
                 Math.max(0, asked.partitionMaxBytes()),
                 id);
+    }
+
+    /**
+     * Whether the result is only the empty batch that ends a compacted log. kafka-python 2.0.2, which uses the oldest version, throws on
+     * such a response; Kafka does not send one there, because it never compacts the end of an idle log.
+     */
+    private static boolean isEmptyEnd(ConsumerFetch.Result result) {
+        ByteBuffer batches = result.batches();
+        if (batches.remaining() < RecordBatch.HEADER_BYTES) {
+            return false;
+        }
+        RecordBatch first = RecordBatch.headerAt(batches, batches.position());
+        return first.recordCount() == 0 && first.nextOffset() >= result.highWatermark();
     }
 
     /** One request. Its steps follow each other, so it needs no lock. */
@@ -165,7 +180,9 @@ final class KafkaFetch {
                     null,
                     aborted,
                     -1,
-                    result.batches());
+                    exchange.version() == OLDEST_VERSION && isEmptyEnd(result)
+                            ? ByteBuffer.allocate(0)
+                            : result.batches());
         }
 
         /** Clients compute their lag and the end of the partition from it, also when there are no records; -1 if it is unknown. */

@@ -16,6 +16,7 @@ import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.record.Placeholder;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.server.kafka.common.RecordingExchange;
@@ -176,6 +177,19 @@ final class KafkaFetchTest {
         };
         assertThat(results(send(12, topic("t", DataRig.ID, 0))).get(0).divergingEpoch())
                 .isEqualTo(new FetchMessages.EpochEndOffset(2, 8));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 19, false", "4, 18, true", "5, 19, true"})
+    void shouldWithholdTheEmptyEndOfALogFromTheOldestVersion(int version, long lastOffset, boolean sent) {
+        ByteBuffer placeholder = new Placeholder(4, lastOffset, 0, 0).bytes();
+        rig.fetches = (request, done) -> {
+            done.accept(List.of(new ConsumerFetch.Result(
+                    new TopicPartition("t", 0), ErrorCode.NONE, "", 20, 3, placeholder, null, -1, -1)));
+            return () -> {};
+        };
+        assertThat(results(send(version, topic("t", DataRig.ID, 0))).get(0).records())
+                .isEqualTo(sent ? placeholder : EMPTY);
     }
 
     private void completeWith(IntFunction<ErrorCode> errors) {
