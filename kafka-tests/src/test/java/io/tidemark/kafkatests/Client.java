@@ -1,0 +1,81 @@
+package io.tidemark.kafkatests;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The clients of Kafka that are tested, and what each of them can do. */
+enum Client {
+    JAVA_NEWEST,
+    JAVA_OLDEST,
+    KCAT,
+    KAFKA_PYTHON,
+    CONFLUENT_KAFKA,
+    KAFKAJS;
+
+    static final List<String> ALL_CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
+
+    /** Debian's, which has the packages. */
+    private static final String PYTHON = "/usr/bin/python3";
+
+    List<String> codecs() {
+        return this == KAFKAJS ? List.of("none", "gzip") : ALL_CODECS;
+    }
+
+    List<String> acks() {
+        return this == KAFKA_PYTHON ? List.of("0", "1", "all") : List.of("0", "1", "all", "idempotent");
+    }
+
+    boolean sendsNullHeaderValues() {
+        return this != KAFKA_PYTHON && this != KAFKAJS;
+    }
+
+    boolean setsTimestamps() {
+        return this != KCAT;
+    }
+
+    Driver driver(String bootstrap) {
+        return switch (this) {
+            case JAVA_NEWEST -> new JavaDriver(bootstrap);
+            case JAVA_OLDEST -> process(oldestJava(bootstrap));
+            case KCAT -> python("kcat", "command -v kcat", bootstrap);
+            case KAFKA_PYTHON ->
+                python("kafka-python", PYTHON + " -c 'import kafka, lz4, snappy, zstandard'", bootstrap);
+            case CONFLUENT_KAFKA -> python("confluent-kafka", PYTHON + " -c 'import confluent_kafka'", bootstrap);
+            case KAFKAJS ->
+                process(List.of(
+                        "node",
+                        script("kafkajs.js"),
+                        bootstrap,
+                        Clients.kafkajs().toString()));
+        };
+    }
+
+    private static List<String> oldestJava(String bootstrap) {
+        List<String> command = new ArrayList<>(Clients.kafka(Clients.OLDEST, JavaDriver.class.getName(), bootstrap));
+        int classPath = command.indexOf("-cp") + 1;
+        command.set(classPath, command.get(classPath) + File.pathSeparator + testClasses());
+        return command;
+    }
+
+    private static Driver python(String name, String probe, String bootstrap) {
+        Clients.require(Program.run(List.of("sh", "-c", probe)).status() == 0, name);
+        return process(List.of(PYTHON, "-B", script(name + ".py"), bootstrap));
+    }
+
+    private static Driver process(List<String> command) {
+        return commands -> Program.run(command, String.join("\n", commands) + "\n")
+                .succeeded()
+                .lines()
+                .toList();
+    }
+
+    private static String script(String name) {
+        return testClasses().resolve("drivers").resolve(name).toString();
+    }
+
+    private static Path testClasses() {
+        return Path.of(System.getProperty("basedir"), "target", "test-classes");
+    }
+}

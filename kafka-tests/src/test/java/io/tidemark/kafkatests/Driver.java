@@ -1,0 +1,29 @@
+package io.tidemark.kafkatests;
+
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Runs commands with one client. A command is a line, and so is its result; a record is a {@link TextRecord}.
+ *
+ * <pre>
+ *   produce TOPIC PARTITION CODEC ACKS RECORD...   the last record's offset. ACKS is 0, 1, all or idempotent
+ *   consume TOPIC PARTITION OFFSET MAX_BYTES       the records from there to the end, in fetches of that size
+ *   time TOPIC PARTITION TIMESTAMP                 the first offset at or after that time, or -1
+ * </pre>
+ */
+interface Driver {
+    List<String> run(List<String> commands);
+
+    static String produce(TopicPartition to, String codec, String acks, List<TextRecord> records) {
+        return "produce %s %d %s %s %s".formatted(to.topic(), to.partition(), codec, acks, TextRecord.line(records));
+    }
+
+    static String consume(TopicPartition from, long offset, int maxBytes) {
+        return "consume %s %d %d %d".formatted(from.topic(), from.partition(), offset, maxBytes);
+    }
+
+    static String time(TopicPartition in, long timestampMs) {
+        return "time %s %d %d".formatted(in.topic(), in.partition(), timestampMs);
+    }
+}

@@ -1,0 +1,49 @@
+"""Runs the commands of Driver.java with confluent-kafka."""
+import os
+from contextlib import closing
+
+from commands import BOOTSTRAP, Record, librdkafka_producer, serve
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
+
+# This client demands a group.id, also to assign partitions.
+CONSUMER = {"bootstrap.servers": BOOTSTRAP, "group.id": "unused", "enable.auto.commit": False,
+            "enable.partition.eof": True, "fetch.wait.max.ms": 20, "check.crcs": True, "auto.offset.reset": "error"}
+
+
+def checked(message):
+    if message.error():
+        raise KafkaException(message.error())
+    return message
+
+
+def produce(topic, partition, codec, acks, records):
+    producer = Producer({"bootstrap.servers": BOOTSTRAP, **librdkafka_producer(codec, acks)})
+    delivered = []
+    for r in records:
+        producer.produce(topic, r.value, r.key, partition, timestamp=r.timestamp, headers=r.headers,
+                         on_delivery=lambda _, message: delivered.append(message))
+    producer.flush()
+    return [checked(message).offset() for message in delivered][-1]
+
+
+def consume(topic, partition, offset, max_bytes):
+    with closing(Consumer({**CONSUMER, "max.partition.fetch.bytes": max_bytes})) as consumer:
+        consumer.assign([TopicPartition(topic, partition, offset)])
+        while True:
+            m = consumer.poll()
+            if m.error() and m.error().code() == KafkaError._PARTITION_EOF:
+                return
+            yield Record(checked(m).offset(), m.timestamp()[1], m.key(), m.value(), m.headers() or [])
+
+
+def offset_at(topic, partition, timestamp):
+    with closing(Consumer(CONSUMER)) as consumer:
+        [found] = consumer.offsets_for_times([TopicPartition(topic, partition, timestamp)], 60)
+        if found.error:
+            raise KafkaException(found.error)
+        return found.offset
+
+
+serve(produce, consume, offset_at)
+# Version 1.7.0 loses a reference to None for each null header value, which aborts Python's normal exit.
+os._exit(0)

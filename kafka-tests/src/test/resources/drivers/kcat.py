@@ -1,0 +1,44 @@
+"""Runs the commands of Driver.java with kcat, which cannot set a timestamp."""
+import io
+import itertools
+import re
+import subprocess
+import sys
+
+from commands import BOOTSTRAP, Record, librdkafka_producer, serve
+
+
+def kcat(arguments, settings, stdin=b""):
+    options = [word for setting in settings.items() for word in ("-X", "%s=%s" % setting)]
+    done = subprocess.run(["kcat", "-b", BOOTSTRAP, "-m", "30", *options, *arguments], input=stdin, capture_output=True, timeout=60)
+    if done.returncode:
+        sys.exit(done.stderr.decode())
+    return done
+
+
+def produce(topic, partition, codec, acks, records):
+    # Headers and -Z (empty means null) apply to all records of a run.
+    for (headers, tombstones), run in itertools.groupby(records, lambda r: (r.headers, r.value is None)):
+        options = [word for k, v in headers for word in ("-H", k.encode() + (b"" if v is None else b"=" + v))]
+        stdin = b"".join((b"" if r.key is None else r.key + b"<key>") + (r.value or b"") + b"<end>" for r in run)
+        done = kcat(["-P", "-vv", "-t", topic, "-p", str(partition), "-K<key>", "-D<end>", *options, *["-Z"] * tombstones],
+                    librdkafka_producer(codec, acks), stdin)
+    return re.findall(r"delivered to partition \d+ \(offset (-?\d+)\)", done.stderr.decode())[-1]
+
+
+def consume(topic, partition, offset, max_bytes):
+    settings = {"max.partition.fetch.bytes": max_bytes, "fetch.wait.max.ms": 20, "check.crcs": "true", "auto.offset.reset": "error"}
+    out = io.BytesIO(kcat(["-C", "-e", "-t", topic, "-p", str(partition), "-o", str(offset), "-f", r"%o %T %K %S %h\n%k%s"], settings).stdout)
+    for line in out:
+        *numbers, headers = line[:-1].split(b" ", 4)
+        at, timestamp, *sizes = map(int, numbers)
+        key, value = [None if size < 0 else out.read(size) for size in sizes]
+        pairs = [header.split(b"=") for header in headers.split(b",") if header]
+        yield Record(at, timestamp, key, value, [(k.decode(), None if v == b"NULL" else v) for k, v in pairs])
+
+
+def offset_at(topic, partition, timestamp):
+    return int(kcat(["-Q", "-t", f"{topic}:{partition}:{timestamp}"], {}).stdout.split()[-1])
+
+
+serve(produce, consume, offset_at)
