@@ -5,21 +5,28 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.tidemark.cli.dev.FreePorts;
+import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,14 +36,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades three released brokers and their ZooKeeper one at a time, then rolls them back. A producer with acks=all and a consumer of
- * each version run throughout; none may report an error, and each consumer must get every record once and in order.
+ * each version run throughout; none may report an error, and each consumer must get every record once and in order. In between, a
+ * further rolling restart turns the Kafka listener on while Kafka's producer runs.
  */
 @Tag("slow")
 final class RollingUpgradeIT {
     private static final int TICK_MS = 20;
     private static final int RECORDS_PER_TICK = 10;
+    private static final int BROKERS = 3;
     private static final int PARTITIONS = 6;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Map<String, String> TABLE_CONFIGS =
+            Map.of("cleanup.policy", "compact", "compression.type", "lz4", "preallocate", "true");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -67,9 +78,16 @@ final class RollingUpgradeIT {
         CommandLine released = new CommandLine(Release.distribution(), directory);
         CommandLine current = new CommandLine(directory);
         cluster = directory.resolve("cluster").toString();
-        released.run("dev", "start", "--dir", cluster, "--config", "min.insync.replicas=2");
+        released.run(
+                "dev",
+                "start",
+                "--dir",
+                cluster,
+                "--config=min.insync.replicas=2",
+                "--config=log.retention.check.interval.ms=1000");
         bootstrap = "--bootstrap=" + CommandLine.bootstrapOf(Path.of(cluster));
         released.run("topic", "create", "t", "-p", "" + PARTITIONS, "-r", "3", bootstrap);
+        released.run("topic", "create", "from-kafka", "-p", "" + PARTITIONS, "-r", "3", bootstrap);
         startClients("released", released);
         startClients("current", current);
         Future<?> load = ticks.scheduleWithFixedDelay(this::send, 0, TICK_MS, TimeUnit.MILLISECONDS);
@@ -80,10 +98,23 @@ final class RollingUpgradeIT {
         current.run("topic", "create", "newer", "-r", "3", "-c", "cleanup.policy=compact", bootstrap);
         current.run("topic", "create", "deleted", "-r", "3", bootstrap);
         current.run("topic", "delete", "deleted", "--yes", bootstrap);
+        List<String> fromKafka = addKafkaListeners(current);
+        removeKafkaListeners();
         switchTo(released);
 
         // then
         assertThat(load).isNotDone();
+        assertNativeClientsLostNothing();
+        assertThat(released.run("config", "get", "topic", "newer", "cleanup.policy", bootstrap))
+                .contains("compact");
+        assertThat(consume(released, "from-kafka")).isEqualTo(sorted(fromKafka));
+        assertKafkaTopicSurvived(released, current);
+        System.out.printf(
+                "%d records acknowledged and read by both consumers, and %d of Kafka's producer%n",
+                producers.size() * sentByEach, fromKafka.size());
+    }
+
+    private void assertNativeClientsLostNothing() throws Exception {
         ticks.shutdown();
         assertThat(ticks.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
@@ -97,11 +128,89 @@ final class RollingUpgradeIT {
         awaitRecords(producers.size() * sentByEach);
         for (Client consumer : consumers) {
             assertThat(consumer.err()).isEmptyFile();
-            assertEachRecordOnceAndInOrder(Files.readAllLines(consumer.out()));
+            List<String> lines = Files.readAllLines(consumer.out());
+            for (Client producer : producers) {
+                assertThat(countInOrder(lines, producer.name())).isEqualTo(sentByEach);
+            }
         }
-        assertThat(released.run("config", "get", "topic", "newer", "cleanup.policy", bootstrap))
+    }
+
+    /** Returns what Kafka's producer wrote from the time when only broker 1 had the listener. */
+    private List<String> addKafkaListeners(CommandLine current) throws Exception {
+        int sentBefore = sentByEach;
+        List<String> addresses = FreePorts.of(new SystemRandomness()).find(BROKERS).stream()
+                .map(port -> "127.0.0.1:" + port)
+                .toList();
+        for (int id = 1; id <= BROKERS; id++) {
+            Files.write(configFile(id), List.of("kafka.listeners=" + addresses.get(id - 1)), StandardOpenOption.APPEND);
+        }
+        current.run("dev", "restart", "1", "--dir", cluster);
+        String kafka = addresses.get(0);
+        int sent;
+        try (KafkaLoad kafkaLoad = new KafkaLoad(kafka)) {
+            Future<?> load = kafkaLoad.start("from-kafka");
+            current.run("cluster", "health", "--wait-healthy", "--timeout=60s", bootstrap);
+            switchTo(current);
+            assertThat(load).isNotDone();
+            sent = kafkaLoad.finish();
+        }
+        List<String> lines = KafkaLoad.read(kafka, "from-kafka");
+        assertThat(countInOrder(lines, "kafka")).isEqualTo(sent);
+        // The load goes on, so the newest records of one partition may be read and older ones of another not.
+        assertThat(numbersInOrder(KafkaLoad.read(kafka, "t"), "released").subList(0, sentBefore))
+                .isEqualTo(IntStream.range(0, sentBefore).boxed().toList());
+        createKafkaTopic(kafka);
+        return lines;
+    }
+
+    /** Its records are older than the default retention, so a broker that overlooks cleanup.policy deletes them. */
+    private static void createKafkaTopic(String kafka) throws Exception {
+        long timestampMs = System.currentTimeMillis() - Duration.ofDays(30).toMillis();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka));
+                var producer = KafkaLoad.producer(kafka)) {
+            admin.createTopics(List.of(new NewTopic("table", 1, (short) BROKERS).configs(TABLE_CONFIGS)))
+                    .all()
+                    .get();
+            for (String key : List.of("a", "b")) {
+                producer.send(new ProducerRecord<>("table", 0, timestampMs, key, key))
+                        .get();
+            }
+        }
+    }
+
+    private void removeKafkaListeners() throws IOException {
+        for (int id = 1; id <= BROKERS; id++) {
+            List<String> lines = Files.readAllLines(configFile(id));
+            Files.write(
+                    configFile(id),
+                    lines.stream().filter(line -> !line.startsWith("kafka.")).toList());
+        }
+    }
+
+    /** The release does not show Kafka's settings. It must keep them, also when it changes others, for the next upgrade. */
+    private void assertKafkaTopicSurvived(CommandLine released, CommandLine current) {
+        assertThat(consume(released, "table")).containsExactly("0 a", "0 b");
+        released.run("config", "set", "topic", "table", "delete.retention.ms=123456", bootstrap);
+        assertThat(released.run("config", "get", "topic", "table", "cleanup.policy", bootstrap))
                 .contains("compact");
-        System.out.printf("%d records acknowledged and read by both consumers%n", producers.size() * sentByEach);
+        released.run("dev", "stop", "--dir", cluster);
+        current.run("dev", "start", "--dir", cluster);
+        TABLE_CONFIGS.forEach((key, value) -> assertThat(current.run("config", "get", "topic", "table", key, bootstrap))
+                .contains(value));
+    }
+
+    private List<String> consume(CommandLine version, String topic) {
+        return sorted(version.run("consume", topic, "-o", "start", "-e", "-f", "%p %v\\n", "--no-progress", bootstrap)
+                .lines()
+                .toList());
+    }
+
+    private static List<String> sorted(List<String> lines) {
+        return lines.stream().sorted().toList();
+    }
+
+    private Path configFile(int broker) {
+        return Path.of(cluster, "broker-" + broker, "server.properties");
     }
 
     private void switchTo(CommandLine version) throws IOException {
@@ -169,21 +278,26 @@ final class RollingUpgradeIT {
         }
     }
 
-    /** A line is the partition, the producer and the record's number. */
-    private void assertEachRecordOnceAndInOrder(List<String> lines) {
-        for (Client producer : producers) {
-            List<Integer> all = new ArrayList<>();
-            for (int partition = 0; partition < PARTITIONS; partition++) {
-                String prefix = partition + " " + producer.name() + " ";
-                List<Integer> numbers = lines.stream()
-                        .filter(line -> line.startsWith(prefix))
-                        .map(line -> Integer.valueOf(line.substring(prefix.length())))
-                        .toList();
-                assertThat(numbers).isNotEmpty().isSorted();
-                all.addAll(numbers);
-            }
-            all.sort(Comparator.naturalOrder());
-            assertThat(all).isEqualTo(IntStream.range(0, sentByEach).boxed().toList());
+    /** The number of a producer's records; fails unless each is there once, and none is missing before the last. */
+    private static int countInOrder(List<String> lines, String producer) {
+        List<Integer> all = numbersInOrder(lines, producer);
+        assertThat(all).isEqualTo(IntStream.range(0, all.size()).boxed().toList());
+        return all.size();
+    }
+
+    /** A line is the partition, the producer and the record's number. Fails unless each partition is in order. */
+    private static List<Integer> numbersInOrder(List<String> lines, String producer) {
+        List<Integer> all = new ArrayList<>();
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            String prefix = partition + " " + producer + " ";
+            List<Integer> numbers = lines.stream()
+                    .filter(line -> line.startsWith(prefix))
+                    .map(line -> Integer.valueOf(line.substring(prefix.length())))
+                    .toList();
+            assertThat(numbers).isNotEmpty().isSorted();
+            all.addAll(numbers);
         }
+        all.sort(Comparator.naturalOrder());
+        return all;
     }
 }
