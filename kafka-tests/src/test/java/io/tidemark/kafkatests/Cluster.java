@@ -16,9 +16,6 @@ public interface Cluster extends AutoCloseable {
     /** The value of {@code bootstrap.servers}. */
     String bootstrap();
 
-    /** The value of that broker's {@code log.dirs}. */
-    Path logDirectory(int broker);
-
     /** A new admin client, which the caller closes. */
     default Admin admin() {
         return Admin.create(Map.of("bootstrap.servers", bootstrap()));

@@ -375,7 +375,8 @@ final class KafkaClientsIT {
     /** The batches in the leader's segment files. */
     private static List<RecordBatch> stored(TopicPartition partition) throws IOException {
         List<RecordBatch> batches = new ArrayList<>();
-        Path log = cluster.logDirectory(leader(partition.partition())).resolve(partition.toString());
+        Path log =
+                directory.resolve((PEER ? "kafka-" : "broker-") + leader(partition.partition()) + "/data/" + partition);
         try (Stream<Path> files = Files.list(log)) {
             for (Path file : files.filter(name -> name.toString().endsWith(".log"))
                     .sorted()

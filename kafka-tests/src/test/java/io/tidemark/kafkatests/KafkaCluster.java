@@ -20,13 +20,11 @@ import org.apache.kafka.clients.admin.Admin;
 public final class KafkaCluster implements Cluster {
     private static final String CLUSTER_ID = "dGlkZW1hcmstcGVlci0wMQ";
 
-    private final Path directory;
     private final List<Process> processes = new ArrayList<>();
     /** The controller's, then each broker's. */
     private final List<String> addresses;
 
     public KafkaCluster(Path directory, int brokers, Map<String, String> settings) {
-        this.directory = directory;
         try {
             addresses = FreePorts.of(new SystemRandomness()).find(1 + brokers).stream()
                     .map(port -> "127.0.0.1:" + port)
@@ -46,22 +44,14 @@ public final class KafkaCluster implements Cluster {
 
     private void launch(Path home, int id, Map<String, String> overrides) throws IOException {
         Map<String, String> settings = new TreeMap<>(Map.of(
-                "node.id",
-                Integer.toString(id),
-                "process.roles",
-                id == 1 ? "broker,controller" : "broker",
-                "controller.quorum.voters",
-                "1@" + addresses.get(0),
-                "controller.listener.names",
-                "CONTROLLER",
-                "listeners",
-                "PLAINTEXT://" + addresses.get(id) + (id == 1 ? ",CONTROLLER://" + addresses.get(0) : ""),
-                "log.dirs",
-                home.resolve("data").toString(),
-                "log.cleaner.dedupe.buffer.size",
-                "4194304",
-                "offsets.topic.replication.factor",
-                "1"));
+                "node.id", Integer.toString(id),
+                "process.roles", id == 1 ? "broker,controller" : "broker",
+                "controller.quorum.voters", "1@" + addresses.get(0),
+                "controller.listener.names", "CONTROLLER",
+                "listeners", "PLAINTEXT://" + addresses.get(id) + (id == 1 ? ",CONTROLLER://" + addresses.get(0) : ""),
+                "log.dirs", home.resolve("data").toString(),
+                "log.cleaner.dedupe.buffer.size", "4194304",
+                "offsets.topic.replication.factor", "1"));
         settings.putAll(overrides);
         String file = Files.write(
                         home.resolve("server.properties"),
@@ -86,11 +76,6 @@ public final class KafkaCluster implements Cluster {
     @Override
     public String bootstrap() {
         return addresses.stream().skip(1).collect(Collectors.joining(","));
-    }
-
-    @Override
-    public Path logDirectory(int broker) {
-        return directory.resolve("kafka-" + broker).resolve("data");
     }
 
     @Override

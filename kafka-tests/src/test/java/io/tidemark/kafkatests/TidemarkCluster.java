@@ -6,11 +6,9 @@ import java.util.Map;
 
 /** The cluster of {@code tidemark dev start}. */
 public final class TidemarkCluster implements Cluster {
-    private final Path directory;
     private final LocalCluster local;
 
     public TidemarkCluster(Path directory, int brokers, Map<String, String> settings) {
-        this.directory = directory;
         local = LocalCluster.openOrCreate(
                 directory, new LocalCluster.Plan(brokers, "256m", settings, ""), System.out::println);
         try {
@@ -29,11 +27,6 @@ public final class TidemarkCluster implements Cluster {
     @Override
     public String bootstrap() {
         return local.kafkaBootstrap();
-    }
-
-    @Override
-    public Path logDirectory(int broker) {
-        return directory.resolve("broker-" + broker).resolve("data");
     }
 
     @Override
