@@ -69,7 +69,7 @@ public record ClusterView(
 
     /** The topic that has the id. */
     public Optional<TopicState> topic(TopicId id) {
-        return Optional.ofNullable(topicNames.get(id)).map(topics::get);
+        return Optional.ofNullable(topicNames.get(id)).map(name -> topics.get(name));
     }
 
     /** The id of the topic that has the name. */
@@ -99,7 +99,7 @@ public record ClusterView(
             return topicNames;
         }
         SortedMap<TopicId, String> names = new TreeMap<>(topicNames);
-        changed.forEach(name -> idOf(name).ifPresent(names::remove));
+        changed.forEach(name -> idOf(name).ifPresent(id -> names.remove(id)));
         changed.forEach(name -> idIn(next, name).ifPresent(id -> names.put(id, name)));
         return names;
     }
