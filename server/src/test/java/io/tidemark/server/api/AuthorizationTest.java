@@ -230,6 +230,7 @@ final class AuthorizationTest {
                             .isInstanceOf(NotAuthorizedException.class);
                     api.metadata().configs(caller, "secret");
                 };
+            case "MetadataApi.topicDefaults" -> () -> api.metadata().topicDefaults(caller, "secret");
             case "MetadataApi.pendingRestart" -> () -> api.metadata().pendingRestart(caller, null, responder());
             case "AdminApi.call" -> () -> AdminRequest.ALL.forEach(this::admin);
             default -> securityCall(operation);
