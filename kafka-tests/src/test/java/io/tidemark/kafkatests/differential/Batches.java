@@ -44,7 +44,8 @@ final class Batches {
 
     private static byte[] legacy(JsonNode spec, long startMs) {
         SimpleRecord record = new SimpleRecord(startMs, new byte[1], new byte[100]);
-        return Utils.toArray(MemoryRecords.withRecords((byte) spec.get("legacy").asInt(), codec(spec), record).buffer());
+        return Utils.toArray(MemoryRecords.withRecords((byte) spec.get("legacy").asInt(), codec(spec), record)
+                .buffer());
     }
 
     private static byte[] batch(JsonNode spec, long startMs) throws IOException {
@@ -52,12 +53,21 @@ final class Batches {
         long time = spec.path("timestamp").asLong(startMs + spec.path("time").asLong());
         long maxTimeDelta = 0;
         ByteBufferOutputStream records = new ByteBufferOutputStream(256);
-        try (DataOutputStream out = new DataOutputStream(codec(spec).wrapForOutput(records, RecordBatch.MAGIC_VALUE_V2))) {
+        try (DataOutputStream out =
+                new DataOutputStream(codec(spec).wrapForOutput(records, RecordBatch.MAGIC_VALUE_V2))) {
             for (int i = 0; i < n; i++) {
                 long timeDelta = spec.path("timeDeltas").path(i).asLong(i);
                 maxTimeDelta = Math.max(maxTimeDelta, timeDelta);
-                Header[] headers = spec.has("header") ? new Header[] {new RecordHeader("h", Utils.toNullableArray(bytes(spec.get("header"), "")))} : new Header[0];
-                DefaultRecord.writeTo(out, spec.path("offsetDeltas").path(i).asInt(i), timeDelta, bytes(spec.path("key"), "k"), bytes(spec.path("value"), "v"), headers);
+                Header[] headers = spec.has("header")
+                        ? new Header[] {new RecordHeader("h", Utils.toNullableArray(bytes(spec.get("header"), "")))}
+                        : new Header[0];
+                DefaultRecord.writeTo(
+                        out,
+                        spec.path("offsetDeltas").path(i).asInt(i),
+                        timeDelta,
+                        bytes(spec.path("key"), "k"),
+                        bytes(spec.path("value"), "v"),
+                        headers);
             }
         }
         ByteBuffer body = records.buffer().flip();
@@ -67,7 +77,8 @@ final class Batches {
                 .putInt(spec.path("leaderEpoch").asInt(-1))
                 .put((byte) spec.path("magic").asInt(2))
                 .putInt(0)
-                .putShort((short) (codec(spec).type().id | spec.path("attributes").asInt()))
+                .putShort(
+                        (short) (codec(spec).type().id | spec.path("attributes").asInt()))
                 .putInt(spec.path("lastOffsetDelta").asInt(n - 1))
                 .putLong(time)
                 .putLong(spec.path("maxTimestamp").asLong(time + maxTimeDelta))
@@ -78,7 +89,8 @@ final class Batches {
                 .put(body);
         CRC32C crc = new CRC32C();
         crc.update(batch.array(), ATTRIBUTES_AT, batch.capacity() - ATTRIBUTES_AT);
-        return batch.putInt(CRC_AT, spec.path("crc").asInt((int) crc.getValue())).array();
+        return batch.putInt(CRC_AT, spec.path("crc").asInt((int) crc.getValue()))
+                .array();
     }
 
     private static Compression codec(JsonNode spec) {
@@ -92,7 +104,8 @@ final class Batches {
     /** The whole batches. Clients ignore a partial one at the end. */
     static ArrayNode describe(byte[] bytes, LongFunction<String> time) {
         ArrayNode batches = Script.JSON.createArrayNode();
-        for (RecordBatch batch : MemoryRecords.readableRecords(ByteBuffer.wrap(bytes)).batches()) {
+        for (RecordBatch batch :
+                MemoryRecords.readableRecords(ByteBuffer.wrap(bytes)).batches()) {
             batch.ensureValid();
             ObjectNode node = batches.addObject()
                     .put("offsets", batch.baseOffset() + ".." + batch.lastOffset())
@@ -102,7 +115,8 @@ final class Batches {
                     .put("producer", batch.producerId() + "/" + batch.producerEpoch() + "/" + batch.baseSequence());
             ArrayNode records = node.putArray("data");
             for (Record record : batch) {
-                records.add(record.offset() + "/" + time.apply(record.timestamp()) + "/" + text(record.key()) + "/" + text(record.value()) + Arrays.toString(record.headers()));
+                records.add(record.offset() + "/" + time.apply(record.timestamp()) + "/" + text(record.key()) + "/"
+                        + text(record.value()) + Arrays.toString(record.headers()));
             }
         }
         return batches;

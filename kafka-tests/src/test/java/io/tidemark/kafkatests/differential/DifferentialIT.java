@@ -23,9 +23,9 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import javax.net.SocketFactory;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -62,8 +62,13 @@ class DifferentialIT {
         kafka = CompletableFuture.supplyAsync(() -> new KafkaCluster(directory.resolve("kafka"), 1, KAFKA_SETTINGS));
         startTidemark(directory);
         try (RawClient client = new RawClient(tidemark.bootstrap(), tls)) {
-            for (JsonNode api : client.call(new ApiVersionsRequestData(), (short) 0).get("apiKeys")) {
-                ADVERTISED.put(ApiKeys.forId(api.get("apiKey").asInt()), new Versions(api.get("minVersion").asInt(), api.get("maxVersion").asInt()));
+            for (JsonNode api :
+                    client.call(new ApiVersionsRequestData(), (short) 0).get("apiKeys")) {
+                ADVERTISED.put(
+                        ApiKeys.forId(api.get("apiKey").asInt()),
+                        new Versions(
+                                api.get("minVersion").asInt(),
+                                api.get("maxVersion").asInt()));
             }
         }
     }
@@ -72,19 +77,30 @@ class DifferentialIT {
     private static void startTidemark(Path directory) throws IOException {
         TestAuthority authority = TestAuthority.in(directory.resolve("tls"));
         try (DefaultSslEngineFactory factory = new DefaultSslEngineFactory()) {
-            factory.configure(new ConfigDef().withClientSslSupport().parse(Map.of(
-                    "ssl.keystore.type", "PEM",
-                    "ssl.keystore.location", authority.client("admin").toString(),
-                    "ssl.truststore.type", "PEM",
-                    "ssl.truststore.location", authority.ca().toString())));
+            factory.configure(new ConfigDef()
+                    .withClientSslSupport()
+                    .parse(Map.of(
+                            "ssl.keystore.type",
+                            "PEM",
+                            "ssl.keystore.location",
+                            authority.client("admin").toString(),
+                            "ssl.truststore.type",
+                            "PEM",
+                            "ssl.truststore.location",
+                            authority.ca().toString())));
             tls = factory.sslContext().getSocketFactory();
         }
-        tidemark = new TidemarkCluster(directory.resolve("tidemark"), 1, Map.of(
-                "tls.cert.file", authority.broker(1).toString(),
-                "tls.ca.file", authority.ca().toString(),
-                "zookeeper.digest.file", Files.writeString(directory.resolve("digest"), "tidemark:open-sesame").toString(),
-                "acl.enable", "true",
-                "acl.super.users", "admin"));
+        tidemark = new TidemarkCluster(
+                directory.resolve("tidemark"),
+                1,
+                Map.of(
+                        "tls.cert.file", authority.broker(1).toString(),
+                        "tls.ca.file", authority.ca().toString(),
+                        "zookeeper.digest.file",
+                                Files.writeString(directory.resolve("digest"), "tidemark:open-sesame")
+                                        .toString(),
+                        "acl.enable", "true",
+                        "acl.super.users", "admin"));
     }
 
     @AfterAll
@@ -101,7 +117,8 @@ class DifferentialIT {
     void outcomesAreEqualOrDifferAsTheScriptSays() throws Exception {
         List<Call> calls = calls();
         long startMs = System.currentTimeMillis() - Outcomes.AGE_OF_T_MS;
-        FutureTask<List<JsonNode>> ofKafka = new FutureTask<>(() -> run(kafka.join(), SocketFactory.getDefault(), calls, startMs));
+        FutureTask<List<JsonNode>> ofKafka =
+                new FutureTask<>(() -> run(kafka.join(), SocketFactory.getDefault(), calls, startMs));
         new Thread(ofKafka, "script-on-kafka").start();
         List<JsonNode> ofTidemark = run(tidemark, tls, calls, startMs);
 
@@ -114,7 +131,8 @@ class DifferentialIT {
             if (!Outcomes.errors(expected).equals(step.errors())) {
                 failures.add(where + " Kafka has other errors: " + expected);
             }
-            if (!found.equals(step.known().within(Script.JSON.createArrayNode().add(expected).add(ofTidemark.get(i))))) {
+            if (!found.equals(step.known()
+                    .within(Script.JSON.createArrayNode().add(expected).add(ofTidemark.get(i))))) {
                 failures.add(where + " Kafka | Tidemark: " + found.kafka() + " | " + found.tidemark());
             }
         }
@@ -131,19 +149,29 @@ class DifferentialIT {
     void theManualListsTheAdvertisedVersions() {
         assertThat(rows("\\d+ \\| \\w+ \\| \\d+-\\d+"))
                 .containsExactlyInAnyOrderElementsOf(ADVERTISED.entrySet().stream()
-                        .map(e -> e.getKey().id + " | " + e.getKey().name + " | " + e.getValue().oldest() + "-" + e.getValue().newest())
+                        .map(e -> e.getKey().id + " | " + e.getKey().name + " | "
+                                + e.getValue().oldest() + "-" + e.getValue().newest())
                         .toList());
     }
 
     @Test
     void theManualHasOneRowForEachKnownDifference() {
         assertThat(rows("`[a-z0-9-]+`"))
-                .containsExactlyInAnyOrderElementsOf(steps.stream().map(Step::name).filter(Objects::nonNull).distinct().map(name -> "`" + name + "`").toList());
+                .containsExactlyInAnyOrderElementsOf(steps.stream()
+                        .map(Step::name)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .map(name -> "`" + name + "`")
+                        .toList());
     }
 
     /** The first cells of the manual's table rows that start so. */
     private static List<String> rows(String cells) {
-        return Pattern.compile("(?m)^\\| (" + cells + ") \\|").matcher(manual).results().map(row -> row.group(1)).toList();
+        return Pattern.compile("(?m)^\\| (" + cells + ") \\|")
+                .matcher(manual)
+                .results()
+                .map(row -> row.group(1))
+                .toList();
     }
 
     private static List<Call> calls() {
@@ -158,14 +186,18 @@ class DifferentialIT {
         return calls;
     }
 
-    private static List<JsonNode> run(Cluster cluster, SocketFactory sockets, List<Call> calls, long startMs) throws IOException {
+    private static List<JsonNode> run(Cluster cluster, SocketFactory sockets, List<Call> calls, long startMs)
+            throws IOException {
         List<JsonNode> outcomes = new ArrayList<>();
         try (ScriptRun run = new ScriptRun(cluster.bootstrap(), sockets, startMs)) {
             for (Call call : calls) {
                 try {
                     outcomes.add(run.run(call.step(), call.pass(), call.version()));
                 } catch (IOException | RuntimeException e) {
-                    throw new AssertionError(cluster.getClass().getSimpleName() + ", version " + call.version() + ", " + call.step().source(), e);
+                    throw new AssertionError(
+                            cluster.getClass().getSimpleName() + ", version " + call.version() + ", "
+                                    + call.step().source(),
+                            e);
                 }
             }
         }

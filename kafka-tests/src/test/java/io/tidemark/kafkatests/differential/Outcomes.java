@@ -25,16 +25,33 @@ import org.apache.kafka.common.protocol.Errors;
  * @param startMs the time that scripts call T
  */
 record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<String, Uuid> ids) {
-    private static final Set<String> TEXTS = Set.of("errorMessage", "batchIndexErrorMessage", "documentation", "logDir");
+    private static final Set<String> TEXTS =
+            Set.of("errorMessage", "batchIndexErrorMessage", "documentation", "logDir");
     /** The protocol does not order the elements that have one of these fields. */
-    private static final List<String> KEYS = List.of("name", "topic", "resourceName", "topicId", "user", "key", "index", "partitionIndex", "partition", "partitionId", "principal", "operation", "permissionType", "mechanism", "apiKey");
+    private static final List<String> KEYS = List.of(
+            "name",
+            "topic",
+            "resourceName",
+            "topicId",
+            "user",
+            "key",
+            "index",
+            "partitionIndex",
+            "partition",
+            "partitionId",
+            "principal",
+            "operation",
+            "permissionType",
+            "mechanism",
+            "apiKey");
 
     /** {@link DifferentialIT} sets T this far back, so that a time from a broker's clock cannot be taken for one of a script. */
     static final long AGE_OF_T_MS = 600_000;
 
     JsonNode normalise(JsonNode response) {
         if (api == ApiKeys.API_VERSIONS) {
-            // The list is compared with the manual instead. Kafka's features are levels of its own metadata and coordinators.
+            // The list is compared with the manual instead. Kafka's features are levels of its own metadata and
+            // coordinators.
             ((ObjectNode) response).retain("errorCode", "connection");
         }
         return normalise("", response);
@@ -43,17 +60,23 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     private JsonNode normalise(String field, JsonNode node) {
         if (node.isObject()) {
             ObjectNode object = Script.JSON.createObjectNode();
-            node.properties().stream().filter(e -> !TEXTS.contains(e.getKey())).forEach(e -> object.set(e.getKey(), normalise(e.getKey(), e.getValue())));
+            node.properties().stream()
+                    .filter(e -> !TEXTS.contains(e.getKey()))
+                    .forEach(e -> object.set(e.getKey(), normalise(e.getKey(), e.getValue())));
             return object;
         }
         if (node.isArray()) {
-            return Script.JSON.createArrayNode().addAll(node.valueStream()
-                    .filter(element -> isCompared(field, element))
-                    .map(element -> normalise(field, element))
-                    .sorted(field.equals("synonyms") ? (a, b) -> 0 : Comparator.comparing(Outcomes::key))
-                    .toList());
+            return Script.JSON
+                    .createArrayNode()
+                    .addAll(node.valueStream()
+                            .filter(element -> isCompared(field, element))
+                            .map(element -> normalise(field, element))
+                            .sorted(field.equals("synonyms") ? (a, b) -> 0 : Comparator.comparing(Outcomes::key))
+                            .toList());
         }
-        return node instanceof BinaryNode bytes ? Batches.describe(bytes.binaryValue(), this::time) : new TextNode(value(field, node));
+        return node instanceof BinaryNode bytes
+                ? Batches.describe(bytes.binaryValue(), this::time)
+                : new TextNode(value(field, node));
     }
 
     /** Leaves out what other passes made, and the defaults that every CreateTopics repeats; one DescribeConfigs compares those. */
@@ -67,7 +90,8 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     private String value(String field, JsonNode node) {
         String text = node.asText();
         return switch (field) {
-            case "errorCode", "topicConfigErrorCode" -> Errors.forCode(node.shortValue()).name();
+            case "errorCode", "topicConfigErrorCode" ->
+                Errors.forCode(node.shortValue()).name();
             case "host" -> address.startsWith(text + ":") ? "own" : text;
             case "port" -> address.endsWith(":" + text) ? "own" : text;
             case "clusterId" -> node.isNull() || text.isEmpty() ? text : "some";
@@ -80,7 +104,11 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     }
 
     private String topic(Uuid id) {
-        return ids.entrySet().stream().filter(e -> e.getValue().equals(id)).map(e -> e.getKey().replace(prefix, "$")).findAny().orElse(id.equals(Uuid.ZERO_UUID) ? "zero" : "some");
+        return ids.entrySet().stream()
+                .filter(e -> e.getValue().equals(id))
+                .map(e -> e.getKey().replace(prefix, "$"))
+                .findAny()
+                .orElse(id.equals(Uuid.ZERO_UUID) ? "zero" : "some");
     }
 
     private String time(long ms) {
@@ -91,7 +119,10 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     }
 
     private static String key(JsonNode element) {
-        return KEYS.stream().filter(element::has).map(field -> element.get(field).asText()).collect(Collectors.joining("/"));
+        return KEYS.stream()
+                .filter(element::has)
+                .map(field -> element.get(field).asText())
+                .collect(Collectors.joining("/"));
     }
 
     /** The distinct errors of an outcome, as a script states them. */
@@ -109,7 +140,8 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
             return new Difference(brief(kafka), brief(tidemark));
         }
         compare("", "", kafka, tidemark, found);
-        return new Difference(join(found.stream().map(Difference::kafka)), join(found.stream().map(Difference::tidemark)));
+        return new Difference(
+                join(found.stream().map(Difference::kafka)), join(found.stream().map(Difference::tidemark)));
     }
 
     private static String brief(JsonNode outcome) {
@@ -127,10 +159,16 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
         } else if (kafka.isArray() && tidemark.isArray() && kafka.size() == tidemark.size()) {
             for (int i = 0; i < kafka.size(); i++) {
                 String key = key(kafka.get(i));
-                compare(kafka.size() == 1 ? path : path + "[" + (key.isEmpty() ? i : key) + "]", field, kafka.get(i), tidemark.get(i), found);
+                compare(
+                        kafka.size() == 1 ? path : path + "[" + (key.isEmpty() ? i : key) + "]",
+                        field,
+                        kafka.get(i),
+                        tidemark.get(i),
+                        found);
             }
         } else {
-            found.add(new Difference(path + field + "=" + only(kafka, tidemark), path + field + "=" + only(tidemark, kafka)));
+            found.add(new Difference(
+                    path + field + "=" + only(kafka, tidemark), path + field + "=" + only(tidemark, kafka)));
         }
     }
 

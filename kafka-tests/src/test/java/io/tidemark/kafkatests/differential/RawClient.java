@@ -1,6 +1,7 @@
 package io.tidemark.kafkatests.differential;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -8,14 +9,17 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
@@ -75,13 +79,31 @@ final class RawClient implements AutoCloseable {
         if (ResponseHeader.parse(frame, api.responseHeaderVersion(asked)).correlationId() != id) {
             throw new IOException("wrong correlation id in a response to " + api);
         }
-        boolean refused = api == ApiKeys.API_VERSIONS && frame.getShort(frame.position()) == Errors.UNSUPPORTED_VERSION.code();
+        boolean refused =
+                api == ApiKeys.API_VERSIONS && frame.getShort(frame.position()) == Errors.UNSUPPORTED_VERSION.code();
         short version = refused ? 0 : asked;
         ApiMessage response = api.messageType.newResponse();
         response.read(new ByteBufferAccessor(frame), version);
         if (frame.hasRemaining()) {
             throw new IOException(frame.remaining() + " bytes after a response to " + api);
         }
+        JsonNode json = toJson(response, version);
+        if (response instanceof FetchResponseData fetch) {
+            // The converter writes all records as empty.
+            Iterator<JsonNode> partitions = json.findParents("partitionIndex").iterator();
+            fetch.responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .forEach(partition -> ((ObjectNode) partitions.next())
+                            .put(
+                                    "records",
+                                    partition.records() instanceof MemoryRecords records
+                                            ? Utils.toArray(records.buffer())
+                                            : null));
+        }
+        return json;
+    }
+
+    private static JsonNode toJson(ApiMessage response, short version) {
         try {
             return (JsonNode) Class.forName(response.getClass().getName() + "JsonConverter")
                     .getMethod("write", response.getClass(), short.class)
@@ -94,7 +116,10 @@ final class RawClient implements AutoCloseable {
     private static byte[] frame(ApiMessage request, short version, int id) {
         RequestHeader header = new RequestHeader(ApiKeys.forId(request.apiKey()), version, "differential", id);
         byte[] bytes = Utils.toArray(RequestUtils.serialize(header.data(), header.headerVersion(), request, version));
-        return ByteBuffer.allocate(4 + bytes.length).putInt(bytes.length).put(bytes).array();
+        return ByteBuffer.allocate(4 + bytes.length)
+                .putInt(bytes.length)
+                .put(bytes)
+                .array();
     }
 
     private void write(byte[] frame) throws IOException {

@@ -55,7 +55,16 @@ final class Script {
      * @param errors Kafka's, so that a step cannot pass by failing on both brokers for an unintended reason
      * @param name of the known difference; null if the outcomes must be equal
      */
-    record Step(String source, ApiKeys api, int from, int to, ObjectNode request, boolean eventually, String errors, String name, Difference known) {
+    record Step(
+            String source,
+            ApiKeys api,
+            int from,
+            int to,
+            ObjectNode request,
+            boolean eventually,
+            String errors,
+            String name,
+            Difference known) {
         /** Pass 0 takes the oldest of the versions that both the step and the broker allow, 1 the middle and 2 the newest. */
         short version(int pass, int oldest, int newest) {
             if (from == to) {
@@ -115,15 +124,30 @@ final class Script {
         int from = Integer.parseInt(Objects.toString(step.group("from"), "0"));
         boolean open = step.group("from") == null || step.group("open") != null;
         int to = open ? Short.MAX_VALUE : Integer.parseInt(Objects.toString(step.group("to"), step.group("from")));
-        ApiKeys key = api.equals("Frame") ? null : Arrays.stream(ApiKeys.values()).filter(k -> k.name.equals(api)).findAny().orElseThrow();
+        ApiKeys key = api.equals("Frame")
+                ? null
+                : Arrays.stream(ApiKeys.values())
+                        .filter(k -> k.name.equals(api))
+                        .findAny()
+                        .orElseThrow();
         String name = step.group("name");
         Difference known = name == null ? Difference.NONE : Objects.requireNonNull(lastStated.get(name), source);
-        steps.add(new Step(source, key, from, to, request, step.group("mode") != null, Objects.toString(step.group("errors"), ""), name, known));
+        steps.add(new Step(
+                source,
+                key,
+                from,
+                to,
+                request,
+                step.group("mode") != null,
+                Objects.toString(step.group("errors"), ""),
+                name,
+                known));
     }
 
     private static ObjectNode fields(String source, String text) {
         try {
-            return (ObjectNode) JSON.readTree("{" + REPEAT.matcher(text).replaceAll(m -> m.group(1).repeat(Integer.parseInt(m.group(2)))) + "}");
+            return (ObjectNode) JSON.readTree("{"
+                    + REPEAT.matcher(text).replaceAll(m -> m.group(1).repeat(Integer.parseInt(m.group(2)))) + "}");
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("cannot parse " + source, e);
         }

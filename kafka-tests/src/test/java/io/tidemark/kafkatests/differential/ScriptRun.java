@@ -32,8 +32,14 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 /** Sends the steps of a script to one broker. */
 final class ScriptRun implements AutoCloseable {
     private static final Set<ApiKeys> CHANGES = EnumSet.of(
-            ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS, ApiKeys.CREATE_PARTITIONS, ApiKeys.ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-            ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS);
+            ApiKeys.CREATE_TOPICS,
+            ApiKeys.DELETE_TOPICS,
+            ApiKeys.CREATE_PARTITIONS,
+            ApiKeys.ALTER_CONFIGS,
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            ApiKeys.CREATE_ACLS,
+            ApiKeys.DELETE_ACLS,
+            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS);
     private static final Pattern TIME = Pattern.compile("\"T([-+]\\d+)\"");
     private static final Uuid UNKNOWN_ID = new Uuid(7, 7);
     private static final String MARKER = "pass9.marker";
@@ -52,7 +58,8 @@ final class ScriptRun implements AutoCloseable {
         this.address = address;
         this.client = new RawClient(address, sockets);
         this.startMs = startMs;
-        this.binder = Script.JSON.copy()
+        this.binder = Script.JSON
+                .copy()
                 .setVisibility(PropertyAccessor.ALL, Visibility.NONE)
                 .setVisibility(PropertyAccessor.FIELD, Visibility.ANY)
                 .enable(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
@@ -65,28 +72,36 @@ final class ScriptRun implements AutoCloseable {
     /** The normalised outcome. Each pass has topics and users of its own. */
     JsonNode run(Step step, int pass, short version) throws IOException {
         if (step.api() == null) {
-            return client.send(HexFormat.of().parseHex(step.request().get("hex").asText().replace(" ", "")));
+            return client.send(
+                    HexFormat.of().parseHex(step.request().get("hex").asText().replace(" ", "")));
         }
         if (changed && !CHANGES.contains(step.api())) {
             awaitChanges();
         }
         changed = CHANGES.contains(step.api());
         String prefix = "pass" + pass + ".";
-        String text = TIME.matcher(step.request().toString().replace("$", prefix)).replaceAll(m -> Long.toString(startMs + Long.parseLong(m.group(1))));
+        String text = TIME.matcher(step.request().toString().replace("$", prefix))
+                .replaceAll(m -> Long.toString(startMs + Long.parseLong(m.group(1))));
         JsonNode request = Script.JSON.readTree(text);
         if (step.api() == ApiKeys.FETCH) {
-            request.findParents("topic").forEach(topic -> ((ObjectNode) topic).putIfAbsent("topicId", topic.get("topic")));
+            request.findParents("topic")
+                    .forEach(topic -> ((ObjectNode) topic).putIfAbsent("topicId", topic.get("topic")));
         }
         ApiMessage message = bind(step.api(), request.toString());
         Outcomes outcomes = new Outcomes(step.api(), address, prefix, startMs, ids);
         if (step.eventually()) {
-            return poll(() -> outcomes.normalise(client.call(message, version)), outcome -> Outcomes.errors(outcome).equals(step.errors()));
+            return poll(
+                    () -> outcomes.normalise(client.call(message, version)),
+                    outcome -> Outcomes.errors(outcome).equals(step.errors()));
         }
         long sentAt = System.nanoTime();
         ObjectNode outcome = (ObjectNode) client.call(message, version);
         if (request.path("maxWaitMs").asInt() > 0) {
             // Kafka's timer has a resolution of a millisecond.
-            outcome.put("waited", Duration.ofNanos(System.nanoTime() - sentAt).toMillis() + 2 >= request.get("maxWaitMs").asInt());
+            outcome.put(
+                    "waited",
+                    Duration.ofNanos(System.nanoTime() - sentAt).toMillis() + 2
+                            >= request.get("maxWaitMs").asInt());
         }
         return outcomes.normalise(outcome);
     }
@@ -103,13 +118,22 @@ final class ScriptRun implements AutoCloseable {
         for (int i = 0; i < 2; i++) {
             String mark = Long.toString(1_000_000 + ++marks);
             String resource = "{resources:{resourceType:2, resourceName:'" + MARKER + "', ";
-            call(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, resource + "configs:{name:'retention.ms', value:'" + mark + "'}}}");
-            poll(() -> call(ApiKeys.DESCRIBE_CONFIGS, 4, resource + "configurationKeys:'retention.ms'}}"), configs -> configs.findValuesAsText("value").contains(mark));
+            call(
+                    ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                    1,
+                    resource + "configs:{name:'retention.ms', value:'" + mark + "'}}}");
+            poll(
+                    () -> call(ApiKeys.DESCRIBE_CONFIGS, 4, resource + "configurationKeys:'retention.ms'}}"),
+                    configs -> configs.findValuesAsText("value").contains(mark));
         }
     }
 
     private static JsonNode poll(Callable<JsonNode> call, Predicate<JsonNode> done) {
-        return await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2)).atMost(Duration.ofSeconds(30)).until(call, done);
+        return await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(2))
+                .atMost(Duration.ofSeconds(30))
+                .until(call, done);
     }
 
     private ApiMessage bind(ApiKeys api, String json) throws IOException {
@@ -117,7 +141,8 @@ final class ScriptRun implements AutoCloseable {
     }
 
     private Uuid id(String topic) throws IOException {
-        JsonNode found = call(ApiKeys.METADATA, 12, "{allowAutoTopicCreation:false, topics:{name:'" + topic + "'}}").at("/topics/0");
+        JsonNode found = call(ApiKeys.METADATA, 12, "{allowAutoTopicCreation:false, topics:{name:'" + topic + "'}}")
+                .at("/topics/0");
         if (found.get("errorCode").asInt() == 0) {
             ids.put(topic, Uuid.fromString(found.get("topicId").asText()));
         }
