@@ -109,7 +109,7 @@ final class GrpcTransport implements Transport.Peers {
                     host.config(),
                     host.configFile(),
                     host.runtime(),
-                    inside(broker, acls, users, commandService, peerContext));
+                    components(broker, acls, users, commandService, peerContext));
             host.onListening().accept(listeners);
             if (!host.config().unresponsiveTimeout().isZero()) {
                 host.runtime().watchRequestThreads();
@@ -120,7 +120,7 @@ final class GrpcTransport implements Transport.Peers {
         }
     }
 
-    private Listeners.Inside inside(
+    private Listeners.Components components(
             BrokerAssembly broker,
             AclStore acls,
             SaslUsers users,
@@ -128,7 +128,7 @@ final class GrpcTransport implements Transport.Peers {
             StreamContext peerContext) {
         ReplicationAssembly replicas = broker.replication();
         LocalLeader leader = new LocalLeader(replicas.deletions()::delete);
-        return new Listeners.Inside(
+        return new Listeners.Components(
                 broker.identity().clusterId(),
                 host.security(),
                 acls,

@@ -32,14 +32,14 @@ final class FastDetectionIT extends TwoBrokers {
         return new GrpcBrokerCommands(one.connections, one.peerSettings, one.loop, listener);
     }
 
-    // DESIGN 6, fast detection: the push stream stays open, and both ends learn of its end.
+    // fast detection: the push stream stays open, and both ends learn of its end.
     // Fails if: PeerStream.Conversation.end tells only those who wait for an answer
     @Test
     void shouldTellWhenAPushStreamBreaksThoughNothingIsUnderWay() throws Exception {
         // given
-        Heard heard = new Heard();
+        RecordingListener events = new RecordingListener();
         BlockingQueue<Push.Answer> answers = new LinkedBlockingQueue<>();
-        try (GrpcBrokerCommands commands = commands(heard)) {
+        try (GrpcBrokerCommands commands = commands(events)) {
             commands.push(two.registration(), push(1), answers::add);
             next(answers);
 
@@ -48,23 +48,23 @@ final class FastDetectionIT extends TwoBrokers {
             two.close();
 
             // then
-            assertThat(next(heard.breaks)).isEqualTo("2@102");
+            assertThat(next(events.breaks)).isEqualTo("2@102");
 
             // when: nobody is there to open it to
             commands.hold(registration);
 
             // then
-            assertThat(next(heard.breaks)).isEqualTo("2@102");
+            assertThat(next(events.breaks)).isEqualTo("2@102");
         }
-        assertThat(heard.breaks).isEmpty();
+        assertThat(events.breaks).isEmpty();
     }
 
-    // DESIGN 6, fast detection: a broker learns that its controller's stream is gone.
+    // fast detection: a broker learns that its controller's stream is gone.
     // Fails if: BrokerCommandService.push tells nobody of the end
     @Test
     void shouldTellTheBrokerThatTheControllersStreamEnded() {
         // given
-        GrpcBrokerCommands commands = commands(new Heard());
+        GrpcBrokerCommands commands = commands(new RecordingListener());
         commands.hold(two.registration());
         await().until(() -> two.commands.announceStorageFailure() == 1);
 
@@ -75,7 +75,7 @@ final class FastDetectionIT extends TwoBrokers {
         await().until(() -> two.suspicions.endedStreams.get() == 1);
     }
 
-    // DESIGN 6, fast detection: a refusal is told from an answer and from silence.
+    // fast detection: a refusal is told from an answer and from silence.
     // Fails if: GrpcPeerProbe takes every failed connection for a refusal
     @Test
     void shouldTellRefusedConnectionsFromOthers() throws Exception {
@@ -90,8 +90,8 @@ final class FastDetectionIT extends TwoBrokers {
             assertThat(next(outcomes)).isEqualTo(PeerProbe.Outcome.UNKNOWN);
 
             // when: its accept queue is full, as that of a stopped process
-            try (FullDoor door = new FullDoor()) {
-                probe.connect(door.endpoint(), outcomes::add);
+            try (FullBacklog backlog = new FullBacklog()) {
+                probe.connect(backlog.endpoint(), outcomes::add);
                 assertThat(next(outcomes)).isEqualTo(PeerProbe.Outcome.UNKNOWN);
             }
 
@@ -123,11 +123,11 @@ final class FastDetectionIT extends TwoBrokers {
     }
 
     /** A listener that accepts nobody, and whose queue is full. */
-    private static final class FullDoor implements AutoCloseable {
+    private static final class FullBacklog implements AutoCloseable {
         private final ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         private final List<SocketChannel> queue = new ArrayList<>();
 
-        FullDoor() throws IOException {
+        FullBacklog() throws IOException {
             for (int i = 0; i < 8; i++) {
                 SocketChannel waiting = SocketChannel.open();
                 waiting.configureBlocking(false);
@@ -149,7 +149,7 @@ final class FastDetectionIT extends TwoBrokers {
         }
     }
 
-    // DESIGN 6, fast detection: a second opinion, or silence.
+    // fast detection: a second opinion, or silence.
     // Fails if: GrpcPeerProbe takes an unreachable broker for a confirmation
     @Test
     void shouldAskAnotherBrokerForItsOpinion() throws Exception {
