@@ -2,6 +2,7 @@ package io.tidemark.cli.user;
 
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Terminals;
 import io.tidemark.model.ScramCredential;
 import io.tidemark.model.ScramMechanism;
 import io.tidemark.runtime.Randomness;
@@ -87,9 +88,10 @@ final class PasswordOptions {
         }
     }
 
+    @SuppressWarnings("SystemConsoleNull") // From Java 22 there is a console without a terminal, so both are checked.
     private static String prompt() {
         Console console = System.console();
-        if (console == null) {
+        if (console == null || !Terminals.current().input()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "cannot prompt for the password without a terminal",
