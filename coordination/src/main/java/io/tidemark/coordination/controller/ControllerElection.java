@@ -51,7 +51,7 @@ final class ControllerElection {
 
     /** Told of every change, on the loop. */
     interface Listener {
-        void elected(ControllerFence mandate);
+        void elected(Mandate mandate);
 
         /** The mandate is gone: write and push nothing more under it. */
         void resigned();
@@ -91,7 +91,7 @@ final class ControllerElection {
     private @Nullable Controller dead;
 
     /** The latest that was won. */
-    private @Nullable ControllerFence won;
+    private @Nullable Mandate won;
 
     ControllerElection(
             ZkSession session, EventLoop loop, int brokerId, Endpoint peer, Listener listener, SafetyRules rules) {
@@ -261,14 +261,14 @@ final class ControllerElection {
                 return;
             }
             if (answer.isOk()) {
-                takeOffice(self, new ControllerFence(epoch, current.version() + 1));
+                takeOffice(self, new Mandate(epoch, current.version() + 1));
             } else {
                 readAfterPause();
             }
         });
     }
 
-    private void takeOffice(Controller self, ControllerFence mandate) {
+    private void takeOffice(Controller self, Mandate mandate) {
         phase = Phase.ELECTED;
         won = mandate;
         long mine = attempt;

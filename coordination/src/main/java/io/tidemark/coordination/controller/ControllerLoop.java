@@ -212,7 +212,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     }
 
     @Override
-    public void elected(ControllerFence mandate) {
+    public void elected(Mandate mandate) {
         LOG.info("broker {} is the controller with epoch {}", ports.brokerId(), mandate.controllerEpoch());
         office++;
         load(mandate);
@@ -229,7 +229,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
         listener.controllerIs(controller);
     }
 
-    private void load(ControllerFence mandate) {
+    private void load(Mandate mandate) {
         long mine = office;
         TermStart start = new TermStart(ports, mandate, machine.rules());
         new StateLoader(ports.session(), mandate, loaded -> {
@@ -254,7 +254,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
                 .start();
     }
 
-    private void prepare(ControllerFence mandate, StateLoader.Loaded.State loaded, TermStart start) {
+    private void prepare(Mandate mandate, StateLoader.Loaded.State loaded, TermStart start) {
         unreadable = loaded.unreadable();
         unreadable.notices().forEach(this::noticed);
         StateStore store = new StateStore(ports.session(), mandate, loaded.carried(), settings);
@@ -275,7 +275,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
         start.prepare(store, state, unreadable, listener.isColdStart(), onPrepared, onOver);
     }
 
-    private void begin(ControllerFence mandate, StateStore store, ClusterState state, Runnable onOver) {
+    private void begin(Mandate mandate, StateStore store, ClusterState state, Runnable onOver) {
         Term begun = new Term(
                 ports, new Term.Office(mandate, machine, onOver, this::noticed, listener::electing), store, state);
         term = begun;

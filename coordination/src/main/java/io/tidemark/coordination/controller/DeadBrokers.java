@@ -32,7 +32,7 @@ final class DeadBrokers {
 
     private final ControllerPorts ports;
     private final FailureDetection detection;
-    private final ControllerFence mandate;
+    private final Mandate mandate;
     private final Term term;
     private final ProbePace pace;
     /** Broker epochs of those who are suspected, by id: a stream that breaks again adds nothing. */
@@ -40,7 +40,7 @@ final class DeadBrokers {
 
     private boolean closed;
 
-    DeadBrokers(ControllerPorts ports, FailureDetection detection, ControllerFence mandate, Term term, ProbePace pace) {
+    DeadBrokers(ControllerPorts ports, FailureDetection detection, Mandate mandate, Term term, ProbePace pace) {
         this.ports = ports;
         this.detection = detection;
         this.mandate = mandate;

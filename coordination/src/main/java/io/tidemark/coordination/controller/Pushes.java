@@ -36,7 +36,7 @@ final class Pushes {
     private final SortedMap<Integer, PushSession> sessions = new TreeMap<>();
 
     Pushes(
-            ControllerFence mandate,
+            Mandate mandate,
             int controllerId,
             BrokerCommands commands,
             EventLoop loop,

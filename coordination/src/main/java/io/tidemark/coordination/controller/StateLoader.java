@@ -39,7 +39,7 @@ final class StateLoader {
     private static final int PARTITIONS_PER_READ = 100;
 
     private final ZkSession session;
-    private final ControllerFence mandate;
+    private final Mandate mandate;
     private final Consumer<Loaded> done;
 
     private final List<Incarnation> incarnations = new ArrayList<>();
@@ -75,7 +75,7 @@ final class StateLoader {
         private final SortedMap<Integer, VersionedState> partitions = new TreeMap<>();
     }
 
-    StateLoader(ZkSession session, ControllerFence mandate, Consumer<Loaded> done) {
+    StateLoader(ZkSession session, Mandate mandate, Consumer<Loaded> done) {
         this.session = session;
         this.mandate = mandate;
         this.done = done;

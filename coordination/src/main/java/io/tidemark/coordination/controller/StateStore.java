@@ -27,7 +27,7 @@ final class StateStore {
     private static final int MAX_TEXT_CHARS = 400_000;
 
     private final ZkSession session;
-    private final ControllerFence mandate;
+    private final Mandate mandate;
     private final SortedMap<String, String> carried;
     private final WriteEncoder encoder;
     private final SafetyRules rules;
@@ -37,8 +37,7 @@ final class StateStore {
     private @Nullable ZkOp predecessor;
 
     /** @param carried fields of newer versions that nodes were loaded with, by path; kept by rewrites */
-    StateStore(
-            ZkSession session, ControllerFence mandate, SortedMap<String, String> carried, ClusterSettings settings) {
+    StateStore(ZkSession session, Mandate mandate, SortedMap<String, String> carried, ClusterSettings settings) {
         this.rules = settings.rules();
         this.chrootBytes = settings.chrootBytes();
         this.session = session;

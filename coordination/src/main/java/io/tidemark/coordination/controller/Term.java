@@ -38,7 +38,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
     private static final Logger LOG = LoggerFactory.getLogger(Term.class);
 
     private final ControllerPorts ports;
-    private final ControllerFence mandate;
+    private final Mandate mandate;
     private final ClusterMachine machine;
     private final StateStore store;
     private final Pushes pushes;
@@ -68,7 +68,7 @@ final class Term implements UpdateSource, Pushes.Outcome {
 
     /** What a term needs besides its ports. */
     record Office(
-            ControllerFence mandate,
+            Mandate mandate,
             ClusterMachine machine,
             Runnable onOver,
             Consumer<Notice> onNotice,

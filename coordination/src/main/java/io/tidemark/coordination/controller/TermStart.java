@@ -24,12 +24,12 @@ final class TermStart {
     private static final Logger LOG = LoggerFactory.getLogger(TermStart.class);
 
     private final ControllerPorts ports;
-    private final ControllerFence mandate;
+    private final Mandate mandate;
     private final SafetyRules rules;
     private ZkResult<ZkNode> announcement = ZkResult.failed(ZkResult.Kind.CONNECTION_LOST);
 
     /** Sends the read. A session answers in order, so the answer is in before those of a {@link StateLoader} that starts later. */
-    TermStart(ControllerPorts ports, ControllerFence mandate, SafetyRules rules) {
+    TermStart(ControllerPorts ports, Mandate mandate, SafetyRules rules) {
         this.ports = ports;
         this.mandate = mandate;
         this.rules = rules;

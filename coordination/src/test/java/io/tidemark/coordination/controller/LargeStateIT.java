@@ -52,7 +52,7 @@ final class LargeStateIT {
     private static final ClusterSettings SETTINGS = new ClusterSettings(
                     PATIENCE, PATIENCE, 1_000, new TopicDefaults(1, 1, 1, false))
             .withChrootBytes(CHROOT.length());
-    private static final ControllerFence MANDATE = new ControllerFence(1, 0);
+    private static final Mandate MANDATE = new Mandate(1, 0);
 
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final SystemEventLoops loops = new SystemEventLoops(
