@@ -12,6 +12,7 @@
     <module>coordination</module>
     <module>client</module>
     <module>kafka-wire</module>
+    <module>groups</module>
     <module>server</module>
     <module>cli</module>
     <module>deploy</module>
