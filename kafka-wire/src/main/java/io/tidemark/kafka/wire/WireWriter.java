@@ -123,6 +123,10 @@ public final class WireWriter {
         return this;
     }
 
+    public <T> WireWriter nullableStruct(@Nullable T value, BiConsumer<T, WireWriter> fields) {
+        return value == null ? int8(-1) : int8(1).struct(value, fields);
+    }
+
     public <T> WireWriter structs(List<T> values, BiConsumer<T, WireWriter> fields) {
         length(values.size());
         for (T value : values) {

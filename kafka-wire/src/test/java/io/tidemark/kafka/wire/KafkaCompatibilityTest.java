@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.kafka.wire.messages.Apis;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
+import io.tidemark.kafka.wire.messages.LeaveGroupMessages;
+import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -97,6 +99,13 @@ final class KafkaCompatibilityTest {
                     Object only = random.record(FindCoordinatorMessages.Coordinator.class);
                     sent = new FindCoordinatorMessages.Response(List.of((FindCoordinatorMessages.Coordinator) only));
                     expected = components(only);
+                } else if (api.name().equals("OffsetFetch") && version < 8) {
+                    Object only = random.record(OffsetFetchMessages.GroupResult.class);
+                    sent = new OffsetFetchMessages.Response(List.of((OffsetFetchMessages.GroupResult) only));
+                    expected = components(only);
+                } else if (sent instanceof LeaveGroupMessages.Response leave && version < 3) {
+                    // GroupMessagesTest covers the error of the only member.
+                    sent = new LeaveGroupMessages.Response(leave.errorCode(), List.of());
                 }
 
                 ApiMessage read =
@@ -140,7 +149,25 @@ final class KafkaCompatibilityTest {
                 names.add(components(topic).get("name"));
             }
             request.put("topicNames", names);
+        } else if (api.name().equals("OffsetFetch") && version < 8) {
+            Map<String, @Nullable Object> group = removeOnly(request, "groups");
+            assertThat(group.remove("memberId")).isNull();
+            assertThat(group.remove("memberEpoch")).isEqualTo(-1);
+            request.putAll(group);
+        } else if (api.name().equals("LeaveGroup") && version < 3) {
+            Map<String, @Nullable Object> member = removeOnly(request, "members");
+            assertThat(member).containsEntry("groupInstanceId", null).containsEntry("reason", null);
+            request.put("memberId", member.get("memberId"));
+        } else if (api.name().equals("JoinGroup") && version == 0) {
+            assertThat(request.remove("rebalanceTimeoutMs")).isEqualTo(request.get("sessionTimeoutMs"));
         }
+    }
+
+    private static Map<String, @Nullable Object> removeOnly(Map<String, @Nullable Object> request, String list)
+            throws ReflectiveOperationException {
+        List<?> elements = (List<?>) Objects.requireNonNull(request.remove(list));
+        assertThat(elements).hasSize(1);
+        return components(elements.get(0));
     }
 
     private static void compareStruct(String path, Map<String, @Nullable Object> ours, Message kafkas, Schema schema)
@@ -161,9 +188,9 @@ final class KafkaCompatibilityTest {
 
     private static void compare(String path, @Nullable Object ours, @Nullable Object kafkas, Type type)
             throws ReflectiveOperationException {
-        if (ours == null && kafkas instanceof Message absentTag) {
+        if (ours == null && kafkas instanceof Message absentTag && !type.isNullable()) {
             same(path, absentTag.getClass().getConstructor().newInstance(), absentTag);
-        } else if (ours == null && path.matches(".*Response.*\\.name") && !type.isNullable()) {
+        } else if (ours == null && path.matches(".*Response.*\\.(name|protocolName)") && !type.isNullable()) {
             same(path, "", kafkas);
         } else if (ours != null && kafkas instanceof Message struct) {
             compareStruct(path, components(ours), struct, (Schema) type);

@@ -33,7 +33,19 @@ public final class Apis {
             SaslAuthenticateMessages.API,
             DescribeClientQuotasMessages.API,
             DescribeUserScramCredentialsMessages.API,
-            AlterUserScramCredentialsMessages.API);
+            AlterUserScramCredentialsMessages.API,
+            OffsetCommitMessages.API,
+            OffsetFetchMessages.API,
+            JoinGroupMessages.API,
+            SyncGroupMessages.API,
+            HeartbeatMessages.API,
+            LeaveGroupMessages.API,
+            DescribeGroupsMessages.API,
+            ListGroupsMessages.API,
+            DeleteGroupsMessages.API,
+            OffsetDeleteMessages.API,
+            ConsumerGroupHeartbeatMessages.API,
+            ConsumerGroupDescribeMessages.API);
 
     private Apis() {}
 }

@@ -1,0 +1,116 @@
+package io.tidemark.kafka.wire.messages;
+
+import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.Codec;
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.WireReader;
+import io.tidemark.kafka.wire.WireWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** OffsetFetch: the committed offsets of groups. */
+public final class OffsetFetchMessages {
+    public static final Api<Request, Response> API =
+            new Codec<>(9, "OffsetFetch", 1, 9, 6, Request::read, Response::write);
+
+    private OffsetFetchMessages() {}
+
+    /** Before version 8 there is exactly one group. */
+    public record Request(List<Group> groups, boolean requireStable) {
+        private static Request read(WireReader in) {
+            return new Request(
+                    in.since(8) ? in.structs(Group::read) : List.of(Group.read(in)), in.since(7) && in.bool());
+        }
+    }
+
+    /** The topics are null for all that have offsets. Only a member of a KIP-848 group sends its id and epoch. */
+    public record Group(
+            String groupId,
+            @Nullable String memberId,
+            int memberEpoch,
+            @Nullable List<Topic> topics) {
+        private static Group read(WireReader in) {
+            return new Group(
+                    in.string(),
+                    in.since(9) ? in.nullableString() : null,
+                    in.since(9) ? in.int32() : -1,
+                    in.since(2) ? in.nullableStructs(Topic::read) : in.structs(Topic::read));
+        }
+    }
+
+    /** The partitions of one topic. */
+    public record Topic(String name, List<Integer> partitionIndexes) {
+        private static Topic read(WireReader in) {
+            return new Topic(in.string(), in.array(WireReader::int32));
+        }
+    }
+
+    /** One result for each group of the request. */
+    public record Response(List<GroupResult> groups) {
+        private void write(WireWriter out) {
+            if (out.since(3)) {
+                out.noThrottle();
+            }
+            if (out.since(8)) {
+                out.structs(groups, GroupResult::write);
+            } else {
+                groups.get(0).write(out);
+            }
+        }
+    }
+
+    /** The offsets of one group. */
+    public record GroupResult(String groupId, List<TopicResult> topics, KafkaError errorCode) {
+        /** Repeats the error in each requested partition, because version 1 has no error code for the group. */
+        public static GroupResult failed(Group group, KafkaError error) {
+            List<Topic> topics = group.topics() == null ? List.of() : group.topics();
+            return new GroupResult(
+                    group.groupId(),
+                    topics.stream()
+                            .map(topic -> TopicResult.failed(topic, error))
+                            .toList(),
+                    error);
+        }
+
+        private void write(WireWriter out) {
+            if (out.since(8)) {
+                out.string(groupId);
+            }
+            out.structs(topics, TopicResult::write);
+            if (out.since(2)) {
+                out.error(errorCode);
+            }
+        }
+    }
+
+    /** The offsets of one topic. */
+    public record TopicResult(String name, List<PartitionResult> partitions) {
+        private static TopicResult failed(Topic topic, KafkaError error) {
+            return new TopicResult(
+                    topic.name(),
+                    topic.partitionIndexes().stream()
+                            .map(index -> new PartitionResult(index, -1, -1, "", error))
+                            .toList());
+        }
+
+        private void write(WireWriter out) {
+            out.string(name).structs(partitions, PartitionResult::write);
+        }
+    }
+
+    /** The offset is -1 if none is committed. */
+    public record PartitionResult(
+            int partitionIndex,
+            long committedOffset,
+            int committedLeaderEpoch,
+            @Nullable String metadata,
+            KafkaError errorCode) {
+        private void write(WireWriter out) {
+            out.int32(partitionIndex).int64(committedOffset);
+            if (out.since(5)) {
+                out.int32(committedLeaderEpoch);
+            }
+            out.nullableString(metadata).error(errorCode);
+        }
+    }
+}
