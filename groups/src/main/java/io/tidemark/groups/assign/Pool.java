@@ -85,9 +85,8 @@ final class Pool {
                 receivers.add(load(slot));
             }
         }
-        // A donor stays within one of the maximum and a receiver within one of the minimum. So neither changes its
-        // role,
-        // and its outdated entry in the other queue does no harm.
+        // A donor stays within one of the maximum and a receiver within one of the minimum. So neither changes
+        // its role, and its outdated entry in the other queue does no harm.
         while (!donors.isEmpty() && donors.element().load - receivers.element().load >= 2) {
             receivers.add(changeQuota(receivers.remove().slot, 1));
             Load donor = changeQuota(donors.remove().slot, -1);

@@ -38,10 +38,9 @@ public final class UniformAssignor implements Assignor {
         // The pools with the most subscribers come last, because they can best even out what the others leave.
         pools.sort(Comparator.comparingInt(Pool::subscriberCount));
         pools.forEach(Pool::allotUnowned);
-        // The level falls in steps so that the most loaded members of all pools give first. Otherwise a member would
-        // give
-        // too much in one pool and be refilled from another. Each move lowers the sum of the squared loads, so this
-        // ends.
+        // The level falls in steps so that the most loaded members of all pools give first. Otherwise a member
+        // would give too much in one pool and be refilled from another. Each move lowers the sum of the squared
+        // loads, so this ends.
         int level = Arrays.stream(loads).max().orElse(0);
         boolean moved = false;
         while (level > 0 || moved) {
