@@ -64,21 +64,32 @@ final class PasswordOptions {
             throw usage("--password-file and --password-stdin cannot be combined");
         }
         String password = file != null || stdin ? read() : prompt();
-        if (!password.matches("[^\\x00\\r\\n]+") || password.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
-            throw unusable();
-        }
+        check(password);
         return chosen.stream()
                 .map(each -> ScramCredential.ofPassword(each, password.toCharArray(), iterations, randomness))
                 .toList();
     }
 
+    /** Refuses what an editor may have added unseen, because no client would send it. */
+    private static void check(String password) {
+        if (password.contains("\0")) {
+            throw notUtf8();
+        }
+        if (!password.matches("[^\\r\\n]+") || password.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
+            throw usage("the password must be one line of 1 to " + MAX_BYTES + " bytes, without blank lines around it");
+        }
+        if (password.matches("(?s)[\\s\\p{Z}].*|.*[\\s\\p{Z}]|.*[\\p{Cc}\\ufeff].*")) {
+            throw usage("the password must not start or end with white space, or contain control characters");
+        }
+    }
+
     private String read() {
         try (InputStream in = file == null ? System.in : Files.newInputStream(file)) {
-            // Room for a line ending, and one byte more to detect a longer input.
-            ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(MAX_BYTES + 3));
-            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString().replaceFirst("\\r?\\n\\z", "");
+            // Room for a byte-order mark and a line ending, and one byte more to detect a longer input.
+            ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(MAX_BYTES + 6));
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString().replaceAll("\\A\ufeff|\\r?\\n\\z", "");
         } catch (CharacterCodingException e) {
-            throw unusable();
+            throw notUtf8();
         } catch (IOException e) {
             // The path is not shown: it may be the password itself, given by mistake.
             throw new CommandFailure(
@@ -104,8 +115,8 @@ final class PasswordOptions {
         return new String(typed);
     }
 
-    private static CommandFailure unusable() {
-        return usage("the password must be one line of 1 to " + MAX_BYTES + " bytes in UTF-8");
+    private static CommandFailure notUtf8() {
+        return usage("the password must be at most " + MAX_BYTES + " bytes of UTF-8 text; convert it if it is UTF-16 or Latin-1");
     }
 
     private static CommandFailure usage(String message) {

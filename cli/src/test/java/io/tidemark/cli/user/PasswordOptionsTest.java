@@ -8,6 +8,7 @@ import io.tidemark.model.ScramCredential;
 import io.tidemark.model.ScramMechanism;
 import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,13 +24,13 @@ final class PasswordOptionsTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {" pä ss ", " pä ss \n", " pä ss \r\n"})
-    void shouldDropOnlyTheLineEnding(String content) throws IOException {
+    @ValueSource(strings = {"pä ss", "pä ss\n", "pä ss\r\n", "\ufeffpä ss", "\ufeffpä ss\r\n"})
+    void shouldDropTheByteOrderMarkAndTheLineEnding(String content) throws IOException {
         List<ScramCredential> credentials = hash(content, "--mechanism=scram-sha-256");
 
         assertThat(credentials).hasSize(1);
         byte[] salt = credentials.get(0).salt();
-        byte[] salted = ScramMechanism.SCRAM_SHA_256.saltedPassword(" pä ss ".toCharArray(), salt, 4096);
+        byte[] salted = ScramMechanism.SCRAM_SHA_256.saltedPassword("pä ss".toCharArray(), salt, 4096);
         assertThat(credentials.get(0).storedKey())
                 .isEqualTo(ScramCredential.ofSaltedPassword(ScramMechanism.SCRAM_SHA_256, 4096, salt, salted)
                         .storedKey());
@@ -37,10 +38,24 @@ final class PasswordOptionsTest {
 
     @Test
     void shouldRefuseWhatIsNotOneShortLine() {
-        for (String content : List.of("", "\n", "a\nb", "a\0b", "a".repeat(1025), "a".repeat(1024) + "\r\nb")) {
+        for (String content : List.of("", "\n", "a\nb", "a\n\n", "a".repeat(1025), "\ufeff" + "a".repeat(1024) + "\r\nb")) {
             assertThatThrownBy(() -> hash(content, "--iterations=4096"))
                     .hasMessageContaining("one line of 1 to 1024 bytes");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a \n", " a", "a\t", "a\u00a0", "a\032", "\ufeff\ufeffa"})
+    void shouldRefuseInvisibleCharacters(String content) {
+        assertThatThrownBy(() -> hash(content, "--iterations=4096"))
+                .hasMessageContaining("white space, or contain control");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    void shouldRefuseAnotherEncoding(String charset) {
+        assertThatThrownBy(() -> hash("pä ss\r\n".getBytes(charset), "--iterations=4096"))
+                .hasMessageContaining("convert it if it is UTF-16 or Latin-1");
     }
 
     @ParameterizedTest
@@ -56,7 +71,11 @@ final class PasswordOptionsTest {
     }
 
     private List<ScramCredential> hash(String content, String option) throws IOException {
-        Path file = Files.writeString(directory.resolve("password"), content);
+        return hash(content.getBytes(StandardCharsets.UTF_8), option);
+    }
+
+    private List<ScramCredential> hash(byte[] content, String option) throws IOException {
+        Path file = Files.write(directory.resolve("password"), content);
         return CommandLine.populateCommand(new PasswordOptions(), "--password-file=" + file, option)
                 .credentials(new SystemRandomness());
     }
