@@ -56,6 +56,18 @@ final class BatchValidatorTest {
                 .isEqualTo(new BatchValidation(ErrorCode.NONE, "", 1, batch.remaining(), 3));
     }
 
+    @Test
+    void shouldRefuseATruncatedKafkaBatchWithAFinalError() {
+        ByteBuffer batch = Samples.build(Codec.NONE, Samples.many(3));
+        for (int bytes = 1; bytes <= batch.remaining(); bytes++) {
+            BatchValidation validation = BatchValidator.validateAndRepair(
+                    batch.slice(batch.position(), bytes), ProducedLimits.ofBytes(MAX_BYTES), new DecompressionWork());
+            assertThat(validation.error())
+                    .as("%d bytes", bytes)
+                    .isEqualTo(bytes < batch.remaining() ? ErrorCode.INVALID_RECORD : ErrorCode.NONE);
+        }
+    }
+
     /** KAFKA-14991, redpanda-data/redpanda#9820. */
     // Fails if: BatchValidator.timestampFault compares with < instead of <=
     @ParameterizedTest
