@@ -8,6 +8,7 @@ import io.tidemark.core.config.Listener;
 import io.tidemark.model.Endpoint;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.ClientBudgets;
+import io.tidemark.server.api.ClientWarnings;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.kafka.Disconnects;
@@ -84,6 +85,7 @@ final class KafkaEndpoint {
                 limits,
                 new RequestMeters(runtime.registry(), runtime.clock()),
                 new Disconnects(runtime.registry(), refusals(), runtime.clock()),
+                new ClientWarnings(LOG::warn, runtime.clock()),
                 runtime.clock(),
                 // The first push that a broker accepts is a full one.
                 () -> components.metadata().view().controllerEpoch() >= 0,

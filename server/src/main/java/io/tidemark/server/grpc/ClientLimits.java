@@ -6,12 +6,17 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.runtime.Clock;
 import io.tidemark.server.api.ClientBudgets;
+import io.tidemark.server.api.ClientWarnings;
 import io.tidemark.server.api.Limit;
 import io.tidemark.server.metrics.LimitMeters;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Holds the gRPC listener for clients to the {@link ClientBudgets}. */
 public final class ClientLimits {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientLimits.class);
+
     /** A connection that does not speak HTTP/2 by then gives its descriptor back. */
     private static final int HANDSHAKE_SECONDS = 20;
 
@@ -24,7 +29,7 @@ public final class ClientLimits {
         for (Limit limit : budgets.all()) {
             LimitMeters.register(registry, limit.resource(), limit.max(), limit, Limit::used, Limit::hits);
         }
-        connectionLimits = new ConnectionLimits(budgets);
+        connectionLimits = new ConnectionLimits(budgets, new ClientWarnings(LOG::warn, clock));
         callLimits = new CallLimits(budgets.calls(), budgets.responseBytes(), clock);
         requestLimits = new RequestLimits(budgets.messageBytes(), budgets.requestBytes());
         budgets.onResponsesFull(callLimits::closeStalled);

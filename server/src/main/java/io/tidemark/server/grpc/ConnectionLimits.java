@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.tidemark.server.api.ClientBudgets;
+import io.tidemark.server.api.ClientWarnings;
 import io.tidemark.server.api.Limit;
 import java.net.SocketAddress;
 import java.util.Map;
@@ -24,6 +25,7 @@ final class ConnectionLimits extends ServerTransportFilter {
     private static final Attributes.Key<Channel> CHANNEL = Attributes.Key.create("tidemark-channel");
 
     private final ClientBudgets budgets;
+    private final ClientWarnings warnings;
     private final AtomicInteger receivingStreams = new AtomicInteger();
     private final Map<Ends, Channel> open = new ConcurrentHashMap<>();
     private @Nullable Health health;
@@ -32,7 +34,8 @@ final class ConnectionLimits extends ServerTransportFilter {
     private record Ends(
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
-    ConnectionLimits(ClientBudgets budgets) {
+    ConnectionLimits(ClientBudgets budgets, ClientWarnings warnings) {
+        this.warnings = warnings;
         this.budgets = budgets;
     }
 
@@ -86,6 +89,7 @@ final class ConnectionLimits extends ServerTransportFilter {
             channel.unsafe().closeForcibly();
             return false;
         }
+        channel.pipeline().addFirst(new KafkaClientDetector(warnings));
         Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
         open.put(ends, channel);
         var unused = channel.closeFuture().addListener(closed -> {

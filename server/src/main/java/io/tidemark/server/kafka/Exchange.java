@@ -26,6 +26,9 @@ public interface Exchange<R> {
     /** Closes the connection and logs the reason. */
     void close(String reason);
 
+    /** Logs a problem with the client's address, at most once a minute for each API. Also works after the response. */
+    void warn(String problem);
+
     /** Whether the connection is still open. */
     boolean isWanted();
 

@@ -46,7 +46,7 @@ final class KafkaConnection {
     /** The API key of the open requests, if more of them may start. */
     private int pipelineKey = NO_PIPELINE;
 
-    private String clientId = "";
+    private volatile String clientId = "";
     private long lastActivityNs;
     /** Of all encoded responses, in slots or in the transport. */
     private long unsentBytes;
@@ -122,6 +122,11 @@ final class KafkaConnection {
     void closeAfterResponses(Reason reason, String detail) {
         report(reason, detail, null);
         draining = true;
+    }
+
+    /** Thread-safe. */
+    void warn(String api, String problem) {
+        context.warnings().warn(api, api + " of the Kafka client " + client() + " failed: " + problem);
     }
 
     /** Thread-safe. */
@@ -287,7 +292,7 @@ final class KafkaConnection {
 
     private <R> Slot<R> addSlot(Api<?, ?> api, int version, Function<R, List<ByteBuffer>> encoder) {
         Slot<R> slot = new Slot<>(
-                this, version, login.caller(), encoder, context.meters().of("Kafka" + api.name()));
+                this, api.name(), version, login.caller(), encoder, context.meters().of("Kafka" + api.name()));
         slot.isFetch = api.key() == FetchMessages.API.key();
         slots.add(slot);
         return slot;
@@ -333,8 +338,11 @@ final class KafkaConnection {
     }
 
     private void report(Reason reason, String detail, @Nullable Throwable cause) {
-        String client = transport.client() + (clientId.isEmpty() ? "" : " (client id " + clientId + ")");
-        context.disconnects().report(reason, client, detail, cause);
+        context.disconnects().report(reason, client(), detail, cause);
+    }
+
+    private String client() {
+        return transport.client() + (clientId.isEmpty() ? "" : " (client id " + clientId + ")");
     }
 
     private void addUnsent(long bytes) {

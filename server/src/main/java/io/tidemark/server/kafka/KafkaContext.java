@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka;
 
 import io.tidemark.runtime.Clock;
+import io.tidemark.server.api.ClientWarnings;
 import io.tidemark.server.api.RequestMeters;
 import java.util.function.BooleanSupplier;
 
@@ -15,6 +16,7 @@ public record KafkaContext(
         KafkaLimits limits,
         RequestMeters meters,
         Disconnects disconnects,
+        ClientWarnings warnings,
         Clock clock,
         BooleanSupplier isReady,
         BooleanSupplier storageFailed) {}

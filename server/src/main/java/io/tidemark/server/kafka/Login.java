@@ -59,6 +59,9 @@ final class Login {
         List<String> names = mechanisms.stream().map(SaslMechanism::name).toList();
         int chosen = names.indexOf(request.mechanism());
         if (caller != null || session != null) {
+            if (mechanisms.isEmpty()) {
+                slot.warn("the client uses SASL, but kafka.security.protocol is not SASL_SSL or SASL_PLAINTEXT");
+            }
             refuse(slot, new SaslHandshakeMessages.Response(KafkaError.ILLEGAL_SASL_STATE, List.of()), "SaslHandshake");
         } else if (chosen < 0) {
             slot.failAuthentication(

@@ -21,6 +21,7 @@ final class Slot<R> implements Exchange<R> {
     static final Duration FAILED_AUTHENTICATION_DELAY = Duration.ofMillis(100);
 
     private final KafkaConnection connection;
+    private final String api;
     private final int version;
     private final @Nullable Caller caller;
     private final Function<R, List<ByteBuffer>> encoder;
@@ -41,11 +42,13 @@ final class Slot<R> implements Exchange<R> {
 
     Slot(
             KafkaConnection connection,
+            String api,
             int version,
             @Nullable Caller caller,
             Function<R, List<ByteBuffer>> encoder,
             RequestMeter meter) {
         this.connection = connection;
+        this.api = api;
         this.version = version;
         this.caller = caller;
         this.encoder = encoder;
@@ -76,6 +79,11 @@ final class Slot<R> implements Exchange<R> {
     @Override
     public void close(String reason) {
         onLoop(() -> connection.abort(Reason.REQUEST_FAILED, reason, null));
+    }
+
+    @Override
+    public void warn(String problem) {
+        connection.warn(api, problem);
     }
 
     /** After a delay, sends the response if there is one, and closes the connection. Call it on the loop. */

@@ -12,6 +12,7 @@ import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.ClientWarnings;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -442,6 +443,24 @@ final class KafkaConnectionTest {
         assertThat(client.responses).map(response -> (int) response.getShort(8)).containsExactly(0, 0, 0, 0, 34, 34);
         assertThat(new String(client.responses.get(2).array(), ISO_8859_1)).endsWith("who?");
         assertThat(started.get(3).caller().principal().name()).isEqualTo("alice");
+    }
+
+    @Test
+    void shouldWarnOnceAMinuteForEachApi() {
+        connect().send(Frames.handshake(1, "FAKE"), Frames.handshake(1, "FAKE"), fake(FETCH, 1));
+        started.get(1).warn("first\nline");
+        loops.advance(ClientWarnings.PAUSE.minusMillis(1));
+        started.get(1).warn("second");
+        loops.advance(Duration.ofMillis(1));
+        started.get(1).warn("third");
+
+        assertThat(rig.warnings)
+                .satisfiesExactly(
+                        line -> assertThat(line)
+                                .startsWith("SaslHandshake of the Kafka client test")
+                                .contains("kafka.security.protocol is not SASL_SSL"),
+                        line -> assertThat(line).endsWith("failed: first?line"),
+                        line -> assertThat(line).endsWith("failed: third"));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.model.Principal;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.ClientBudgets;
+import io.tidemark.server.api.ClientWarnings;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
@@ -17,6 +18,7 @@ import io.tidemark.server.kafka.sasl.SaslStep;
 import io.tidemark.server.security.Refusals;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
@@ -58,6 +60,7 @@ final class ListenerRig {
             new ClientBudgets.Sizes(MAX_CONNECTIONS, 1, 1, SHARED_BYTES, SHARED_BYTES, SHARED_BYTES, 1),
             new AtomicLong(),
             clock);
+    final List<String> warnings = new CopyOnWriteArrayList<>();
     volatile boolean ready = true;
     volatile boolean storageFailed;
 
@@ -67,6 +70,7 @@ final class ListenerRig {
                 new KafkaLimits(MAX_PRODUCE_BYTES, MAX_IDLE, budget, shared),
                 new RequestMeters(registry, clock),
                 new Disconnects(registry, refusals, clock),
+                new ClientWarnings(warnings::add, clock),
                 clock,
                 () -> ready,
                 () -> storageFailed);

@@ -14,9 +14,6 @@ import io.tidemark.wire.v1.CreateTopicResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the topics that Metadata requests name, with the cluster's defaults. An attempt outlives the request that started it.
@@ -28,8 +25,6 @@ final class AutoCreation {
 
     /** How long a failure is reported to clients before the name is tried again. */
     static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
-
-    private static final Logger LOG = LoggerFactory.getLogger(AutoCreation.class);
 
     private final AdminApi admin;
     private final Scheduler scheduler;
@@ -55,17 +50,17 @@ final class AutoCreation {
         }
         CreateTopicRequest request =
                 CreateTopicRequest.newBuilder().setName(name).build();
-        admin.call(exchange.caller(), AdminRequest.CREATE_TOPIC, request, new Attempt(name, exchange::isStopping));
+        admin.call(exchange.caller(), AdminRequest.CREATE_TOPIC, request, new Attempt(name, exchange));
         return KafkaError.LEADER_NOT_AVAILABLE;
     }
 
-    private void finish(String name, ErrorCode error, String message) {
+    private void finish(String name, Exchange<?> exchange, ErrorCode error, String message) {
         // "Exists" also means "is still being deleted"; the client's next request tries again.
         if (error == ErrorCode.NONE || error == ErrorCode.TOPIC_ALREADY_EXISTS) {
             forget(name);
             return;
         }
-        LOG.warn("cannot create topic {} for a Kafka client: {}: {}", name, error, message);
+        exchange.warn("cannot create topic " + name + ": " + error + ": " + message);
         if (!error.isRetriable() && !error.isDenial()) {
             synchronized (this) {
                 attempts.put(name, AdminErrors.ofTopic(error));
@@ -80,11 +75,11 @@ final class AutoCreation {
 
     private final class Attempt implements Responder<CreateTopicResponse> {
         private final String name;
-        private final BooleanSupplier stopping;
+        private final Exchange<?> exchange;
 
-        Attempt(String name, BooleanSupplier stopping) {
+        Attempt(String name, Exchange<?> exchange) {
             this.name = name;
-            this.stopping = stopping;
+            this.exchange = exchange;
         }
 
         @Override
@@ -99,7 +94,7 @@ final class AutoCreation {
 
         @Override
         public boolean isStopping() {
-            return stopping.getAsBoolean();
+            return exchange.isStopping();
         }
 
         @Override
@@ -109,17 +104,17 @@ final class AutoCreation {
 
         @Override
         public void respond(CreateTopicResponse response, ErrorCode error) {
-            finish(name, error, response.getErrorMessage());
+            finish(name, exchange, error, response.getErrorMessage());
         }
 
         @Override
         public void fail(Failure failure, String reason) {
-            finish(name, failure.error(), reason);
+            finish(name, exchange, failure.error(), reason);
         }
 
         @Override
         public void fail(Throwable cause) {
-            finish(name, ErrorCode.UNKNOWN_SERVER_ERROR, cause.toString());
+            finish(name, exchange, ErrorCode.UNKNOWN_SERVER_ERROR, cause.toString());
         }
     }
 }

@@ -34,6 +34,10 @@ final class Coordinators {
                     default -> none(key, KafkaError.INVALID_REQUEST, "unknown key type");
                 })
                 .toList();
+        if (request.keyType() == GROUP) {
+            // Clients retry this error without end, and most do not show its message.
+            exchange.warn(NO_GROUPS);
+        }
         exchange.respond(new FindCoordinatorMessages.Response(coordinators), ErrorCode.INVALID_REQUEST);
     }
 

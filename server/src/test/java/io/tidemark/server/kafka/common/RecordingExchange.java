@@ -12,6 +12,7 @@ import java.util.List;
 /** Records how a handler ends its request. */
 public final class RecordingExchange<R> implements Exchange<R> {
     public final List<R> responses = new ArrayList<>();
+    public final List<String> warnings = new ArrayList<>();
     public ErrorCode outcome;
     public String closeReason;
     public boolean respondedNothing;
@@ -62,6 +63,11 @@ public final class RecordingExchange<R> implements Exchange<R> {
     @Override
     public void close(String reason) {
         closeReason = reason;
+    }
+
+    @Override
+    public void warn(String problem) {
+        warnings.add(problem);
     }
 
     @Override

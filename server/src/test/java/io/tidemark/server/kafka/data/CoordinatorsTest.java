@@ -10,6 +10,7 @@ import io.tidemark.kafka.wire.messages.InitProducerIdMessages.Request;
 import io.tidemark.kafka.wire.messages.InitProducerIdMessages.Response;
 import io.tidemark.model.ErrorCode;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,6 +57,12 @@ final class CoordinatorsTest {
                 .allMatch(each -> each.errorCode() == expected
                         && each.nodeId() == -1
                         && each.errorMessage().contains(reason));
+    }
+
+    @Test
+    void shouldLogThatThereAreNoGroups() {
+        assertThat(rig.send(FindCoordinatorMessages.API, 4, new FindCoordinatorMessages.Request(0, List.of("a"))).warnings)
+                .containsExactly("Tidemark does not support consumer groups; assign partitions instead");
     }
 
     private Response init(Request request) {

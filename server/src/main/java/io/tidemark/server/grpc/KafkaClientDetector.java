@@ -1,0 +1,33 @@
+package io.tidemark.server.grpc;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.tidemark.server.api.ClientWarnings;
+
+/** Looks at a connection's first read, and warns of a Kafka client at the gRPC port: gRPC closes its connection without a reason. */
+final class KafkaClientDetector extends ChannelInboundHandlerAdapter {
+    private final ClientWarnings warnings;
+
+    KafkaClientDetector(ClientWarnings warnings) {
+        this.warnings = warnings;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof ByteBuf bytes && isKafkaFrame(bytes)) {
+            warnings.warn(
+                    "kafka",
+                    "the client " + context.channel().remoteAddress()
+                            + " seems to speak Kafka's protocol, but this is the gRPC port;"
+                            + " Kafka's clients connect to \"kafka.listeners\"");
+        }
+        context.pipeline().remove(this);
+        context.fireChannelRead(message);
+    }
+
+    /** A first Kafka frame starts with a length below 64 KiB; HTTP and TLS never start with a zero. */
+    private static boolean isKafkaFrame(ByteBuf bytes) {
+        return bytes.readableBytes() >= Integer.BYTES && bytes.getShort(bytes.readerIndex()) == 0;
+    }
+}
