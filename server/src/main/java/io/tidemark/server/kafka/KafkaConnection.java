@@ -4,7 +4,6 @@ import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.MalformedRequestException;
 import io.tidemark.kafka.wire.RequestHeader;
 import io.tidemark.kafka.wire.messages.ApiVersionsMessages;
-import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.kafka.wire.messages.ProduceMessages;
 import io.tidemark.kafka.wire.messages.SaslAuthenticateMessages;
 import io.tidemark.kafka.wire.messages.SaslHandshakeMessages;
@@ -22,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,15 +148,35 @@ final class KafkaConnection {
         loop.schedule(delay, () -> run(task));
     }
 
-    /** @param frame empty if the request has no response */
-    void complete(Slot<?> slot, List<ByteBuffer> frame) {
-        long sizeBytes = sizeOf(frame);
+    /**
+     * Thread-safe. The response counts against the shared limit before it reaches the loop, because one pass of the loop can build a
+     * response for every connection.
+     *
+     * @param encoded gives an empty frame if the request has no response
+     */
+    void deliver(Slot<?> slot, Supplier<List<ByteBuffer>> encoded) {
         Limit shared = limits.shared().responseBytes();
-        // Fetches are exempt: they have been shrunk to the memory that is left.
-        if (sizeBytes > KafkaLimits.ALWAYS_ALLOWED_BYTES && shared.isFull() && !slot.isFetch) {
-            throw new Violation(Reason.LIMIT, shared.hit());
+        try {
+            List<ByteBuffer> frame = encoded.get();
+            long sizeBytes = sizeOf(frame);
+            // Fetches are exempt: they have been shrunk to the memory that is left.
+            if (sizeBytes > KafkaLimits.ALWAYS_ALLOWED_BYTES && shared.isFull() && !slot.isFetch()) {
+                throw new Violation(Reason.LIMIT, shared.hit());
+            }
+            shared.add(sizeBytes);
+            loop.execute(() -> {
+                shared.add(-sizeBytes);
+                run(() -> complete(slot, frame));
+            });
+        } catch (RuntimeException | Error e) {
+            onLoop(() -> {
+                throw e;
+            });
         }
-        addUnsent(sizeBytes);
+    }
+
+    private void complete(Slot<?> slot, List<ByteBuffer> frame) {
+        addUnsent(sizeOf(frame));
         limits.shared().requestBytes().add(-slot.requestBytes);
         slot.requestBytes = 0;
         slot.frame = frame;
@@ -292,8 +312,7 @@ final class KafkaConnection {
 
     private <R> Slot<R> addSlot(Api<?, ?> api, int version, Function<R, List<ByteBuffer>> encoder) {
         Slot<R> slot = new Slot<>(
-                this, api.name(), version, login.caller(), encoder, context.meters().of("Kafka" + api.name()));
-        slot.isFetch = api.key() == FetchMessages.API.key();
+                this, api, version, login.caller(), encoder, context.meters().of("Kafka" + api.name()));
         slots.add(slot);
         return slot;
     }

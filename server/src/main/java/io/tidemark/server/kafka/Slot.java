@@ -1,5 +1,7 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
@@ -10,11 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of one request in its connection's order of responses. Whatever ends it runs as a task of its own on the
- * connection's loop: never under the handler's locks, and never while the handler still uses the request's buffers.
+ * The place of one request in its connection's order of responses. A response is encoded at once; the rest runs as a task of its
+ * own on the connection's loop: never under the handler's locks, and never while the handler still uses the request's buffers.
  */
 final class Slot<R> implements Exchange<R> {
     /** Slows down the guessing of passwords. */
@@ -22,6 +25,7 @@ final class Slot<R> implements Exchange<R> {
 
     private final KafkaConnection connection;
     private final String api;
+    private final boolean isFetch;
     private final int version;
     private final @Nullable Caller caller;
     private final Function<R, List<ByteBuffer>> encoder;
@@ -34,7 +38,6 @@ final class Slot<R> implements Exchange<R> {
     private @Nullable Cancellable wait;
 
     // Confined to the loop, and kept by the connection.
-    boolean isFetch;
     long requestBytes;
 
     @Nullable
@@ -42,13 +45,14 @@ final class Slot<R> implements Exchange<R> {
 
     Slot(
             KafkaConnection connection,
-            String api,
+            Api<?, ?> api,
             int version,
             @Nullable Caller caller,
             Function<R, List<ByteBuffer>> encoder,
             RequestMeter meter) {
         this.connection = connection;
-        this.api = api;
+        this.api = api.name();
+        this.isFetch = api.key() == FetchMessages.API.key();
         this.version = version;
         this.caller = caller;
         this.encoder = encoder;
@@ -68,12 +72,12 @@ final class Slot<R> implements Exchange<R> {
 
     @Override
     public void respond(R response, ErrorCode outcome) {
-        end(outcome, () -> connection.complete(this, encoder.apply(response)));
+        end(outcome, () -> encoder.apply(response));
     }
 
     @Override
     public void respondNothing() {
-        end(ErrorCode.NONE, () -> connection.complete(this, List.of()));
+        end(ErrorCode.NONE, List::of);
     }
 
     @Override
@@ -93,7 +97,7 @@ final class Slot<R> implements Exchange<R> {
                 FAILED_AUTHENTICATION_DELAY,
                 () -> end(
                         ErrorCode.AUTHENTICATION_FAILED,
-                        () -> connection.complete(this, response == null ? List.of() : encoder.apply(response))));
+                        () -> response == null ? List.of() : encoder.apply(response)));
     }
 
     @Override
@@ -115,6 +119,10 @@ final class Slot<R> implements Exchange<R> {
             }
         }
         newWait.cancel();
+    }
+
+    boolean isFetch() {
+        return isFetch;
     }
 
     void onLoop(Runnable task) {
@@ -139,7 +147,7 @@ final class Slot<R> implements Exchange<R> {
         }
     }
 
-    private void end(ErrorCode outcome, Runnable task) {
+    private void end(ErrorCode outcome, Supplier<List<ByteBuffer>> encoded) {
         synchronized (this) {
             if (ended || abandoned) {
                 return;
@@ -148,6 +156,6 @@ final class Slot<R> implements Exchange<R> {
             wait = null;
         }
         meter.answered(startNs, outcome);
-        onLoop(task);
+        connection.deliver(this, encoded);
     }
 }

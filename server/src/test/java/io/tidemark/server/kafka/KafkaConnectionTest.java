@@ -446,6 +446,21 @@ final class KafkaConnectionTest {
     }
 
     @Test
+    void shouldCountResponsesBeforeTheLoopTakesThem() {
+        Client gone = connect().send(fake(FETCH, 1));
+        Client late = connect().send(fake(METADATA, 2));
+
+        started.get(1).respond(ByteBuffer.allocate(ListenerRig.SHARED_BYTES), ErrorCode.NONE);
+        assertThat(rig.shared.responseBytes().isFull()).isTrue();
+        started.get(2).respond(ByteBuffer.allocate(KafkaLimits.ALWAYS_ALLOWED_BYTES), ErrorCode.NONE);
+        gone.connection.close();
+        loops.runAll();
+
+        assertThat(late.closed).isTrue();
+        assertThat(rig.shared.responseBytes().used()).isZero();
+    }
+
+    @Test
     void shouldWarnOnceAMinuteForEachApi() {
         connect().send(Frames.handshake(1, "FAKE"), Frames.handshake(1, "FAKE"), fake(FETCH, 1));
         started.get(1).warn("first\nline");
