@@ -5,7 +5,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.tidemark.server.api.ClientWarnings;
 
-/** Looks at a connection's first read, and warns of a Kafka client at the gRPC port: gRPC closes its connection without a reason. */
+/** Closes the connection of a Kafka client at the gRPC port, and logs the cause. gRPC would print a stack trace for every retry. */
 final class KafkaClientDetector extends ChannelInboundHandlerAdapter {
     private final ClientWarnings warnings;
 
@@ -15,15 +15,18 @@ final class KafkaClientDetector extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
+        context.pipeline().remove(this);
         if (message instanceof ByteBuf bytes && isKafkaFrame(bytes)) {
             warnings.warn(
                     "kafka",
                     "the client " + context.channel().remoteAddress()
                             + " seems to speak Kafka's protocol, but this is the gRPC port;"
                             + " Kafka's clients connect to \"kafka.listeners\"");
+            bytes.release();
+            var unused = context.close();
+        } else {
+            context.fireChannelRead(message);
         }
-        context.pipeline().remove(this);
-        context.fireChannelRead(message);
     }
 
     /** A first Kafka frame starts with a length below 64 KiB; HTTP and TLS never start with a zero. */

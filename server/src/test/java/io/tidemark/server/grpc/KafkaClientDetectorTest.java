@@ -16,15 +16,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class KafkaClientDetectorTest {
     @ParameterizedTest
     @CsvSource({"0000002400120003, 1", "505249202a204854, 0", "1603010200010001, 0", "00, 0"})
-    void shouldWarnOnlyOfAKafkaFrameInTheFirstRead(String firstRead, int lines) {
+    void shouldCloseAndLogOnlyAKafkaConnection(String firstRead, int lines) {
         List<String> log = new ArrayList<>();
         EmbeddedChannel channel =
                 new EmbeddedChannel(new KafkaClientDetector(new ClientWarnings(log::add, new ManualClock())));
         byte[] first = HexFormat.of().parseHex(firstRead);
 
-        channel.writeInbound(Unpooled.wrappedBuffer(first), Unpooled.wrappedBuffer(new byte[9]));
+        channel.writeInbound(Unpooled.wrappedBuffer(first));
 
         assertThat(log).hasSize(lines).allMatch(line -> line.contains("kafka.listeners"));
-        assertThat(channel.<ByteBuf>readInbound()).isEqualTo(Unpooled.wrappedBuffer(first));
+        assertThat(channel.isOpen()).isEqualTo(lines == 0);
+        assertThat(channel.<ByteBuf>readInbound()).isEqualTo(lines == 0 ? Unpooled.wrappedBuffer(first) : null);
+        assertThat(channel.pipeline().get(KafkaClientDetector.class)).isNull();
     }
 }
