@@ -58,8 +58,10 @@ public final class BatchValidator {
     public static BatchValidation validateAndRepair(ByteBuffer batches, ProducedLimits limits, DecompressionWork work) {
         int bytes = batches.remaining();
         int lengthLimit = bytes - RecordBatch.ENTRY_OVERHEAD_BYTES;
-        if (bytes > 0 && (lengthLimit < 0 || batches.getInt(batches.position() + RecordBatch.LENGTH_AT) > lengthLimit)) {
-            // Not CORRUPT_MESSAGE, which Kafka's clients retry: the frame arrived whole, so the client built it wrongly.
+        if (bytes > 0
+                && (lengthLimit < 0 || batches.getInt(batches.position() + RecordBatch.LENGTH_AT) > lengthLimit)) {
+            // Not CORRUPT_MESSAGE, which Kafka's clients retry: the frame arrived whole, so the client built it
+            // wrongly.
             return new BatchValidation(
                     ErrorCode.INVALID_RECORD, "the batch is truncated after " + bytes + " bytes", 0, 0, 0);
         }

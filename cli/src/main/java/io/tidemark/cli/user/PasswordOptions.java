@@ -116,7 +116,8 @@ final class PasswordOptions {
     }
 
     private static CommandFailure notUtf8() {
-        return usage("the password must be at most " + MAX_BYTES + " bytes of UTF-8 text; convert it if it is UTF-16 or Latin-1");
+        return usage("the password must be at most " + MAX_BYTES
+                + " bytes of UTF-8 text; convert it if it is UTF-16 or Latin-1");
     }
 
     private static CommandFailure usage(String message) {

@@ -38,7 +38,8 @@ final class PasswordOptionsTest {
 
     @Test
     void shouldRefuseWhatIsNotOneShortLine() {
-        for (String content : List.of("", "\n", "a\nb", "a\n\n", "a".repeat(1025), "\ufeff" + "a".repeat(1024) + "\r\nb")) {
+        for (String content :
+                List.of("", "\n", "a\nb", "a\n\n", "a".repeat(1025), "\ufeff" + "a".repeat(1024) + "\r\nb")) {
             assertThatThrownBy(() -> hash(content, "--iterations=4096"))
                     .hasMessageContaining("one line of 1 to 1024 bytes");
         }

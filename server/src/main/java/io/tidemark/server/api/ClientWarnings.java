@@ -27,7 +27,8 @@ public final class ClientWarnings {
      */
     public void warn(String kind, String text) {
         if (isDue(kind)) {
-            log.accept(text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH)).replaceAll("[^ -~]", "?"));
+            log.accept(
+                    text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH)).replaceAll("[^ -~]", "?"));
         }
     }
 

@@ -96,8 +96,7 @@ final class Slot<R> implements Exchange<R> {
         connection.later(
                 FAILED_AUTHENTICATION_DELAY,
                 () -> end(
-                        ErrorCode.AUTHENTICATION_FAILED,
-                        () -> response == null ? List.of() : encoder.apply(response)));
+                        ErrorCode.AUTHENTICATION_FAILED, () -> response == null ? List.of() : encoder.apply(response)));
     }
 
     @Override

@@ -61,7 +61,8 @@ final class CoordinatorsTest {
 
     @Test
     void shouldLogThatThereAreNoGroups() {
-        assertThat(rig.send(FindCoordinatorMessages.API, 4, new FindCoordinatorMessages.Request(0, List.of("a"))).warnings)
+        assertThat(rig.send(FindCoordinatorMessages.API, 4, new FindCoordinatorMessages.Request(0, List.of("a")))
+                        .warnings)
                 .containsExactly("Tidemark does not support consumer groups; assign partitions instead");
     }
 
