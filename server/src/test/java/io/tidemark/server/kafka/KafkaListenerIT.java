@@ -155,7 +155,8 @@ final class KafkaListenerIT {
         List<byte[]> bodies = new ArrayList<>();
         List<byte[]> frames = new ArrayList<>();
         for (int id = 0; id < 300; id++) {
-            byte[] bytes = new byte[random.nextInt(id % 30 == 0 ? 1 << 20 : 3_000)];
+            // An open fake request counts with eight times its size, and all must fit in the rig's limit together.
+            byte[] bytes = new byte[random.nextInt(3_000) + (id % 30 == 0 ? id * 2_000 : 0)];
             random.nextBytes(bytes);
             bodies.add(Frames.join(ByteBuffer.allocate(4).putInt(id).array(), bytes));
             frames.add(Frames.of(PRODUCE, 1, id, bodies.get(id)));
