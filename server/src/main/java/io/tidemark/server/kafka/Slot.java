@@ -1,5 +1,7 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
@@ -10,17 +12,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of one request in its connection's order of responses. Whatever ends it runs as a task of its own on the
- * connection's loop: never under the handler's locks, and never while the handler still uses the request's buffers.
+ * The place of one request in its connection's order of responses. A response is encoded at once; the rest runs as a task of its
+ * own on the connection's loop: never under the handler's locks, and never while the handler still uses the request's buffers.
  */
 final class Slot<R> implements Exchange<R> {
     /** Slows down the guessing of passwords. */
     static final Duration FAILED_AUTHENTICATION_DELAY = Duration.ofMillis(100);
 
     private final KafkaConnection connection;
+    private final String api;
+    private final boolean isFetch;
     private final int version;
     private final @Nullable Caller caller;
     private final Function<R, List<ByteBuffer>> encoder;
@@ -33,7 +38,6 @@ final class Slot<R> implements Exchange<R> {
     private @Nullable Cancellable wait;
 
     // Confined to the loop, and kept by the connection.
-    boolean isFetch;
     long requestBytes;
 
     @Nullable
@@ -41,11 +45,14 @@ final class Slot<R> implements Exchange<R> {
 
     Slot(
             KafkaConnection connection,
+            Api<?, ?> api,
             int version,
             @Nullable Caller caller,
             Function<R, List<ByteBuffer>> encoder,
             RequestMeter meter) {
         this.connection = connection;
+        this.api = api.name();
+        this.isFetch = api.key() == FetchMessages.API.key();
         this.version = version;
         this.caller = caller;
         this.encoder = encoder;
@@ -65,17 +72,22 @@ final class Slot<R> implements Exchange<R> {
 
     @Override
     public void respond(R response, ErrorCode outcome) {
-        end(outcome, () -> connection.complete(this, encoder.apply(response)));
+        end(outcome, () -> encoder.apply(response));
     }
 
     @Override
     public void respondNothing() {
-        end(ErrorCode.NONE, () -> connection.complete(this, List.of()));
+        end(ErrorCode.NONE, List::of);
     }
 
     @Override
     public void close(String reason) {
         onLoop(() -> connection.abort(Reason.REQUEST_FAILED, reason, null));
+    }
+
+    @Override
+    public void warn(String problem) {
+        connection.warn(api, problem);
     }
 
     /** After a delay, sends the response if there is one, and closes the connection. Call it on the loop. */
@@ -84,8 +96,7 @@ final class Slot<R> implements Exchange<R> {
         connection.later(
                 FAILED_AUTHENTICATION_DELAY,
                 () -> end(
-                        ErrorCode.AUTHENTICATION_FAILED,
-                        () -> connection.complete(this, response == null ? List.of() : encoder.apply(response))));
+                        ErrorCode.AUTHENTICATION_FAILED, () -> response == null ? List.of() : encoder.apply(response)));
     }
 
     @Override
@@ -107,6 +118,10 @@ final class Slot<R> implements Exchange<R> {
             }
         }
         newWait.cancel();
+    }
+
+    boolean isFetch() {
+        return isFetch;
     }
 
     void onLoop(Runnable task) {
@@ -131,7 +146,7 @@ final class Slot<R> implements Exchange<R> {
         }
     }
 
-    private void end(ErrorCode outcome, Runnable task) {
+    private void end(ErrorCode outcome, Supplier<List<ByteBuffer>> encoded) {
         synchronized (this) {
             if (ended || abandoned) {
                 return;
@@ -140,6 +155,6 @@ final class Slot<R> implements Exchange<R> {
             wait = null;
         }
         meter.answered(startNs, outcome);
-        onLoop(task);
+        connection.deliver(this, encoded);
     }
 }
