@@ -1,0 +1,571 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.GroupEvent.CommitOffsets;
+import io.tidemark.groups.GroupEvent.Heartbeat;
+import io.tidemark.groups.GroupEvent.Identity;
+import io.tidemark.groups.GroupEvent.Join;
+import io.tidemark.groups.GroupEvent.Leave;
+import io.tidemark.groups.GroupEvent.Sync;
+import io.tidemark.groups.GroupRecord.ClassicHead;
+import io.tidemark.groups.GroupRecord.ClassicMember;
+import io.tidemark.groups.GroupRecord.Protocol;
+import io.tidemark.groups.Response.ClassicDescription;
+import io.tidemark.groups.Response.Done;
+import io.tidemark.groups.Response.Failed;
+import io.tidemark.groups.Response.Joined;
+import io.tidemark.groups.Response.JoinedMember;
+import io.tidemark.groups.Response.Left;
+import io.tidemark.groups.Response.MemberIdRequired;
+import io.tidemark.groups.Response.Synced;
+import io.tidemark.groups.Timers.Timer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The classic protocol: members join, their leader assigns, and all sync. A generation is stored when it gets its assignment or becomes
+ * empty. A rebalance in progress is not stored, so after a failover the group continues from the last stored generation.
+ */
+final class ClassicGroup extends Group {
+    private static final int MAX_PROTOCOLS = 32;
+    private static final Failed REJOIN =
+            new Failed(GroupError.REBALANCE_IN_PROGRESS, "the group is rebalancing; join again");
+
+    private static final class Member {
+        String id;
+        ClassicMember value;
+
+        /** The open request: a join while the group prepares a rebalance, a sync while it completes one. */
+        @Nullable
+        Long token;
+
+        /** No join of this member has completed yet. */
+        boolean isNew;
+
+        boolean owesSync;
+
+        Member(String id, ClassicMember value) {
+            this.id = id;
+            this.value = value;
+        }
+    }
+
+    private final SortedMap<String, Member> members = new TreeMap<>();
+
+    /** Ids that were given out with MEMBER_ID_REQUIRED and have not joined yet. */
+    private final SortedSet<String> pending = new TreeSet<>();
+
+    private GroupState state = GroupState.EMPTY;
+    private int generation;
+    private String protocolType = "";
+    private String protocol = "";
+    private String leader = "";
+
+    /** When the first rebalance of an empty group began, while it waits for more members. */
+    private @Nullable Long initialDelayStartMs;
+
+    ClassicGroup(StoredGroup stored, ShardContext shard) {
+        super(stored, shard);
+        generation = stored.epoch();
+    }
+
+    @Override
+    void resume() {
+        if (stored.head() instanceof ClassicHead head) {
+            protocolType = head.protocolType();
+            protocol = head.protocol();
+            leader = head.leader();
+        }
+        stored.classicMembers().forEach((id, value) -> members.put(id, new Member(id, value)));
+        members.values().forEach(this::renewSession);
+        state = members.isEmpty() ? GroupState.EMPTY : GroupState.STABLE;
+    }
+
+    void join(Join request) {
+        String id = request.member().memberId();
+        String instanceId = request.member().instanceId();
+        int sessionMs = request.sessionTimeoutMs();
+        int rebalanceMs = request.rebalanceTimeoutMs() < 0 ? sessionMs : request.rebalanceTimeoutMs();
+        ClassicMember value = new ClassicMember(
+                request.client(), instanceId, sessionMs, rebalanceMs, request.protocols(), Bytes.EMPTY);
+        boolean isPending = instanceId == null && pending.contains(id);
+        Member known = id.isEmpty() || isPending ? byInstance(instanceId) : member(request.member());
+        checkJoin(request, value, known);
+        if (known != null && id.isEmpty()) {
+            replaceStatic(known, request, value.withAssignment(known.value.assignment()));
+        } else if (known != null) {
+            rejoin(known, request, value);
+        } else if (isPending) {
+            removePending(id);
+            add(id, request, value);
+        } else {
+            admit(request, value);
+        }
+    }
+
+    private void checkJoin(Join request, ClassicMember value, @Nullable Member known) {
+        int min = shard.settings.minSessionTimeoutMs();
+        int max = shard.settings.maxSessionTimeoutMs();
+        Refusal.unless(
+                value.sessionTimeoutMs() >= min && value.sessionTimeoutMs() <= max,
+                GroupError.INVALID_SESSION_TIMEOUT,
+                "the session timeout must be between " + min + " and " + max + " ms");
+        Refusal.unless(
+                value.protocols().size() <= MAX_PROTOCOLS,
+                GroupError.INVALID_REQUEST,
+                "a member may list at most " + MAX_PROTOCOLS + " protocols");
+        checkId("instance id", value.instanceId());
+        checkId("protocol type", request.protocolType());
+        value.protocols().forEach(p -> checkId("protocol name", p.name()));
+        checkMemberSize(value.size());
+        Refusal.unless(
+                !request.protocolType().isEmpty()
+                        && (isEmpty() || request.protocolType().equals(protocolType)),
+                GroupError.INCONSISTENT_GROUP_PROTOCOL,
+                "the protocol type is empty or differs from the group's");
+        List<ClassicMember> all = valuesWith(known, value);
+        Refusal.unless(
+                value.protocols().stream().anyMatch(p -> isCommon(p.name(), all)),
+                GroupError.INCONSISTENT_GROUP_PROTOCOL,
+                "the member lists no protocol that all other members support");
+    }
+
+    private void admit(Join request, ClassicMember value) {
+        checkRoom(members.size() + pending.size());
+        String id = newMemberId(request);
+        renameStored(id, value, false);
+        if (!(stored.head() instanceof ClassicHead)) {
+            protocolType = request.protocolType();
+            storeEmpty();
+        }
+        if (request.requiresMemberId() && value.instanceId() == null) {
+            pending.add(id);
+            schedule(Timers.Kind.PENDING_MEMBER, id, value.sessionTimeoutMs());
+            reply(request.token(), new MemberIdRequired(id));
+        } else {
+            add(id, request, value);
+        }
+    }
+
+    /** Starts with the instance or client id, as in Kafka, so that operators can recognize the member. */
+    private String newMemberId(Join request) {
+        String name = Objects.requireNonNullElse(
+                request.member().instanceId(), request.client().id());
+        int end = name.offsetByCodePoints(0, Math.min(255, name.codePointCount(0, name.length())));
+        return name.substring(0, end) + "-" + shard.now.memberIds().get();
+    }
+
+    private void add(String id, Join request, ClassicMember value) {
+        Member member = new Member(id, value);
+        member.isNew = true;
+        members.put(id, member);
+        if (isEmpty()) {
+            protocolType = request.protocolType();
+            leader = id;
+            initialDelayStartMs = shard.settings.initialDelayMs() > 0 ? shard.now.monotonicMs() : null;
+        }
+        awaitJoin(member, request.token());
+        if (initialDelayStartMs != null) {
+            long remainingMs = initialDelayStartMs + rebalanceTimeoutMs() - shard.now.monotonicMs();
+            schedule(Timers.Kind.REBALANCE, "", Math.min(shard.settings.initialDelayMs(), remainingMs));
+        }
+    }
+
+    private void rejoin(Member member, Join request, ClassicMember value) {
+        // The leader's join asks for a new assignment, for example because a topic has grown.
+        boolean isCurrent =
+                state == GroupState.COMPLETING_REBALANCE || (state == GroupState.STABLE && !member.id.equals(leader));
+        if (isCurrent && member.value.protocols().equals(value.protocols())) {
+            renewSession(member);
+            reply(request.token(), joined(member, leader, false));
+        } else {
+            member.value = new ClassicMember(
+                    value.client(),
+                    member.value.instanceId(),
+                    value.sessionTimeoutMs(),
+                    value.rebalanceTimeoutMs(),
+                    value.protocols(),
+                    member.value.assignment());
+            awaitJoin(member, request.token());
+        }
+    }
+
+    /** A static member has restarted: it takes the place of its old id, if possible without a rebalance (KIP-345). */
+    private void replaceStatic(Member member, Join request, ClassicMember value) {
+        boolean keepsAssignment = state == GroupState.STABLE
+                && elect(valuesWith(member, value)).equals(protocol)
+                && Objects.equals(topicsOf(member.value), topicsOf(value));
+        String id = newMemberId(request);
+        renameStored(id, value, keepsAssignment);
+        String oldLeader = leader;
+        detach(member, Refusal.fencedInstance().response());
+        leader = leader.equals(member.id) ? id : leader;
+        member.id = id;
+        member.value = value;
+        members.put(id, member);
+        if (keepsAssignment) {
+            renewSession(member);
+            // A client that cannot skip the assignment must not learn that it leads: its assignment would be ignored
+            // (KIP-814).
+            boolean skips = request.canSkipAssignment() && id.equals(leader);
+            reply(request.token(), joined(member, skips ? leader : oldLeader, skips));
+        } else {
+            awaitJoin(member, request.token());
+        }
+    }
+
+    /** Stores a static member's new id in any state, or a failover would fence the new id in favor of the old one (KAFKA-10284). */
+    private void renameStored(String id, ClassicMember value, boolean storesValue) {
+        if (value.instanceId() == null || !(stored.head() instanceof ClassicHead head)) {
+            return;
+        }
+        List<GroupRecord> records = new ArrayList<>();
+        stored.classicMembers().forEach((oldId, old) -> {
+            if (Objects.equals(old.instanceId(), value.instanceId())) {
+                records.add(memberRecord(oldId, null));
+                records.add(memberRecord(id, storesValue ? value : old));
+                String storedLeader = head.leader().equals(oldId) ? id : head.leader();
+                records.add(headRecord(new ClassicHead(
+                        head.epoch(), head.protocolType(), head.protocol(), storedLeader, head.emptySinceMs())));
+            }
+        });
+        shard.writeOrRefuse(stored, records, GroupError.UNKNOWN_SERVER_ERROR);
+    }
+
+    private void awaitJoin(Member member, long token) {
+        prepareRebalance();
+        defer(member, token);
+        completeJoinIfReady();
+    }
+
+    private void prepareRebalance() {
+        if (state != GroupState.PREPARING_REBALANCE) {
+            members.values().forEach(member -> respond(member, REJOIN));
+            state = GroupState.PREPARING_REBALANCE;
+            schedule(Timers.Kind.REBALANCE, "", rebalanceTimeoutMs());
+        }
+    }
+
+    private void completeJoinIfReady() {
+        if (state != GroupState.PREPARING_REBALANCE) {
+            return;
+        }
+        if (members.isEmpty()) {
+            becomeEmpty();
+        } else if (initialDelayStartMs == null
+                && pending.isEmpty()
+                && members.values().stream().allMatch(m -> m.token != null)) {
+            completeJoin();
+        }
+    }
+
+    private void completeJoin() {
+        schedule(Timers.Kind.REBALANCE, "", Math.max(1, rebalanceTimeoutMs()));
+        List<String> joined = members.values().stream()
+                .filter(m -> m.token != null)
+                .map(m -> m.id)
+                .toList();
+        if (joined.isEmpty()) {
+            // Only absent static members remain. They return, or their sessions expire.
+            return;
+        }
+        leader = joined.contains(leader) ? leader : joined.get(0);
+        protocol = elect(members.values().stream().map(m -> m.value).toList());
+        generation++;
+        state = GroupState.COMPLETING_REBALANCE;
+        for (Member member : members.values()) {
+            member.isNew = false;
+            member.owesSync = true;
+            respond(member, joined(member, leader, false));
+        }
+    }
+
+    private void becomeEmpty() {
+        cancel(Timers.Kind.REBALANCE, "");
+        state = GroupState.EMPTY;
+        generation++;
+        protocol = "";
+        leader = "";
+        initialDelayStartMs = null;
+        storeEmpty();
+    }
+
+    /** Fits in a batch, because {@link #storeAssignment} stores all members and a head in one. */
+    private void storeEmpty() {
+        List.copyOf(stored.classicMembers().keySet()).forEach(id -> shard.write(stored, memberRecord(id, null)));
+        shard.write(stored, headRecord(new ClassicHead(generation, protocolType, "", "", shard.now.wallMs())));
+    }
+
+    private Joined joined(Member member, String shownLeader, boolean skipAssignment) {
+        List<JoinedMember> all = new ArrayList<>();
+        if (member.id.equals(shownLeader)) {
+            for (Member each : members.values()) {
+                Bytes metadata =
+                        Objects.requireNonNull(each.value.protocol(protocol)).metadata();
+                all.add(new JoinedMember(each.id, each.value.instanceId(), metadata));
+            }
+        }
+        return new Joined(generation, protocolType, protocol, shownLeader, member.id, all, skipAssignment);
+    }
+
+    /** Each member votes for the first of its protocols that all support. */
+    private static String elect(List<ClassicMember> voters) {
+        List<String> common = voters.get(0).protocols().stream()
+                .map(Protocol::name)
+                .filter(name -> isCommon(name, voters))
+                .toList();
+        SortedMap<String, Integer> votes = new TreeMap<>();
+        for (ClassicMember voter : voters) {
+            voter.protocols().stream()
+                    .map(Protocol::name)
+                    .filter(common::contains)
+                    .findFirst()
+                    .ifPresent(name -> votes.merge(name, 1, Integer::sum));
+        }
+        return Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey();
+    }
+
+    private static boolean isCommon(String name, List<ClassicMember> all) {
+        return all.stream().allMatch(member -> member.protocol(name) != null);
+    }
+
+    private List<ClassicMember> valuesWith(@Nullable Member replaced, ClassicMember value) {
+        return Stream.concat(
+                        Stream.of(value),
+                        members.values().stream()
+                                .filter(m -> !m.equals(replaced))
+                                .map(m -> m.value))
+                .toList();
+    }
+
+    void sync(Sync request) {
+        Member member = member(request.member(), request.generation());
+        Refusal.unless(
+                (request.protocolType() == null || protocolType.equals(request.protocolType()))
+                        && (request.protocol() == null || protocol.equals(request.protocol())),
+                GroupError.INCONSISTENT_GROUP_PROTOCOL,
+                "the protocol differs from the group's");
+        if (state == GroupState.PREPARING_REBALANCE) {
+            reply(request.token(), REJOIN);
+            return;
+        }
+        if (state == GroupState.COMPLETING_REBALANCE && member.id.equals(leader)) {
+            storeAssignment(request.assignments());
+        }
+        member.owesSync = false;
+        defer(member, request.token());
+        if (state == GroupState.STABLE) {
+            members.values().forEach(m -> respond(m, new Synced(protocolType, protocol, m.value.assignment())));
+        }
+    }
+
+    private void storeAssignment(SortedMap<String, Bytes> assignments) {
+        List<GroupRecord> records = new ArrayList<>();
+        records.add(headRecord(new ClassicHead(generation, protocolType, protocol, leader, GroupRecord.NOT_EMPTY)));
+        stored.classicMembers().keySet().stream()
+                .filter(id -> !members.containsKey(id))
+                .forEach(id -> records.add(memberRecord(id, null)));
+        members.forEach((id, m) ->
+                records.add(memberRecord(id, m.value.withAssignment(assignments.getOrDefault(id, Bytes.EMPTY)))));
+        if (!shard.fits(records)) {
+            // The leader gets the refusal; the others must not wait for it.
+            prepareRebalance();
+        }
+        shard.writeOrRefuse(stored, records, GroupError.UNKNOWN_SERVER_ERROR);
+        members.values()
+                .forEach(m ->
+                        m.value = Objects.requireNonNull(stored.classicMembers().get(m.id)));
+        state = GroupState.STABLE;
+    }
+
+    Response heartbeat(Heartbeat request) {
+        renewSession(member(request.member(), request.generation()));
+        return state == GroupState.PREPARING_REBALANCE ? REJOIN : new Done();
+    }
+
+    Response leave(Leave request) {
+        List<GroupError> errors = new ArrayList<>();
+        boolean hasLostMember = false;
+        for (Identity who : request.members()) {
+            try {
+                if (!removePending(who.memberId())) {
+                    Member named = who.memberId().isEmpty() ? byInstance(who.instanceId()) : null;
+                    detach(
+                            named != null ? named : member(who),
+                            Refusal.unknownMember().response());
+                    hasLostMember = true;
+                }
+                errors.add(GroupError.NONE);
+            } catch (Refusal refusal) {
+                errors.add(refusal.error);
+            }
+        }
+        if (hasLostMember) {
+            prepareRebalance();
+        }
+        completeJoinIfReady();
+        return new Left(errors);
+    }
+
+    /** A new member may not know its id and would join again under another, so it is removed at once (KAFKA-7610). */
+    void abandon(long token) {
+        for (Member member : List.copyOf(members.values())) {
+            if (member.token != null && member.token == token) {
+                respond(member, REJOIN);
+                if (member.isNew) {
+                    evict(member::equals);
+                }
+            }
+        }
+    }
+
+    @Override
+    void onTimer(Timer timer) {
+        if (timer.kind() == Timers.Kind.SESSION) {
+            evict(member -> member.id.equals(timer.memberId()));
+        } else if (timer.kind() == Timers.Kind.PENDING_MEMBER) {
+            removePending(timer.memberId());
+            completeJoinIfReady();
+        } else if (state == GroupState.PREPARING_REBALANCE) {
+            initialDelayStartMs = null;
+            evict(member -> member.token == null && member.value.instanceId() == null);
+            if (state == GroupState.PREPARING_REBALANCE) {
+                completeJoin();
+            }
+        } else {
+            // Heartbeats alone must not keep a member that never syncs (KAFKA-12890).
+            evict(member -> member.owesSync);
+        }
+    }
+
+    private void evict(Predicate<Member> which) {
+        List<Member> evicted = members.values().stream().filter(which).toList();
+        if (!evicted.isEmpty()) {
+            evicted.forEach(member -> detach(member, Refusal.unknownMember().response()));
+            prepareRebalance();
+            completeJoinIfReady();
+        }
+    }
+
+    private void detach(Member member, Failed reason) {
+        respond(member, reason);
+        cancel(Timers.Kind.SESSION, member.id);
+        members.remove(member.id);
+    }
+
+    private boolean removePending(String id) {
+        cancel(Timers.Kind.PENDING_MEMBER, id);
+        return pending.remove(id);
+    }
+
+    /** A member cannot send heartbeats while it waits for a response, so its session does not run. */
+    private void defer(Member member, long token) {
+        respond(member, REJOIN);
+        member.token = token;
+        shard.deferred.put(token, stored.id);
+        cancel(Timers.Kind.SESSION, member.id);
+    }
+
+    /** Completes the member's open request, if it has one. */
+    private void respond(Member member, Response response) {
+        if (member.token != null) {
+            reply(member.token, response);
+            member.token = null;
+            renewSession(member);
+        }
+    }
+
+    private void renewSession(Member member) {
+        if (member.token == null) {
+            schedule(Timers.Kind.SESSION, member.id, member.value.sessionTimeoutMs());
+        }
+    }
+
+    private int rebalanceTimeoutMs() {
+        return members.values().stream()
+                .mapToInt(m -> m.value.rebalanceTimeoutMs())
+                .max()
+                .orElse(0);
+    }
+
+    private @Nullable Member byInstance(@Nullable String instanceId) {
+        return instanceId == null
+                ? null
+                : members.values().stream()
+                        .filter(m -> instanceId.equals(m.value.instanceId()))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    private Member member(Identity who) {
+        Member member = members.get(who.memberId());
+        if (member != null
+                && (who.instanceId() == null || Objects.equals(who.instanceId(), member.value.instanceId()))) {
+            return member;
+        }
+        throw byInstance(who.instanceId()) == null ? Refusal.unknownMember() : Refusal.fencedInstance();
+    }
+
+    private Member member(Identity who, int claimedGeneration) {
+        Member member = member(who);
+        Refusal.unless(
+                claimedGeneration == generation, GroupError.ILLEGAL_GENERATION, "the group is in another generation");
+        return member;
+    }
+
+    @Override
+    void admitCommit(CommitOffsets request) {
+        if (request.epoch() >= 0 || !isEmpty()) {
+            // Members commit while the group prepares a rebalance, before they give up partitions.
+            Member member = member(request.member(), request.epoch());
+            Refusal.unless(state != GroupState.COMPLETING_REBALANCE, REJOIN.error(), REJOIN.message());
+            renewSession(member);
+        }
+    }
+
+    @Override
+    @Nullable
+    SortedSet<String> subscribedTopics() {
+        SortedSet<String> all = new TreeSet<>();
+        for (Member member : members.values()) {
+            SortedSet<String> topics = topicsOf(member.value);
+            if (topics == null) {
+                return null;
+            }
+            all.addAll(topics);
+        }
+        return all;
+    }
+
+    private @Nullable SortedSet<String> topicsOf(ClassicMember member) {
+        return Objects.requireNonNullElse(
+                        member.protocol(protocol), member.protocols().get(0))
+                .topics();
+    }
+
+    @Override
+    GroupState state() {
+        return state;
+    }
+
+    @Override
+    String protocolType() {
+        return protocolType;
+    }
+
+    @Override
+    Response describe() {
+        SortedMap<String, ClassicMember> values = new TreeMap<>();
+        members.forEach((id, member) -> values.put(id, member.value));
+        return new ClassicDescription(state, generation, protocolType, protocol, leader, values);
+    }
+}

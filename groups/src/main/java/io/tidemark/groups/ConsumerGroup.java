@@ -1,0 +1,391 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.GroupEvent.CommitOffsets;
+import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
+import io.tidemark.groups.GroupEvent.FetchOffsets;
+import io.tidemark.groups.GroupEvent.Identity;
+import io.tidemark.groups.GroupEvent.Leave;
+import io.tidemark.groups.GroupRecord.ConsumerHead;
+import io.tidemark.groups.GroupRecord.ConsumerMember;
+import io.tidemark.groups.GroupRecord.Ownership;
+import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import io.tidemark.groups.GroupRecord.Subscription;
+import io.tidemark.groups.Response.Assigned;
+import io.tidemark.groups.Response.ConsumerDescription;
+import io.tidemark.groups.Response.Left;
+import io.tidemark.groups.Timers.Timer;
+import io.tidemark.groups.Topics.Topic;
+import io.tidemark.groups.assign.Assignor;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The protocol of KIP-848. All of its state except the timers is stored, so a failover changes nothing for the members. */
+final class ConsumerGroup extends Group {
+    private static final Subscription NO_SUBSCRIPTION =
+            new Subscription(Collections.emptySortedSet(), ResolvedPattern.NONE, null);
+
+    /** The version of the topics that the target is known to match; it spares a steady heartbeat the scan of all members. */
+    private long checkedTopicsVersion = -1;
+
+    ConsumerGroup(StoredGroup stored, ShardContext shard) {
+        super(stored, shard);
+    }
+
+    @Override
+    void resume() {
+        stored.consumerMembers().forEach((id, member) -> renewTimers(id, Ownership.NONE, member));
+    }
+
+    Response heartbeat(ConsumerHeartbeat request) {
+        check(request);
+        if (request.epoch() == ConsumerHeartbeat.JOIN) {
+            return join(request);
+        }
+        String id = request.member().memberId();
+        ConsumerMember member = member(request.member());
+        if (request.epoch() < 0) {
+            leave(id, member, request.epoch());
+            return new Assigned(id, request.epoch(), 0, null);
+        }
+        Refusal.unless(
+                Reconciliation.acceptsEpoch(member.ownership(), request),
+                GroupError.FENCED_MEMBER_EPOCH,
+                "the member epoch is not current; give up all partitions and join again");
+        return advance(id, id, member, request);
+    }
+
+    private void check(ConsumerHeartbeat request) {
+        checkId("member id", request.member().memberId());
+        checkId("instance id", request.member().instanceId());
+        checkId("rack id", request.rackId());
+        Refusal.unless(
+                request.epoch() >= ConsumerHeartbeat.LEAVE_TEMPORARILY,
+                GroupError.INVALID_REQUEST,
+                "the member epoch is below -2");
+        if (request.assignor() != null
+                && shard.assignors.stream().noneMatch(a -> a.name().equals(request.assignor()))) {
+            throw new Refusal(
+                    GroupError.UNSUPPORTED_ASSIGNOR,
+                    "the assignor must be one of "
+                            + shard.assignors.stream().map(Assignor::name).toList());
+        }
+    }
+
+    private Response join(ConsumerHeartbeat request) {
+        Refusal.unless(
+                isFull(request) && Objects.requireNonNull(request.owned()).isEmpty(),
+                GroupError.INVALID_REQUEST,
+                "a joining member must send a rebalance timeout, a subscription and an empty list of partitions");
+        String instanceId = request.member().instanceId();
+        String id = request.member().memberId().isEmpty()
+                ? shard.now.memberIds().get()
+                : request.member().memberId();
+        ConsumerMember known = stored.consumerMembers().get(id);
+        if (known != null) {
+            Refusal.unless(
+                    Objects.equals(known.instanceId(), instanceId),
+                    GroupError.INVALID_REQUEST,
+                    "a member cannot change its instance id");
+            return advance(id, id, known, request);
+        }
+        Map.Entry<String, ConsumerMember> predecessor = byInstance(instanceId);
+        if (predecessor != null) {
+            Refusal.unless(
+                    predecessor.getValue().ownership().epoch() == ConsumerHeartbeat.LEAVE_TEMPORARILY,
+                    GroupError.UNRELEASED_INSTANCE_ID,
+                    "a member with this instance id is still in the group");
+            return advance(id, predecessor.getKey(), predecessor.getValue(), request);
+        }
+        checkRoom(stored.consumerMembers().size());
+        return advance(
+                id,
+                id,
+                new ConsumerMember(
+                        request.client(),
+                        instanceId,
+                        null,
+                        0,
+                        NO_SUBSCRIPTION,
+                        Collections.emptySortedSet(),
+                        Ownership.NONE),
+                request);
+    }
+
+    /** Computes all changes aside and writes them together, so that a refusal changes nothing. */
+    private Response advance(String id, String oldId, ConsumerMember old, ConsumerHeartbeat request) {
+        ConsumerMember member = updated(old, request);
+        SortedMap<String, ConsumerMember> changed = new TreeMap<>();
+        ConsumerHead head = head();
+        boolean isChanged = !stored.consumerMembers().containsKey(oldId)
+                || !member.subscription().equals(old.subscription());
+        if (isChanged || head.epoch() != head.targetEpoch() || checkedTopicsVersion != shard.topicsVersion) {
+            changed.putAll(stored.consumerMembers());
+            changed.remove(oldId);
+            changed.put(id, member);
+            head = retarget(changed, isChanged);
+            member = Objects.requireNonNull(changed.get(id));
+        }
+        Ownership next = Reconciliation.next(member, head.targetEpoch(), request, stored::isOwned);
+        member = member.with(member.target(), next);
+        changed.put(id, member);
+        store(head, changed, id.equals(oldId) ? null : oldId);
+        checkedTopicsVersion = shard.topicsVersion;
+        renewTimers(id, old.ownership(), member);
+        // A full request follows an error or a timeout, so the member may have missed its assignment (KAFKA-16367).
+        boolean sendsAssignment = isFull(request)
+                || request.epoch() != next.epoch()
+                || !next.assigned().keySet().equals(old.ownership().assigned().keySet());
+        return new Assigned(
+                id,
+                next.epoch(),
+                shard.settings.consumerHeartbeatIntervalMs(),
+                sendsAssignment ? new TreeSet<>(next.assigned().keySet()) : null);
+    }
+
+    private void store(ConsumerHead head, SortedMap<String, ConsumerMember> members, @Nullable String replacedId) {
+        List<GroupRecord> records = new ArrayList<>();
+        if (!head.equals(stored.head())) {
+            records.add(headRecord(head));
+        }
+        if (replacedId != null) {
+            records.add(memberRecord(replacedId, null));
+        }
+        members.forEach((id, member) -> {
+            if (!member.equals(stored.consumerMembers().get(id))) {
+                records.add(memberRecord(id, member));
+            }
+        });
+        shard.writeOrRefuse(stored, records, GroupError.UNKNOWN_SERVER_ERROR);
+        if (replacedId != null) {
+            cancel(Timers.Kind.SESSION, replacedId);
+        }
+    }
+
+    private static boolean isFull(ConsumerHeartbeat request) {
+        return request.rebalanceTimeoutMs() >= 0
+                && (request.topics() != null || request.pattern() != null)
+                && request.owned() != null;
+    }
+
+    private ConsumerMember updated(ConsumerMember old, ConsumerHeartbeat request) {
+        // A join describes the member completely: it inherits no subscription from an earlier process.
+        Subscription base = request.epoch() == ConsumerHeartbeat.JOIN ? NO_SUBSCRIPTION : old.subscription();
+        Subscription subscription = new Subscription(
+                Objects.requireNonNullElse(request.topics(), base.topics()),
+                Objects.requireNonNullElse(request.pattern(), base.pattern()),
+                request.assignor() == null ? base.assignor() : request.assignor());
+        if (!subscription.equals(old.subscription()) || !request.client().equals(old.client())) {
+            checkMemberSize(subscription.size() + request.client().size());
+        }
+        return new ConsumerMember(
+                request.client(),
+                old.instanceId(),
+                request.rackId() == null ? old.rackId() : request.rackId(),
+                request.rebalanceTimeoutMs() < 0 ? old.rebalanceTimeoutMs() : request.rebalanceTimeoutMs(),
+                subscription,
+                old.target(),
+                old.ownership());
+    }
+
+    /** Gives the members new targets if members, subscriptions or partitions have changed, and returns the head that goes with them. */
+    private ConsumerHead retarget(SortedMap<String, ConsumerMember> members, boolean isChanged) {
+        ConsumerHead head = head();
+        SortedMap<TopicId, Integer> counts = shard.topics.partitionCounts(topicsOf(members.values()));
+        long hash = hash(counts);
+        int epoch = isChanged || hash != head.topicsHash() ? head.epoch() + 1 : head.epoch();
+        if (epoch == head.targetEpoch()) {
+            return head;
+        }
+        SortedMap<String, Assignor.Member> input = new TreeMap<>();
+        members.forEach((id, member) -> input.put(
+                id,
+                new Assignor.Member(
+                        member.instanceId(),
+                        new TreeSet<>(shard.topics
+                                .partitionCounts(member.subscription().allTopics())
+                                .keySet()),
+                        PartitionId.byTopic(member.target()))));
+        // Among assignors with equal votes the first wins, which makes it the default.
+        Assignor assignor = Collections.max(
+                shard.assignors,
+                Comparator.comparingLong(candidate -> members.values().stream()
+                        .filter(m -> candidate.name().equals(m.subscription().assignor()))
+                        .count()));
+        var targets = assignor.assign(input, counts);
+        members.replaceAll((id, member) ->
+                member.with(PartitionId.flatten(Objects.requireNonNull(targets.get(id))), member.ownership()));
+        return new ConsumerHead(epoch, epoch, assignor.name(), hash, GroupRecord.NOT_EMPTY);
+    }
+
+    /** The result is stored: another function would rebalance every group once. */
+    private static long hash(SortedMap<TopicId, Integer> counts) {
+        long hash = 0;
+        for (Map.Entry<TopicId, Integer> topic : counts.entrySet()) {
+            for (long part : new long[] {topic.getKey().high(), topic.getKey().low(), topic.getValue()}) {
+                hash = Long.rotateLeft((hash ^ part) * 0x9E3779B97F4A7C15L, 31);
+            }
+        }
+        return hash;
+    }
+
+    private void renewTimers(String id, Ownership before, ConsumerMember member) {
+        schedule(Timers.Kind.SESSION, id, shard.settings.consumerSessionTimeoutMs());
+        if (member.ownership().revoking().isEmpty()) {
+            cancel(Timers.Kind.REVOCATION, id);
+        } else if (!member.ownership().revoking().equals(before.revoking())) {
+            schedule(Timers.Kind.REVOCATION, id, member.rebalanceTimeoutMs());
+        }
+    }
+
+    private void leave(String id, ConsumerMember member, int epoch) {
+        if (epoch == ConsumerHeartbeat.LEAVE) {
+            remove(id);
+            return;
+        }
+        Refusal.unless(
+                member.instanceId() != null, GroupError.INVALID_REQUEST, "only a static member can leave temporarily");
+        ConsumerMember away = member.with(
+                member.target(),
+                new Ownership(epoch, epoch, member.ownership().assigned(), Collections.emptySortedMap()));
+        shard.writeOrRefuse(stored, List.of(memberRecord(id, away)), GroupError.UNKNOWN_SERVER_ERROR);
+        renewTimers(id, member.ownership(), away);
+    }
+
+    /** LeaveGroup, with which an administrator removes static members. */
+    Response leave(Leave request) {
+        List<GroupError> errors = new ArrayList<>();
+        for (Identity who : request.members()) {
+            try {
+                Map.Entry<String, ConsumerMember> named =
+                        who.memberId().isEmpty() ? byInstance(who.instanceId()) : null;
+                String id = named == null ? who.memberId() : named.getKey();
+                member(new Identity(id, who.instanceId()));
+                remove(id);
+                errors.add(GroupError.NONE);
+            } catch (Refusal refusal) {
+                errors.add(refusal.error);
+            }
+        }
+        return new Left(errors);
+    }
+
+    /** The next heartbeat computes the new target, so that a removal alone always fits in a batch. */
+    private void remove(String id) {
+        ConsumerHead head = head();
+        long emptySinceMs = stored.consumerMembers().size() == 1 ? shard.now.wallMs() : GroupRecord.NOT_EMPTY;
+        ConsumerHead next = new ConsumerHead(
+                head.epoch() + 1, head.targetEpoch(), head.assignor(), head.topicsHash(), emptySinceMs);
+        shard.writeOrRefuse(stored, List.of(memberRecord(id, null), headRecord(next)), GroupError.UNKNOWN_SERVER_ERROR);
+        cancel(Timers.Kind.SESSION, id);
+        cancel(Timers.Kind.REVOCATION, id);
+    }
+
+    @Override
+    void onTimer(Timer timer) {
+        // Another kind is left over from the time when the group was classic.
+        if (timer.kind() == Timers.Kind.SESSION || timer.kind() == Timers.Kind.REVOCATION) {
+            remove(timer.memberId());
+        }
+    }
+
+    @Override
+    void admitCommit(CommitOffsets request) {
+        if (request.epoch() < 0 && isEmpty()) {
+            return;
+        }
+        Ownership held = member(request.member()).ownership();
+        // A commit can race a new member epoch. It is safe if each partition has been the member's since then
+        // (KIP-1251).
+        boolean isValid = request.epoch() > 0
+                && (request.epoch() == held.epoch()
+                        || (request.epoch() < held.epoch()
+                                && request.offsets().keySet().stream()
+                                        .allMatch(p -> heldSince(held, p, request.epoch()))));
+        Refusal.unless(isValid, GroupError.STALE_MEMBER_EPOCH, "the member epoch is not current");
+    }
+
+    private boolean heldSince(Ownership held, TopicPartition partition, int epoch) {
+        Topic topic = shard.topics.byName().get(partition.topic());
+        return topic != null && held.heldSince(new PartitionId(topic.id(), partition.partition()), epoch);
+    }
+
+    void admitFetch(FetchOffsets request) {
+        if (request.epoch() >= 0 || !request.member().memberId().isEmpty()) {
+            Refusal.unless(
+                    member(request.member()).ownership().epoch() == request.epoch(),
+                    GroupError.STALE_MEMBER_EPOCH,
+                    "the member epoch is not current");
+        }
+    }
+
+    private ConsumerMember member(Identity who) {
+        ConsumerMember member = stored.consumerMembers().get(who.memberId());
+        if (member != null && (who.instanceId() == null || Objects.equals(who.instanceId(), member.instanceId()))) {
+            return member;
+        }
+        throw byInstance(who.instanceId()) == null ? Refusal.unknownMember() : Refusal.fencedInstance();
+    }
+
+    private Map.@Nullable Entry<String, ConsumerMember> byInstance(@Nullable String instanceId) {
+        return instanceId == null
+                ? null
+                : stored.consumerMembers().entrySet().stream()
+                        .filter(entry -> instanceId.equals(entry.getValue().instanceId()))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    private ConsumerHead head() {
+        return stored.head() instanceof ConsumerHead head
+                ? head
+                : new ConsumerHead(stored.epoch(), stored.epoch(), "", 0, GroupRecord.NOT_EMPTY);
+    }
+
+    private static SortedSet<String> topicsOf(Collection<ConsumerMember> members) {
+        SortedSet<String> topics = new TreeSet<>();
+        members.forEach(member -> topics.addAll(member.subscription().allTopics()));
+        return topics;
+    }
+
+    @Override
+    SortedSet<String> subscribedTopics() {
+        return topicsOf(stored.consumerMembers().values());
+    }
+
+    @Override
+    GroupState state() {
+        ConsumerHead head = head();
+        if (stored.consumerMembers().isEmpty()) {
+            return GroupState.EMPTY;
+        }
+        if (head.epoch() != head.targetEpoch()) {
+            return GroupState.ASSIGNING;
+        }
+        boolean isStable = stored.consumerMembers().values().stream()
+                .allMatch(m -> m.ownership().epoch() == head.epoch()
+                        && m.ownership().assigned().keySet().equals(m.target()));
+        return isStable ? GroupState.STABLE : GroupState.RECONCILING;
+    }
+
+    @Override
+    String protocolType() {
+        return CONSUMER_PROTOCOL_TYPE;
+    }
+
+    @Override
+    Response describe() {
+        return new ConsumerDescription(state(), head(), new TreeMap<>(stored.consumerMembers()));
+    }
+}

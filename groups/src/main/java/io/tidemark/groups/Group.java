@@ -1,0 +1,89 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.Decision.Reply;
+import io.tidemark.groups.GroupEvent.CommitOffsets;
+import io.tidemark.groups.GroupRecord.Head;
+import io.tidemark.groups.GroupRecord.Key;
+import io.tidemark.groups.GroupRecord.Value;
+import io.tidemark.groups.Timers.Timer;
+import java.util.List;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/** A group under one of the two protocols. */
+abstract sealed class Group permits ClassicGroup, ConsumerGroup {
+    static final String CONSUMER_PROTOCOL_TYPE = "consumer";
+
+    final StoredGroup stored;
+    final ShardContext shard;
+
+    Group(StoredGroup stored, ShardContext shard) {
+        this.stored = stored;
+        this.shard = shard;
+    }
+
+    /** Gives every stored member a full session after a load. */
+    abstract void resume();
+
+    abstract GroupState state();
+
+    abstract String protocolType();
+
+    abstract Response describe();
+
+    /** The topics whose offsets the members may need; null if that is unknown. */
+    abstract @Nullable SortedSet<String> subscribedTopics();
+
+    /** Refuses a commit from a sender that may not make it. */
+    abstract void admitCommit(CommitOffsets request);
+
+    abstract void onTimer(Timer timer);
+
+    final boolean isEmpty() {
+        return state() == GroupState.EMPTY;
+    }
+
+    final void reply(long token, Response response) {
+        shard.reply(new Reply(token, response, List.of(stored.id), false));
+    }
+
+    final void schedule(Timers.Kind kind, String memberId, long delayMs) {
+        shard.timers.set(new Timer(stored.id, kind, memberId), shard.now.monotonicMs() + delayMs);
+    }
+
+    final void cancel(Timers.Kind kind, String memberId) {
+        shard.timers.cancel(new Timer(stored.id, kind, memberId));
+    }
+
+    final GroupRecord headRecord(@Nullable Head head) {
+        return new GroupRecord(Key.head(stored.id), head);
+    }
+
+    final GroupRecord memberRecord(String memberId, @Nullable Value member) {
+        return new GroupRecord(Key.member(stored.id, memberId), member);
+    }
+
+    final void checkRoom(int memberCount) {
+        if (memberCount >= shard.settings.maxMembers()) {
+            throw new Refusal(
+                    GroupError.GROUP_MAX_SIZE_REACHED,
+                    "the group has reached the limit of " + shard.settings.maxMembers() + " members");
+        }
+    }
+
+    final void checkMemberSize(long bytes) {
+        if (bytes > shard.settings.maxMemberBytes()) {
+            throw new Refusal(
+                    GroupError.INVALID_REQUEST,
+                    "the member's metadata has " + bytes + " bytes; the limit is " + shard.settings.maxMemberBytes());
+        }
+    }
+
+    static void checkId(String what, @Nullable String id) {
+        if (id != null && id.length() > GroupSettings.MAX_ID_LENGTH) {
+            throw new Refusal(
+                    GroupError.INVALID_REQUEST,
+                    "the " + what + " is longer than " + GroupSettings.MAX_ID_LENGTH + " characters");
+        }
+    }
+}

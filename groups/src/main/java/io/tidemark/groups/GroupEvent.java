@@ -1,0 +1,135 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.GroupRecord.Client;
+import io.tidemark.groups.GroupRecord.Protocol;
+import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/** The input of a {@link GroupShard}. The caller has authorized each request and routed it to the shard of its groups. */
+public sealed interface GroupEvent {
+    /** Gets exactly one reply, in this decision or a later one. No two open requests may have the same token. */
+    sealed interface Request extends GroupEvent {
+        long token();
+    }
+
+    /** A request about one group. */
+    sealed interface GroupRequest extends Request {
+        String group();
+    }
+
+    /** The sender of a request. The member id is empty if it has none; only a static member has an instance id. */
+    record Identity(String memberId, @Nullable String instanceId) {
+        public static final Identity NONE = new Identity("", null);
+    }
+
+    /**
+     * JoinGroup: gets {@link Response.Joined} or {@link Response.MemberIdRequired}.
+     *
+     * @param rebalanceTimeoutMs negative (version 0) means the session timeout
+     * @param requiresMemberId from version 4
+     * @param canSkipAssignment from version 9
+     */
+    record Join(
+            long token,
+            String group,
+            Identity member,
+            Client client,
+            int sessionTimeoutMs,
+            int rebalanceTimeoutMs,
+            String protocolType,
+            List<Protocol> protocols,
+            boolean requiresMemberId,
+            boolean canSkipAssignment)
+            implements GroupRequest {}
+
+    /** SyncGroup: gets {@link Response.Synced}. Only the leader's assignments count. */
+    record Sync(
+            long token,
+            String group,
+            Identity member,
+            int generation,
+            @Nullable String protocolType,
+            @Nullable String protocol,
+            SortedMap<String, Bytes> assignments)
+            implements GroupRequest {}
+
+    /** The classic heartbeat: gets {@link Response.Done}. */
+    record Heartbeat(long token, String group, Identity member, int generation) implements GroupRequest {}
+
+    /** LeaveGroup: gets {@link Response.Left}. An instance id alone is enough to remove a static member. */
+    record Leave(long token, String group, List<Identity> members) implements GroupRequest {}
+
+    /**
+     * The heartbeat of KIP-848: gets {@link Response.Assigned}. Null, or a timeout of -1, means unchanged.
+     *
+     * @param pattern may come with any heartbeat, which is how new matching topics reach the group; see {@link GroupShard#pattern}
+     */
+    record ConsumerHeartbeat(
+            long token,
+            String group,
+            Identity member,
+            int epoch,
+            Client client,
+            @Nullable String rackId,
+            int rebalanceTimeoutMs,
+            @Nullable SortedSet<String> topics,
+            @Nullable ResolvedPattern pattern,
+            @Nullable String assignor,
+            @Nullable SortedSet<PartitionId> owned)
+            implements GroupRequest {
+        public static final int JOIN = 0;
+        public static final int LEAVE = -1;
+        public static final int LEAVE_TEMPORARILY = -2;
+    }
+
+    /** An offset to store. Without a topic id it applies to the topic that has the name now. */
+    record Commit(
+            long offset,
+            int leaderEpoch,
+            String metadata,
+            @Nullable TopicId topicId) {}
+
+    /**
+     * OffsetCommit: gets {@link Response.PartitionResults}. Below version 9, Kafka's clients expect ILLEGAL_GENERATION in place of
+     * GROUP_ID_NOT_FOUND.
+     *
+     * @param epoch the generation or member epoch; negative from a client that is not a member
+     */
+    record CommitOffsets(
+            long token, String group, Identity member, int epoch, SortedMap<TopicPartition, Commit> offsets)
+            implements GroupRequest {}
+
+    /** OffsetFetch, of all partitions if they are null: gets {@link Response.Fetched}. Only KIP-848 checks member and epoch. */
+    record FetchOffsets(
+            long token,
+            String group,
+            Identity member,
+            int epoch,
+            @Nullable SortedSet<TopicPartition> partitions) implements GroupRequest {}
+
+    /** OffsetDelete: gets {@link Response.PartitionResults}. */
+    record DeleteOffsets(long token, String group, SortedSet<TopicPartition> partitions) implements GroupRequest {}
+
+    /** Gets {@link Response.ClassicDescription} or {@link Response.ConsumerDescription}. */
+    record Describe(long token, String group) implements GroupRequest {}
+
+    /** Gets {@link Response.Listed}. */
+    record ListGroups(long token) implements Request {}
+
+    /** Gets {@link Response.Deleted}. */
+    record DeleteGroups(long token, SortedSet<String> groups) implements Request {}
+
+    /** The client no longer waits for this request. If the request is still open, it gets its reply now. */
+    record Abandoned(long token) implements GroupEvent {}
+
+    /** The deadline of the last decision has come. */
+    record Tick() implements GroupEvent {}
+
+    /** Replaces the topics. Each group notices at its next heartbeat. */
+    record TopicsChanged(Topics topics) implements GroupEvent {}
+}

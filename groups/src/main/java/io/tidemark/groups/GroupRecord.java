@@ -1,0 +1,238 @@
+package io.tidemark.groups;
+
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record of the offsets topic. Nobody may change a collection after passing it to, or getting it from, a record, an event or a response.
+ *
+ * @param value null for a tombstone
+ */
+public record GroupRecord(Key key, @Nullable Value value) {
+    /** The {@code emptySinceMs} of a group that has members. */
+    public static final long NOT_EMPTY = -1;
+
+    /** An upper bound of the encoded size, with a share of the batch's header. The encoding must stay within it. */
+    public long size() {
+        return 128 + sizeOf(key.group()) + sizeOf(key.name()) + (value == null ? 0 : value.size());
+    }
+
+    private static long sizeOf(@Nullable String text) {
+        return text == null ? 0 : 8L + text.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    private static long sizeOfAll(@Nullable Collection<String> texts) {
+        return texts == null ? 0 : texts.stream().mapToLong(GroupRecord::sizeOf).sum();
+    }
+
+    /**
+     * Names a group's head, one of its members or one of its offsets.
+     *
+     * @param name the member id, or the topic of an offset; empty for a head
+     * @param partition of an offset; otherwise 0
+     */
+    public record Key(String group, Kind kind, String name, int partition) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER = Comparator.comparing(Key::group)
+                .thenComparing(Key::kind)
+                .thenComparing(Key::name)
+                .thenComparingInt(Key::partition);
+
+        /** What the value is. Both protocols use the same keys. */
+        public enum Kind {
+            HEAD,
+            MEMBER,
+            OFFSET
+        }
+
+        public static Key head(String group) {
+            return new Key(group, Kind.HEAD, "", 0);
+        }
+
+        public static Key member(String group, String memberId) {
+            return new Key(group, Kind.MEMBER, memberId, 0);
+        }
+
+        public static Key offset(String group, TopicPartition partition) {
+            return new Key(group, Kind.OFFSET, partition.topic(), partition.partition());
+        }
+
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    /** What is stored under a key. */
+    public sealed interface Value {
+        long size();
+    }
+
+    /** What is stored of a group as a whole. A group that only ever had offsets has no head. */
+    public sealed interface Head extends Value {
+        /** The generation or group epoch. It keeps counting when the group changes its protocol. */
+        int epoch();
+
+        /** Wall time, or {@link GroupRecord#NOT_EMPTY}. */
+        long emptySinceMs();
+    }
+
+    /** The last generation that got an assignment, or became empty. Protocol and leader of an empty group are empty strings. */
+    public record ClassicHead(int epoch, String protocolType, String protocol, String leader, long emptySinceMs)
+            implements Head {
+        @Override
+        public long size() {
+            return 32 + sizeOf(protocolType) + sizeOf(protocol) + sizeOf(leader);
+        }
+    }
+
+    /**
+     * The head of a KIP-848 group.
+     *
+     * @param targetEpoch the group epoch for which the members' targets were computed
+     * @param topicsHash of the ids and partition counts of the subscribed topics at that time
+     */
+    public record ConsumerHead(int epoch, int targetEpoch, String assignor, long topicsHash, long emptySinceMs)
+            implements Head {
+        @Override
+        public long size() {
+            return 48 + sizeOf(assignor);
+        }
+    }
+
+    /** Where a member's requests come from. */
+    public record Client(String id, String host) {
+        long size() {
+            return sizeOf(id) + sizeOf(host);
+        }
+    }
+
+    /**
+     * A protocol that a classic member supports.
+     *
+     * @param topics the subscription, if the caller could read it from the metadata; null protects the offsets of all topics
+     */
+    public record Protocol(
+            String name, Bytes metadata, @Nullable SortedSet<String> topics) {
+        long size() {
+            return 16 + sizeOf(name) + metadata.size() + sizeOfAll(topics);
+        }
+    }
+
+    /** A classic member, with its protocols in order of preference. */
+    public record ClassicMember(
+            Client client,
+            @Nullable String instanceId,
+            int sessionTimeoutMs,
+            int rebalanceTimeoutMs,
+            List<Protocol> protocols,
+            Bytes assignment)
+            implements Value {
+        @Override
+        public long size() {
+            return 32
+                    + client.size()
+                    + sizeOf(instanceId)
+                    + assignment.size()
+                    + protocols.stream().mapToLong(Protocol::size).sum();
+        }
+
+        ClassicMember withAssignment(Bytes next) {
+            return new ClassicMember(client, instanceId, sessionTimeoutMs, rebalanceTimeoutMs, protocols, next);
+        }
+
+        @Nullable
+        Protocol protocol(String name) {
+            return protocols.stream()
+                    .filter(p -> p.name().equals(name))
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    /** A regular expression, empty for none, and the topics that match it and that the member may describe. */
+    public record ResolvedPattern(String regex, SortedSet<String> topics) {
+        public static final ResolvedPattern NONE = new ResolvedPattern("", Collections.emptySortedSet());
+    }
+
+    /** What a KIP-848 member asks for. A change starts a new group epoch. */
+    public record Subscription(
+            SortedSet<String> topics,
+            ResolvedPattern pattern,
+            @Nullable String assignor) {
+        SortedSet<String> allTopics() {
+            SortedSet<String> all = new TreeSet<>(topics);
+            all.addAll(pattern.topics());
+            return all;
+        }
+
+        long size() {
+            return sizeOfAll(topics) + sizeOf(pattern.regex()) + sizeOfAll(pattern.topics()) + sizeOf(assignor);
+        }
+    }
+
+    /**
+     * What a KIP-848 member holds. Each partition maps to the member epoch in which the member got it (KIP-1251).
+     *
+     * @param epoch -2 while a static member is away
+     * @param previousEpoch the epoch of the request that moved it to {@code epoch}
+     * @param revoking what it must give up, and has not yet confirmed
+     */
+    public record Ownership(
+            int epoch,
+            int previousEpoch,
+            SortedMap<PartitionId, Integer> assigned,
+            SortedMap<PartitionId, Integer> revoking) {
+        static final Ownership NONE = new Ownership(0, 0, Collections.emptySortedMap(), Collections.emptySortedMap());
+
+        boolean heldSince(PartitionId partition, int memberEpoch) {
+            Integer since = assigned.containsKey(partition) ? assigned.get(partition) : revoking.get(partition);
+            return since != null && since <= memberEpoch;
+        }
+
+        Stream<PartitionId> held() {
+            return Stream.concat(assigned.keySet().stream(), revoking.keySet().stream());
+        }
+    }
+
+    /** A member of a KIP-848 group. */
+    public record ConsumerMember(
+            Client client,
+            @Nullable String instanceId,
+            @Nullable String rackId,
+            int rebalanceTimeoutMs,
+            Subscription subscription,
+            SortedSet<PartitionId> target,
+            Ownership ownership)
+            implements Value {
+        @Override
+        public long size() {
+            long partitions = (long) target.size()
+                    + ownership.assigned().size()
+                    + ownership.revoking().size();
+            return 64 + client.size() + sizeOf(instanceId) + sizeOf(rackId) + subscription.size() + 40 * partitions;
+        }
+
+        ConsumerMember with(SortedSet<PartitionId> nextTarget, Ownership next) {
+            return new ConsumerMember(client, instanceId, rackId, rebalanceTimeoutMs, subscription, nextTarget, next);
+        }
+    }
+
+    /** A committed offset. {@code commitTimeMs} is wall time. */
+    public record Offset(long offset, int leaderEpoch, String metadata, long commitTimeMs, TopicId topicId)
+            implements Value {
+        @Override
+        public long size() {
+            return 48 + sizeOf(metadata);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.tidemark.groups;
+
+/**
+ * The timeouts and limits of a shard.
+ *
+ * @param minSessionTimeoutMs with the maximum, what a classic member may ask for
+ * @param initialDelayMs how long the first rebalance of an empty classic group waits for another member
+ * @param consumerSessionTimeoutMs with the heartbeat interval, for members of KIP-848
+ * @param retentionCheckMs how often each group is checked for expired offsets
+ * @param maxGroups in one shard
+ * @param maxMembers in one group
+ * @param maxMemberBytes of one member's protocols or subscription
+ * @param maxBatchBytes of the records of one decision, by {@link GroupRecord#size}
+ */
+public record GroupSettings(
+        int minSessionTimeoutMs,
+        int maxSessionTimeoutMs,
+        int initialDelayMs,
+        int consumerSessionTimeoutMs,
+        int consumerHeartbeatIntervalMs,
+        long retentionMs,
+        long retentionCheckMs,
+        int maxGroups,
+        int maxMembers,
+        int maxMemberBytes,
+        int maxOffsetMetadataBytes,
+        int maxBatchBytes) {
+    /** Of a group, member, instance or rack id, and of a protocol's type or name, in characters. */
+    public static final int MAX_ID_LENGTH = 1024;
+
+    /** Removing a member cannot be refused, so its records must fit even with the longest ids. */
+    public static final int MIN_BATCH_BYTES = 32 << 10;
+
+    public static final GroupSettings DEFAULTS = new GroupSettings(
+            6_000, 1_800_000, 3_000, 45_000, 5_000, 7 * 86_400_000L, 600_000, 10_000, 1_000, 1 << 20, 4096, 8 << 20);
+
+    public GroupSettings {
+        if (maxBatchBytes < MIN_BATCH_BYTES) {
+            throw new IllegalArgumentException("the batch limit must be at least " + MIN_BATCH_BYTES + " bytes");
+        }
+        if (retentionCheckMs <= 0) {
+            throw new IllegalArgumentException("the interval of retention checks must be positive");
+        }
+    }
+}

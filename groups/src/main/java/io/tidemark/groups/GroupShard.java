@@ -1,0 +1,284 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.Decision.Reply;
+import io.tidemark.groups.GroupEvent.Abandoned;
+import io.tidemark.groups.GroupEvent.CommitOffsets;
+import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
+import io.tidemark.groups.GroupEvent.DeleteGroups;
+import io.tidemark.groups.GroupEvent.DeleteOffsets;
+import io.tidemark.groups.GroupEvent.FetchOffsets;
+import io.tidemark.groups.GroupEvent.GroupRequest;
+import io.tidemark.groups.GroupEvent.Heartbeat;
+import io.tidemark.groups.GroupEvent.Join;
+import io.tidemark.groups.GroupEvent.Leave;
+import io.tidemark.groups.GroupEvent.ListGroups;
+import io.tidemark.groups.GroupEvent.Sync;
+import io.tidemark.groups.GroupEvent.TopicsChanged;
+import io.tidemark.groups.GroupRecord.ClassicHead;
+import io.tidemark.groups.GroupRecord.ConsumerHead;
+import io.tidemark.groups.GroupRecord.ConsumerMember;
+import io.tidemark.groups.GroupRecord.Key;
+import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import io.tidemark.groups.GroupRecord.Value;
+import io.tidemark.groups.Response.Deleted;
+import io.tidemark.groups.Response.Done;
+import io.tidemark.groups.Response.Failed;
+import io.tidemark.groups.Response.Listed;
+import io.tidemark.groups.Response.Listing;
+import io.tidemark.groups.Timers.Timer;
+import io.tidemark.groups.assign.Assignor;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** Decides for the groups of one partition of the offsets topic. Mutable, and confined to one thread. */
+public final class GroupShard {
+    private final ShardContext shard;
+    private final Offsets offsets;
+    private final SortedMap<String, Group> groups = new TreeMap<>();
+
+    /** An empty shard that knows no topics yet. The first assignor is the default. */
+    public GroupShard(GroupSettings settings, List<Assignor> assignors) {
+        if (assignors.isEmpty()) {
+            throw new IllegalArgumentException("a shard needs at least one assignor");
+        }
+        shard = new ShardContext(settings, assignors);
+        offsets = new Offsets(shard);
+    }
+
+    /**
+     * Builds a shard from the last value of each key of the whole log, without the keys whose last record is a tombstone. Every member gets
+     * a full session. A {@link GroupEvent.Tick} gives the first deadline.
+     *
+     * @throws IllegalArgumentException if members are stored without a head of their protocol, which means that the log is damaged
+     */
+    public static GroupShard load(
+            GroupSettings settings, List<Assignor> assignors, SortedMap<Key, Value> values, Topics topics, Now now) {
+        GroupShard loaded = new GroupShard(settings, assignors);
+        loaded.shard.now = now;
+        loaded.shard.topics = topics;
+        SortedMap<String, StoredGroup> stored = new TreeMap<>();
+        values.forEach((key, value) ->
+                stored.computeIfAbsent(key.group(), StoredGroup::new).apply(new GroupRecord(key, value)));
+        for (StoredGroup each : stored.values()) {
+            boolean isConsumer = each.head() instanceof ConsumerHead;
+            if ((!isConsumer && !each.consumerMembers().isEmpty())
+                    || (!(each.head() instanceof ClassicHead)
+                            && !each.classicMembers().isEmpty())) {
+                throw new IllegalArgumentException(
+                        "the log is damaged: a group has members but no head of their protocol");
+            }
+            Group group = isConsumer ? new ConsumerGroup(each, loaded.shard) : new ClassicGroup(each, loaded.shard);
+            group.resume();
+            loaded.register(group);
+        }
+        return loaded;
+    }
+
+    public Decision decide(GroupEvent event, Now now) {
+        shard.now = now;
+        if (event instanceof GroupRequest request) {
+            try {
+                handle(request);
+            } catch (Refusal refusal) {
+                shard.reply(new Reply(request.token(), refusal.response(), List.of(request.group()), false));
+            }
+        } else if (event instanceof ListGroups request) {
+            List<Listing> listings = groups.values().stream()
+                    .map(g -> new Listing(g.stored.id, g instanceof ClassicGroup, g.protocolType(), g.state()))
+                    .toList();
+            shard.reply(new Reply(request.token(), new Listed(listings), List.of(), true));
+        } else if (event instanceof DeleteGroups request) {
+            SortedMap<String, Response> results = new TreeMap<>();
+            request.groups().forEach(id -> results.put(id, delete(id)));
+            shard.reply(new Reply(request.token(), new Deleted(results), List.copyOf(request.groups()), false));
+        } else if (event instanceof Abandoned abandoned) {
+            String id = shard.deferred.get(abandoned.token());
+            if (id != null) {
+                classic(id).abandon(abandoned.token());
+            }
+        } else if (event instanceof TopicsChanged changed) {
+            shard.topics = changed.topics();
+            shard.topicsVersion++;
+        } else {
+            tick();
+        }
+        return shard.finish();
+    }
+
+    /** The NOT_COORDINATOR replies to all open requests, for a shard that is dropped. They wait for no write. */
+    public List<Reply> unload() {
+        Failed failed = new Failed(GroupError.NOT_COORDINATOR, "this broker no longer coordinates the group");
+        List.copyOf(shard.deferred.keySet()).forEach(token -> shard.reply(new Reply(token, failed, List.of(), false)));
+        return shard.finish().replies();
+    }
+
+    /** A KIP-848 member's pattern. Clients send it once, so the caller reads it here to resolve it again after topics or ACLs change. */
+    public ResolvedPattern pattern(String groupId, String memberId) {
+        Group group = groups.get(groupId);
+        ConsumerMember member =
+                group == null ? null : group.stored.consumerMembers().get(memberId);
+        return member == null ? ResolvedPattern.NONE : member.subscription().pattern();
+    }
+
+    /** All stored state, including writes that are not yet committed: what {@link #load} would get from the log. */
+    public SortedMap<Key, Value> snapshot() {
+        SortedMap<Key, Value> values = new TreeMap<>();
+        groups.values().forEach(group -> values.putAll(group.stored.snapshot()));
+        return values;
+    }
+
+    private void handle(GroupRequest request) {
+        if (request instanceof Join join) {
+            ClassicGroup group = classicForJoin(join);
+            group.join(join);
+            register(group);
+        } else if (request instanceof Sync sync) {
+            classic(sync.group()).sync(sync);
+        } else {
+            shard.reply(new Reply(request.token(), respond(request), List.of(request.group()), false));
+        }
+    }
+
+    private Response respond(GroupRequest request) {
+        String id = request.group();
+        if (request instanceof Heartbeat heartbeat) {
+            return classic(id).heartbeat(heartbeat);
+        } else if (request instanceof Leave leave) {
+            Group group = findOrEmpty(id);
+            return group instanceof ConsumerGroup consumers
+                    ? consumers.leave(leave)
+                    : ((ClassicGroup) group).leave(leave);
+        } else if (request instanceof ConsumerHeartbeat heartbeat) {
+            ConsumerGroup group = consumerFor(heartbeat);
+            return update(group, () -> group.heartbeat(heartbeat));
+        } else if (request instanceof CommitOffsets commit) {
+            Group group = commit.epoch() < 0 ? findOrCreate(id) : existing(id);
+            return update(group, () -> offsets.commit(group, commit));
+        } else if (request instanceof FetchOffsets fetch) {
+            return offsets.fetch(findOrEmpty(id), fetch);
+        } else if (request instanceof DeleteOffsets delete) {
+            Group group = existing(id);
+            return update(group, () -> offsets.delete(group, delete));
+        }
+        return existing(id).describe();
+    }
+
+    private ClassicGroup classicForJoin(Join request) {
+        checkNamed(request.group());
+        Group group =
+                request.member().memberId().isEmpty() ? findOrCreate(request.group()) : findOrEmpty(request.group());
+        if (group instanceof ClassicGroup classic) {
+            return classic;
+        }
+        Refusal.unless(
+                group.isEmpty(),
+                GroupError.INCONSISTENT_GROUP_PROTOCOL,
+                "the group has members with group.protocol=consumer");
+        return new ClassicGroup(group.stored, shard);
+    }
+
+    private ConsumerGroup consumerFor(ConsumerHeartbeat request) {
+        checkNamed(request.group());
+        boolean joins = request.epoch() == ConsumerHeartbeat.JOIN;
+        Group group = joins ? findOrCreate(request.group()) : findOrEmpty(request.group());
+        if (group instanceof ConsumerGroup consumers) {
+            return consumers;
+        }
+        Refusal.unless(
+                !joins || group.isEmpty(),
+                GroupError.GROUP_ID_NOT_FOUND,
+                "the group has members with group.protocol=classic");
+        return new ConsumerGroup(group.stored, shard);
+    }
+
+    /** Offsets may be stored under the empty group id, as in Kafka, but nobody may join it. */
+    private static void checkNamed(String id) {
+        Refusal.unless(!id.isEmpty(), GroupError.INVALID_GROUP_ID, "the group id is empty");
+    }
+
+    private ClassicGroup classic(String id) {
+        if (groups.get(id) instanceof ClassicGroup group) {
+            return group;
+        }
+        throw Refusal.unknownMember();
+    }
+
+    private Group existing(String id) {
+        Group group = groups.get(id);
+        if (group == null) {
+            throw new Refusal(GroupError.GROUP_ID_NOT_FOUND, "the group does not exist");
+        }
+        return group;
+    }
+
+    private Group findOrEmpty(String id) {
+        Group group = groups.get(id);
+        return group != null ? group : new ClassicGroup(new StoredGroup(id), shard);
+    }
+
+    private Group findOrCreate(String id) {
+        if (!groups.containsKey(id)) {
+            Refusal.unless(
+                    id.length() <= GroupSettings.MAX_ID_LENGTH,
+                    GroupError.INVALID_GROUP_ID,
+                    "the group id is longer than " + GroupSettings.MAX_ID_LENGTH + " characters");
+            Refusal.unless(
+                    groups.size() < shard.settings.maxGroups(),
+                    GroupError.POLICY_VIOLATION,
+                    "this partition of the offsets topic has reached the limit of " + shard.settings.maxGroups()
+                            + " groups");
+        }
+        return findOrEmpty(id);
+    }
+
+    private Response update(Group group, Supplier<Response> change) {
+        Response response = change.get();
+        register(group);
+        return response;
+    }
+
+    /** Keeps a group exactly as long as something of it is stored. Not called after a refusal, which thus creates and converts nothing. */
+    private void register(Group group) {
+        if (!group.stored.exists()) {
+            groups.remove(group.stored.id);
+            group.cancel(Timers.Kind.RETENTION, "");
+        } else if (groups.put(group.stored.id, group) == null) {
+            group.schedule(Timers.Kind.RETENTION, "", shard.settings.retentionCheckMs());
+        }
+    }
+
+    private Response delete(String id) {
+        try {
+            Group group = existing(id);
+            Refusal.unless(group.isEmpty(), GroupError.NON_EMPTY_GROUP, "the group has members");
+            List<GroupRecord> tombstones = group.stored.snapshot().keySet().stream()
+                    .map(key -> new GroupRecord(key, null))
+                    .toList();
+            shard.writeOrRefuse(group.stored, tombstones, GroupError.UNKNOWN_SERVER_ERROR);
+            register(group);
+            return new Done();
+        } catch (Refusal refusal) {
+            return refusal.response();
+        }
+    }
+
+    /** Stops after the first timer that writes, so that each has a whole batch. The next deadline is then already due. */
+    private void tick() {
+        while (!shard.hasRecords()) {
+            Timer timer = shard.timers.pollDue(shard.now.monotonicMs());
+            if (timer == null) {
+                return;
+            }
+            Group group = groups.get(timer.group());
+            if (group != null && timer.kind() == Timers.Kind.RETENTION) {
+                group.schedule(
+                        Timers.Kind.RETENTION, "", offsets.expire(group) ? shard.settings.retentionCheckMs() : 0);
+                register(group);
+            } else if (group != null) {
+                group.onTimer(timer);
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
+import io.tidemark.groups.GroupRecord.ConsumerMember;
+import io.tidemark.groups.GroupRecord.Ownership;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Moves a KIP-848 member toward its target: it gives up partitions, confirms that, and only then enters the target's epoch. */
+final class Reconciliation {
+    private Reconciliation() {}
+
+    /** The member's ownership after this heartbeat. {@code isOwned} says whether any member held a partition before it. */
+    static Ownership next(
+            ConsumerMember member, int targetEpoch, ConsumerHeartbeat request, Predicate<PartitionId> isOwned) {
+        Ownership current = member.ownership();
+        if (mayHoldAny(request, current.revoking())) {
+            return current;
+        }
+        if (current.epoch() == targetEpoch
+                && current.revoking().isEmpty()
+                && current.assigned().keySet().equals(member.target())) {
+            return current;
+        }
+        SortedMap<PartitionId, Integer> assigned = new TreeMap<>();
+        SortedMap<PartitionId, Integer> revoking = new TreeMap<>();
+        current.assigned()
+                .forEach((partition, since) ->
+                        (member.target().contains(partition) ? assigned : revoking).put(partition, since));
+        if (mayHoldAny(request, revoking)) {
+            return new Ownership(current.epoch(), current.previousEpoch(), assigned, revoking);
+        }
+        for (PartitionId partition : member.target()) {
+            if (!isOwned.test(partition) || current.revoking().containsKey(partition)) {
+                assigned.putIfAbsent(partition, targetEpoch);
+            }
+        }
+        // The request's epoch is the last one that the member is known to have, however many responses are lost.
+        int previousEpoch = current.epoch() == targetEpoch ? current.previousEpoch() : request.epoch();
+        return new Ownership(targetEpoch, previousEpoch, assigned, Collections.emptySortedMap());
+    }
+
+    private static boolean mayHoldAny(ConsumerHeartbeat request, SortedMap<PartitionId, Integer> partitions) {
+        SortedSet<PartitionId> owned = request.owned();
+        return !partitions.isEmpty() && (owned == null || owned.stream().anyMatch(partitions::containsKey));
+    }
+
+    /** The previous epoch means that a response was lost. It is accepted if the member claims no more than it holds. */
+    static boolean acceptsEpoch(Ownership current, ConsumerHeartbeat request) {
+        SortedSet<PartitionId> owned = request.owned();
+        return request.epoch() == current.epoch()
+                || (request.epoch() == current.previousEpoch()
+                        && owned != null
+                        && owned.stream().allMatch(partition -> current.heldSince(partition, current.epoch())));
+    }
+}

@@ -1,0 +1,69 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.Decision.Reply;
+import io.tidemark.groups.assign.Assignor;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What the groups of a shard share, and the decision that they are building. */
+final class ShardContext {
+    final GroupSettings settings;
+    final List<Assignor> assignors;
+    final Timers timers = new Timers();
+
+    /** The group of each request that has no reply yet, by token. */
+    final SortedMap<Long, String> deferred = new TreeMap<>();
+
+    Topics topics = new Topics(Collections.emptySortedMap());
+    long topicsVersion;
+    Now now = new Now(0, 0, () -> "");
+
+    private final List<GroupRecord> records = new ArrayList<>();
+    private final List<Reply> replies = new ArrayList<>();
+    private long batchBytes;
+
+    ShardContext(GroupSettings settings, List<Assignor> assignors) {
+        this.settings = settings;
+        this.assignors = List.copyOf(assignors);
+    }
+
+    boolean fits(List<GroupRecord> more) {
+        return batchBytes + more.stream().mapToLong(GroupRecord::size).sum() <= settings.maxBatchBytes();
+    }
+
+    /** Applies all of the records, or refuses with this error if they would make the batch too large. */
+    void writeOrRefuse(StoredGroup group, List<GroupRecord> more, GroupError error) {
+        if (!fits(more)) {
+            throw new Refusal(
+                    error, "the change exceeds the limit of " + settings.maxBatchBytes() + " bytes for one write");
+        }
+        more.forEach(record -> write(group, record));
+    }
+
+    /** For a record that is known to fit. */
+    void write(StoredGroup group, GroupRecord record) {
+        records.add(record);
+        batchBytes += record.size();
+        group.apply(record);
+    }
+
+    boolean hasRecords() {
+        return !records.isEmpty();
+    }
+
+    void reply(Reply reply) {
+        deferred.remove(reply.token());
+        replies.add(reply);
+    }
+
+    Decision finish() {
+        Decision decision = new Decision(List.copyOf(records), List.copyOf(replies), timers.next());
+        records.clear();
+        replies.clear();
+        batchBytes = 0;
+        return decision;
+    }
+}

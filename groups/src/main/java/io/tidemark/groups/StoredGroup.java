@@ -1,0 +1,93 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.GroupRecord.ClassicMember;
+import io.tidemark.groups.GroupRecord.ConsumerMember;
+import io.tidemark.groups.GroupRecord.Head;
+import io.tidemark.groups.GroupRecord.Key;
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.Value;
+import io.tidemark.model.TopicPartition;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What the log says about one group. Only {@link #apply} changes it, and the result does not depend on the order of different keys. */
+final class StoredGroup {
+    final String id;
+    private @Nullable Head head;
+    private final SortedMap<String, ClassicMember> classicMembers = new TreeMap<>();
+    private final SortedMap<String, ConsumerMember> consumerMembers = new TreeMap<>();
+    private final SortedMap<PartitionId, String> owners = new TreeMap<>();
+    private final SortedMap<TopicPartition, Offset> offsets = new TreeMap<>();
+
+    StoredGroup(String id) {
+        this.id = id;
+    }
+
+    void apply(GroupRecord record) {
+        Key key = record.key();
+        Value value = record.value();
+        switch (key.kind()) {
+            case HEAD -> head = (Head) value;
+            case MEMBER -> applyMember(key.name(), value);
+            case OFFSET ->
+                offsets.compute(new TopicPartition(key.name(), key.partition()), (partition, old) -> (Offset) value);
+        }
+    }
+
+    private void applyMember(String memberId, @Nullable Value value) {
+        classicMembers.remove(memberId);
+        ConsumerMember old = consumerMembers.remove(memberId);
+        if (old != null) {
+            old.ownership().held().forEach(partition -> owners.remove(partition, memberId));
+        }
+        if (value instanceof ConsumerMember member) {
+            consumerMembers.put(memberId, member);
+            member.ownership().held().forEach(partition -> owners.put(partition, memberId));
+        } else if (value != null) {
+            classicMembers.put(memberId, (ClassicMember) value);
+        }
+    }
+
+    boolean exists() {
+        return head != null || !offsets.isEmpty();
+    }
+
+    @Nullable
+    Head head() {
+        return head;
+    }
+
+    int epoch() {
+        return head == null ? 0 : head.epoch();
+    }
+
+    SortedMap<String, ClassicMember> classicMembers() {
+        return Collections.unmodifiableSortedMap(classicMembers);
+    }
+
+    SortedMap<String, ConsumerMember> consumerMembers() {
+        return Collections.unmodifiableSortedMap(consumerMembers);
+    }
+
+    SortedMap<TopicPartition, Offset> offsets() {
+        return Collections.unmodifiableSortedMap(offsets);
+    }
+
+    boolean isOwned(PartitionId partition) {
+        return owners.containsKey(partition);
+    }
+
+    /** The last value of each key. */
+    SortedMap<Key, Value> snapshot() {
+        SortedMap<Key, Value> values = new TreeMap<>();
+        if (head != null) {
+            values.put(Key.head(id), head);
+        }
+        classicMembers.forEach((memberId, member) -> values.put(Key.member(id, memberId), member));
+        consumerMembers.forEach((memberId, member) -> values.put(Key.member(id, memberId), member));
+        offsets.forEach((partition, offset) -> values.put(Key.offset(id, partition), offset));
+        return values;
+    }
+}

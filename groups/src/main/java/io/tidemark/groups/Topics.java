@@ -1,0 +1,37 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The topics of the cluster. All shards can share one instance. */
+public record Topics(SortedMap<String, Topic> byName) {
+    /** What groups need to know of a topic. */
+    public record Topic(TopicId id, int partitionCount) {}
+
+    /** Whether the offset was committed for the topic that has this name now. */
+    boolean isCurrent(String name, Offset offset) {
+        Topic topic = byName.get(name);
+        return topic != null && topic.id().equals(offset.topicId());
+    }
+
+    boolean contains(TopicPartition partition) {
+        Topic topic = byName.get(partition.topic());
+        return topic != null && partition.partition() < topic.partitionCount();
+    }
+
+    /** Of those of the topics that exist. */
+    SortedMap<TopicId, Integer> partitionCounts(Collection<String> names) {
+        SortedMap<TopicId, Integer> counts = new TreeMap<>();
+        for (String name : names) {
+            Topic topic = byName.get(name);
+            if (topic != null) {
+                counts.put(topic.id(), topic.partitionCount());
+            }
+        }
+        return counts;
+    }
+}
