@@ -305,15 +305,29 @@ final class ConsumerGroup extends Group {
         if (request.epoch() < 0 && isEmpty()) {
             return;
         }
-        Ownership held = member(request.member()).ownership();
+        ConsumerMember member = member(request.member());
+        Ownership held = member.ownership();
+        int epoch = request.epoch();
         // A commit can race a new member epoch. It is safe if each partition has been the member's since then
         // (KIP-1251).
-        boolean isValid = request.epoch() > 0
-                && (request.epoch() == held.epoch()
-                        || (request.epoch() < held.epoch()
-                                && request.offsets().keySet().stream()
-                                        .allMatch(p -> heldSince(held, p, request.epoch()))));
+        boolean isValid = epoch > 0
+                && epoch <= held.epoch()
+                && ((epoch == held.epoch() && !mayHaveReleasedInEpoch(member))
+                        || request.offsets().keySet().stream().allMatch(p -> heldSince(held, p, epoch)));
         Refusal.unless(isValid, GroupError.STALE_MEMBER_EPOCH, "the member epoch is not current");
+    }
+
+    /**
+     * A member that revokes twice in a row keeps its epoch, although the partitions of the first revocation have new owners. One that still
+     * holds a deleted or unsubscribed topic is exempt: it commits by name, and would retry a refusal until it is fenced.
+     */
+    private boolean mayHaveReleasedInEpoch(ConsumerMember member) {
+        if (member.ownership().revoking().isEmpty()) {
+            return false;
+        }
+        SortedMap<TopicId, Integer> current =
+                shard.topics.partitionCounts(member.subscription().allTopics());
+        return member.ownership().held().allMatch(partition -> current.containsKey(partition.topic()));
     }
 
     private boolean heldSince(Ownership held, TopicPartition partition, int epoch) {

@@ -3,7 +3,7 @@ package io.tidemark.groups;
 import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupRecord.Head;
-import io.tidemark.groups.GroupRecord.Key;
+import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.groups.Timers.Timer;
 import java.util.List;
@@ -56,11 +56,11 @@ abstract sealed class Group permits ClassicGroup, ConsumerGroup {
     }
 
     final GroupRecord headRecord(@Nullable Head head) {
-        return new GroupRecord(Key.head(stored.id), head);
+        return new GroupRecord(RecordKey.head(stored.id), head);
     }
 
     final GroupRecord memberRecord(String memberId, @Nullable Value member) {
-        return new GroupRecord(Key.member(stored.id, memberId), member);
+        return new GroupRecord(RecordKey.member(stored.id, memberId), member);
     }
 
     final void checkRoom(int memberCount) {

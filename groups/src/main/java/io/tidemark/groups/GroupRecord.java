@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null for a tombstone
  */
-public record GroupRecord(Key key, @Nullable Value value) {
+public record GroupRecord(RecordKey key, @Nullable Value value) {
     /** The {@code emptySinceMs} of a group that has members. */
     public static final long NOT_EMPTY = -1;
 
@@ -41,11 +41,11 @@ public record GroupRecord(Key key, @Nullable Value value) {
      * @param name the member id, or the topic of an offset; empty for a head
      * @param partition of an offset; otherwise 0
      */
-    public record Key(String group, Kind kind, String name, int partition) implements Comparable<Key> {
-        private static final Comparator<Key> ORDER = Comparator.comparing(Key::group)
-                .thenComparing(Key::kind)
-                .thenComparing(Key::name)
-                .thenComparingInt(Key::partition);
+    public record RecordKey(String group, Kind kind, String name, int partition) implements Comparable<RecordKey> {
+        private static final Comparator<RecordKey> ORDER = Comparator.comparing(RecordKey::group)
+                .thenComparing(RecordKey::kind)
+                .thenComparing(RecordKey::name)
+                .thenComparingInt(RecordKey::partition);
 
         /** What the value is. Both protocols use the same keys. */
         public enum Kind {
@@ -54,20 +54,20 @@ public record GroupRecord(Key key, @Nullable Value value) {
             OFFSET
         }
 
-        public static Key head(String group) {
-            return new Key(group, Kind.HEAD, "", 0);
+        public static RecordKey head(String group) {
+            return new RecordKey(group, Kind.HEAD, "", 0);
         }
 
-        public static Key member(String group, String memberId) {
-            return new Key(group, Kind.MEMBER, memberId, 0);
+        public static RecordKey member(String group, String memberId) {
+            return new RecordKey(group, Kind.MEMBER, memberId, 0);
         }
 
-        public static Key offset(String group, TopicPartition partition) {
-            return new Key(group, Kind.OFFSET, partition.topic(), partition.partition());
+        public static RecordKey offset(String group, TopicPartition partition) {
+            return new RecordKey(group, Kind.OFFSET, partition.topic(), partition.partition());
         }
 
         @Override
-        public int compareTo(Key other) {
+        public int compareTo(RecordKey other) {
             return ORDER.compare(this, other);
         }
     }

@@ -17,7 +17,7 @@ import io.tidemark.groups.GroupEvent.TopicsChanged;
 import io.tidemark.groups.GroupRecord.ClassicHead;
 import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
-import io.tidemark.groups.GroupRecord.Key;
+import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.groups.Response.Deleted;
@@ -54,7 +54,11 @@ public final class GroupShard {
      * @throws IllegalArgumentException if members are stored without a head of their protocol, which means that the log is damaged
      */
     public static GroupShard load(
-            GroupSettings settings, List<Assignor> assignors, SortedMap<Key, Value> values, Topics topics, Now now) {
+            GroupSettings settings,
+            List<Assignor> assignors,
+            SortedMap<RecordKey, Value> values,
+            Topics topics,
+            Now now) {
         GroupShard loaded = new GroupShard(settings, assignors);
         loaded.shard.now = now;
         loaded.shard.topics = topics;
@@ -123,8 +127,8 @@ public final class GroupShard {
     }
 
     /** All stored state, including writes that are not yet committed: what {@link #load} would get from the log. */
-    public SortedMap<Key, Value> snapshot() {
-        SortedMap<Key, Value> values = new TreeMap<>();
+    public SortedMap<RecordKey, Value> snapshot() {
+        SortedMap<RecordKey, Value> values = new TreeMap<>();
         groups.values().forEach(group -> values.putAll(group.stored.snapshot()));
         return values;
     }

@@ -4,8 +4,8 @@ import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.DeleteOffsets;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
 import io.tidemark.groups.GroupRecord.Head;
-import io.tidemark.groups.GroupRecord.Key;
 import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.Response.Fetched;
 import io.tidemark.groups.Response.PartitionResults;
 import io.tidemark.groups.Topics.Topic;
@@ -43,7 +43,7 @@ final class Offsets {
                 errors.put(partition, GroupError.NONE);
                 Offset offset = new Offset(
                         commit.offset(), commit.leaderEpoch(), commit.metadata(), shard.now.wallMs(), topic.id());
-                records.add(new GroupRecord(Key.offset(request.group(), partition), offset));
+                records.add(new GroupRecord(RecordKey.offset(request.group(), partition), offset));
             }
         });
         shard.writeOrRefuse(group.stored, records, GroupError.INVALID_COMMIT_OFFSET_SIZE);
@@ -78,7 +78,7 @@ final class Offsets {
                 errors.put(partition, GroupError.GROUP_SUBSCRIBED_TO_TOPIC);
             } else if (group.stored.offsets().containsKey(partition)) {
                 errors.put(partition, GroupError.NONE);
-                records.add(new GroupRecord(Key.offset(request.group(), partition), null));
+                records.add(new GroupRecord(RecordKey.offset(request.group(), partition), null));
             } else {
                 errors.put(
                         partition,
@@ -106,7 +106,7 @@ final class Offsets {
             boolean isNeeded =
                     subscribed.contains(partition.topic()) && shard.topics.isCurrent(partition.topic(), offset);
             if (!isNeeded && ageMs >= shard.settings.retentionMs()) {
-                tombstones.add(new GroupRecord(Key.offset(group.stored.id, partition), null));
+                tombstones.add(new GroupRecord(RecordKey.offset(group.stored.id, partition), null));
             }
         });
         if (head != null

@@ -4,6 +4,7 @@ import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Ownership;
 import java.util.Collections;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -43,7 +44,7 @@ final class Reconciliation {
         return new Ownership(targetEpoch, previousEpoch, assigned, Collections.emptySortedMap());
     }
 
-    private static boolean mayHoldAny(ConsumerHeartbeat request, SortedMap<PartitionId, Integer> partitions) {
+    private static boolean mayHoldAny(ConsumerHeartbeat request, Map<PartitionId, Integer> partitions) {
         SortedSet<PartitionId> owned = request.owned();
         return !partitions.isEmpty() && (owned == null || owned.stream().anyMatch(partitions::containsKey));
     }

@@ -3,8 +3,8 @@ package io.tidemark.groups;
 import io.tidemark.groups.GroupRecord.ClassicMember;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Head;
-import io.tidemark.groups.GroupRecord.Key;
 import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
@@ -26,7 +26,7 @@ final class StoredGroup {
     }
 
     void apply(GroupRecord record) {
-        Key key = record.key();
+        RecordKey key = record.key();
         Value value = record.value();
         switch (key.kind()) {
             case HEAD -> head = (Head) value;
@@ -80,14 +80,14 @@ final class StoredGroup {
     }
 
     /** The last value of each key. */
-    SortedMap<Key, Value> snapshot() {
-        SortedMap<Key, Value> values = new TreeMap<>();
+    SortedMap<RecordKey, Value> snapshot() {
+        SortedMap<RecordKey, Value> values = new TreeMap<>();
         if (head != null) {
-            values.put(Key.head(id), head);
+            values.put(RecordKey.head(id), head);
         }
-        classicMembers.forEach((memberId, member) -> values.put(Key.member(id, memberId), member));
-        consumerMembers.forEach((memberId, member) -> values.put(Key.member(id, memberId), member));
-        offsets.forEach((partition, offset) -> values.put(Key.offset(id, partition), offset));
+        classicMembers.forEach((memberId, member) -> values.put(RecordKey.member(id, memberId), member));
+        consumerMembers.forEach((memberId, member) -> values.put(RecordKey.member(id, memberId), member));
+        offsets.forEach((partition, offset) -> values.put(RecordKey.offset(id, partition), offset));
         return values;
     }
 }

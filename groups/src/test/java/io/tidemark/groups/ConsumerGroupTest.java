@@ -1,0 +1,204 @@
+package io.tidemark.groups;
+
+import static io.tidemark.groups.TestShard.DELAY;
+import static io.tidemark.groups.TestShard.GROUP;
+import static io.tidemark.groups.TestShard.ORDERS;
+import static io.tidemark.groups.TestShard.REBALANCE;
+import static io.tidemark.groups.TestShard.SESSION;
+import static io.tidemark.groups.TestShard.heartbeatRequest;
+import static io.tidemark.groups.TestShard.id;
+import static io.tidemark.groups.TestShard.joinRequest;
+import static io.tidemark.groups.TestShard.orders;
+import static io.tidemark.groups.TestShard.settings;
+import static io.tidemark.groups.TestShard.topics;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
+import io.tidemark.groups.GroupEvent.Identity;
+import io.tidemark.groups.GroupEvent.Leave;
+import io.tidemark.groups.GroupRecord.Client;
+import io.tidemark.groups.GroupRecord.RecordKey;
+import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import io.tidemark.groups.Response.Assigned;
+import io.tidemark.groups.Response.ConsumerDescription;
+import io.tidemark.groups.Response.Left;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+final class ConsumerGroupTest {
+    private static final Identity A = id("a");
+    private static final Identity B = id("b");
+
+    private TestShard shard = new TestShard();
+
+    private Response beat(Identity who, int epoch, SortedSet<PartitionId> owned) {
+        return shard.send(t -> heartbeatRequest(t, GROUP, who, epoch, owned));
+    }
+
+    private GroupError error(Identity who, int epoch, SortedSet<PartitionId> owned) {
+        return TestShard.error(beat(who, epoch, owned));
+    }
+
+    private static Assigned assigned(Identity who, int epoch, SortedSet<PartitionId> partitions) {
+        return new Assigned(who.memberId(), epoch, 1_000, partitions);
+    }
+
+    private void startRevocation() {
+        assertThat(beat(A, 0, orders())).isEqualTo(assigned(A, 1, orders(0, 1, 2, 3)));
+        assertThat(beat(B, 0, orders())).isEqualTo(assigned(B, 2, orders()));
+        assertThat(beat(A, 1, null)).isEqualTo(assigned(A, 1, orders(0, 2)));
+    }
+
+    @Test
+    void shouldHandOverAPartitionOnlyAfterItsOwnerHasConfirmed() {
+        startRevocation();
+        assertThat(beat(A, 1, orders(0, 1, 2))).isEqualTo(assigned(A, 1, orders(0, 2)));
+        assertThat(beat(B, 2, null)).isEqualTo(assigned(B, 2, null));
+        assertThat(shard.last.records()).isEmpty();
+        assertThat(beat(A, 1, orders(0, 2))).isEqualTo(assigned(A, 2, orders(0, 2)));
+        assertThat(beat(B, 2, null)).isEqualTo(assigned(B, 2, orders(1, 3)));
+        assertThat(((ConsumerDescription) shard.describe(GROUP)).state()).isEqualTo(GroupState.STABLE);
+    }
+
+    @Test
+    void shouldFenceAMemberThatDoesNotRevokeInTimeAlsoAfterAFailover() {
+        startRevocation();
+        shard.failOver();
+        for (int ms = 0; ms < REBALANCE; ms += 5_000) {
+            assertThat(List.of(error(A, 1, null), error(B, 2, null))).containsOnly(GroupError.NONE);
+            shard.advance(5_000);
+        }
+        assertThat(error(A, 1, null)).isEqualTo(GroupError.UNKNOWN_MEMBER_ID);
+        assertThat(beat(B, 2, null)).isEqualTo(assigned(B, 3, orders(0, 1, 2, 3)));
+    }
+
+    /** KIP-848: the response with the new epoch is lost. */
+    @Test
+    void shouldAcceptThePreviousEpochIfTheMemberClaimsNoMoreThanItHas() {
+        startRevocation();
+        beat(A, 1, orders(0, 2));
+        assertThat(error(A, 1, orders(0, 1, 2))).isEqualTo(GroupError.FENCED_MEMBER_EPOCH);
+        assertThat(error(A, 3, orders(0, 2))).isEqualTo(GroupError.FENCED_MEMBER_EPOCH);
+        assertThat(beat(A, 1, orders(0, 2))).isEqualTo(assigned(A, 2, orders(0, 2)));
+    }
+
+    /** KAFKA-16367. */
+    @Test
+    void shouldGiveAFullResponseToARepeatedFullHeartbeat() {
+        beat(A, 0, orders());
+        assertThat(List.of(beat(A, 1, orders()), beat(A, 1, orders())))
+                .containsOnly(assigned(A, 1, orders(0, 1, 2, 3)));
+    }
+
+    /** KIP-1251. */
+    @Test
+    void shouldAcceptACommitOfAnOlderEpochForAPartitionHeldSinceThen() {
+        startRevocation();
+        assertThat(shard.commit(GROUP, A, 1, 1, 4)).as("while revoking").isEqualTo(GroupError.NONE);
+        beat(A, 1, orders(0, 2));
+        assertThat(shard.commit(GROUP, A, 1, 1, 5)).isEqualTo(GroupError.STALE_MEMBER_EPOCH);
+        beat(B, -1, null);
+        assertThat(beat(A, 2, null)).isEqualTo(assigned(A, 3, orders(0, 1, 2, 3)));
+        assertThat(shard.commit(GROUP, A, 1, 1, 6)).as("given up in between").isEqualTo(GroupError.STALE_MEMBER_EPOCH);
+        assertThat(shard.commit(GROUP, A, 1, 0, 7)).isEqualTo(GroupError.NONE);
+        assertThat(shard.offsets(GROUP)).containsExactly(7L, 4L);
+    }
+
+    @Test
+    void shouldRefuseALateCommitForAPartitionReleasedInTheSameEpoch() {
+        startRevocation();
+        beat(id("c"), 0, orders());
+        assertThat(beat(A, 1, orders(0, 2))).isEqualTo(assigned(A, 1, orders(0)));
+        assertThat(beat(B, 2, null)).isEqualTo(assigned(B, 3, orders(1)));
+        assertThat(shard.commit(GROUP, A, 1, 1, 5)).isEqualTo(GroupError.STALE_MEMBER_EPOCH);
+        assertThat(shard.commit(GROUP, A, 1, 2, 5)).isEqualTo(GroupError.NONE);
+    }
+
+    @Test
+    void shouldGiveAReturningStaticMemberItsPartitionsInTheSameEpoch() {
+        Identity old = new Identity("a", "i");
+        Identity next = new Identity("b", "i");
+        beat(old, 0, orders());
+        assertThat(error(next, 0, orders())).isEqualTo(GroupError.UNRELEASED_INSTANCE_ID);
+        beat(old, -2, null);
+        assertThat(beat(next, 0, orders())).isEqualTo(assigned(next, 1, orders(0, 1, 2, 3)));
+        assertThat(error(old, 1, null)).isEqualTo(GroupError.FENCED_INSTANCE_ID);
+        assertThat(shard.send(t -> new Leave(t, GROUP, List.of(new Identity("", "i")))))
+                .isEqualTo(new Left(List.of(GroupError.NONE)));
+        assertThat(error(next, 1, null)).isEqualTo(GroupError.UNKNOWN_MEMBER_ID);
+    }
+
+    @Test
+    void shouldStartAnEpochOnlyWhenASubscribedTopicChanges() {
+        beat(A, 0, orders());
+        shard.changeTopics(topics(ORDERS, 4));
+        assertThat(beat(A, 1, null)).isEqualTo(assigned(A, 1, null));
+        shard.changeTopics(topics(ORDERS, 5));
+        shard.failOver();
+        assertThat(beat(A, 1, null)).isEqualTo(assigned(A, 2, orders(0, 1, 2, 3, 4)));
+    }
+
+    private Response subscribe(int epoch, ResolvedPattern pattern, String assignor) {
+        return shard.send(t -> new ConsumerHeartbeat(
+                t, GROUP, A, epoch, new Client("", ""), null, REBALANCE, null, pattern, assignor, orders()));
+    }
+
+    @Test
+    void shouldFollowTheTopicsOfAPattern() {
+        assertThat(TestShard.error(subscribe(0, ResolvedPattern.NONE, "none")))
+                .isEqualTo(GroupError.UNSUPPORTED_ASSIGNOR);
+        assertThat(subscribe(0, new ResolvedPattern("ord.*", new TreeSet<>()), "round-robin"))
+                .isEqualTo(assigned(A, 1, orders()));
+        ResolvedPattern again =
+                new ResolvedPattern(shard.shard.pattern(GROUP, "a").regex(), new TreeSet<>(List.of("orders")));
+        assertThat(again.regex()).isEqualTo("ord.*");
+        assertThat(subscribe(1, again, null)).isEqualTo(assigned(A, 2, orders(0, 1, 2, 3)));
+    }
+
+    @Test
+    void shouldChangeProtocolOnlyWhileEmptyAndKeepOffsets() {
+        beat(A, 0, orders());
+        shard.commit(GROUP, A, 1, 0, 5);
+        assertThat(TestShard.error(shard.send(t -> joinRequest(t, GROUP, Identity.NONE, "", false))))
+                .isEqualTo(GroupError.INCONSISTENT_GROUP_PROTOCOL);
+        beat(A, -1, null);
+        shard.send(t -> joinRequest(t, GROUP, Identity.NONE, "", false));
+        assertThat(error(A, 0, orders())).isEqualTo(GroupError.GROUP_ID_NOT_FOUND);
+        shard.advance(DELAY + SESSION);
+        assertThat(beat(A, 0, orders())).isEqualTo(assigned(A, 5, orders(0, 1, 2, 3)));
+        assertThat(shard.offsets(GROUP)).containsExactly(5L);
+    }
+
+    @Test
+    void shouldRefuseTooManyMembersAndTooLargeATarget() {
+        shard = new TestShard(settings(1, 1));
+        beat(A, 0, orders());
+        assertThat(error(B, 0, orders())).isEqualTo(GroupError.GROUP_MAX_SIZE_REACHED);
+        shard.changeTopics(topics(ORDERS, 1_000));
+        assertThat(error(A, 1, null)).isEqualTo(GroupError.UNKNOWN_SERVER_ERROR);
+        assertThat(shard.last.records()).isEmpty();
+    }
+
+    /** KAFKA-19862, KAFKA-17306: compaction has removed the record in which the former owner gave up the partitions. */
+    @Test
+    void shouldLoadTheSameStateFromACompactedLog() {
+        beat(B, 0, orders());
+        beat(A, 0, orders());
+        beat(B, 1, orders(1, 3));
+        beat(A, 2, null);
+        Response before = shard.describe(GROUP);
+        shard.failOver();
+        assertThat(shard.describe(GROUP)).isEqualTo(before);
+        assertThat(beat(id("0"), 0, orders())).as("the owners are known").isEqualTo(assigned(id("0"), 3, orders()));
+    }
+
+    @Test
+    void shouldRefuseToLoadMembersWithoutTheirHead() {
+        beat(A, 0, orders());
+        shard.log.remove(RecordKey.head(GROUP));
+        assertThatThrownBy(shard::failOver).hasMessageContaining("the log is damaged");
+    }
+}
