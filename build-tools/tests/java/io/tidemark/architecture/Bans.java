@@ -26,7 +26,11 @@ final class Bans {
 
     /** Where a run must come out the same, to the byte, from the same seed. */
     static final String[] REPLAYED_PACKAGES = {
-        "io.tidemark.replication..", "io.tidemark.coordination..", "io.tidemark.core.testkit..", SIMULATOR_PACKAGE
+        "io.tidemark.replication..",
+        "io.tidemark.coordination..",
+        "io.tidemark.groups..",
+        "io.tidemark.core.testkit..",
+        SIMULATOR_PACKAGE
     };
 
     static final DescribedPredicate<JavaAccess<?>> CLOCK_READ = access(
