@@ -436,11 +436,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NonApiType:OFF -Xep:NullAway:OFF</arg>
-              </compilerArgs>
+              <!-- Error Prone and NullAway check main sources only. -->
+              <compilerArgs combine.self="override" />
             </configuration>
           </execution>
         </executions>
