@@ -42,7 +42,7 @@ public final class ConfigConfirmation {
         boolean deletes = Stream.concat(set.keySet().stream(), unset.stream()).anyMatch(DELETING.asMatchPredicate());
         String effect = "The overrides of " + label + " will be " + after + "."
                 + (deletes ? " Records outside the new retention or cleanup policy will be deleted." : "");
-        if (set.getOrDefault(UNCLEAN_ELECTION, "").trim().equals("true")
+        if (set.getOrDefault(UNCLEAN_ELECTION, "").trim().equalsIgnoreCase("true")
                 || (unset.contains(UNCLEAN_ELECTION) && inheritsUncleanElections())) {
             confirmation.require(
                     name.isEmpty() ? label : name,

@@ -35,7 +35,7 @@ final class BadAdminCalls {
         {"min.insync.replicas", "101"},
         {"segment.bytes", "0"},
         {"cleanup.policy", "keep"},
-        {"unclean.leader.election.enable", "TRUE"},
+        {"unclean.leader.election.enable", "yes"},
     };
 
     private BadAdminCalls() {}

@@ -49,6 +49,7 @@ final class ConfirmationIT extends CommandsIT {
                 new Row("acl delete " + ACL, () -> ok("acl create " + ACL)),
                 new Row("topic trim kept --to latest"),
                 new Row("topic alter kept -c unclean.leader.election.enable=true"),
+                new Row("topic alter kept -c unclean.leader.election.enable=TRUE"),
                 new Row("topic alter kept -c retention.bytes=1"),
                 new Row("topic alter kept --unset retention.ms"),
                 new Row("topic alter kept --unset " + UNCLEAN, this::allowUncleanElectionsElsewhere),
