@@ -282,6 +282,9 @@ final class SmallBrokerIT {
         for (int i = 0; i < 12; i++) {
             Call<SubscribeRequest, SubscribeResponse> call = new Call<>(client, PlainServiceGrpc.getSubscribeMethod());
             calls.add(call.read().send(Requests.subscribe("large", 150_000)));
+            // One at a time: fetches that arrive together would reach the limit of response_bytes first.
+            await().atMost(PATIENCE)
+                    .until(() -> !call.responses.isEmpty() || !call.ending().isEmpty());
         }
 
         awaitRefusal(calls, "subscriber_bytes");
