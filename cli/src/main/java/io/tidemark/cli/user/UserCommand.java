@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Listing;
 import io.tidemark.cli.support.OutputOption;
@@ -98,12 +99,28 @@ public final class UserCommand {
                 throw new CommandFailure(
                         ExitCode.FAILED, "user " + name + " already exists", "tidemark user set-password " + name);
             } else if (result == UserChange.Result.NOT_FOUND) {
-                throw new CommandFailure(ExitCode.FAILED, "user " + name + " does not exist", "tidemark user list");
+                throw notFound();
             }
+            return report(done, true);
+        }
+
+        void requireExists(Principal user) {
+            if (cluster.ask("cannot list the users", Admin::describeUsers).stream()
+                    .noneMatch(each -> each.name().equals(user))) {
+                throw notFound();
+            }
+        }
+
+        int report(String done, boolean changed) {
             JsonObject json = new JsonObject();
             json.addProperty("name", name);
+            json.addProperty("changed", changed);
             output.output().sentence(json, name, done + " user " + name + ".");
             return ExitCode.OK;
+        }
+
+        private CommandFailure notFound() {
+            return new CommandFailure(ExitCode.FAILED, "user " + name + " does not exist", "tidemark user list");
         }
     }
 
@@ -170,11 +187,18 @@ public final class UserCommand {
         private Edit edit = new Edit();
 
         @Mixin
+        private DryRun dryRun = new DryRun();
+
+        @Mixin
         private Confirmation confirmation = new Confirmation();
 
         @Override
         public Integer call() {
             Principal user = edit.user();
+            if (dryRun.isAsked()) {
+                edit.requireExists(user);
+                return edit.report("Would delete", false);
+            }
             confirmation.require("User " + user + " will no longer be able to connect.", "the user was not deleted");
             return edit.apply(UserChange.Kind.DELETE, user, List.of(), "Deleted");
         }

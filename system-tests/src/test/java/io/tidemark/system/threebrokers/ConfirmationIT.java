@@ -47,6 +47,7 @@ final class ConfirmationIT extends CommandsIT {
         return List.of(
                 new Row("topic delete kept"),
                 new Row("acl delete " + ACL, () -> ok("acl create " + ACL)),
+                new Row("user delete kept", this::createUser),
                 new Row("topic trim kept --to latest"),
                 new Row("topic alter kept -c unclean.leader.election.enable=true"),
                 new Row("topic alter kept -c unclean.leader.election.enable=TRUE"),
@@ -127,6 +128,12 @@ final class ConfirmationIT extends CommandsIT {
                 : Stream.of(command.getCommandSpec().qualifiedName());
     }
 
+    private void createUser() {
+        Result created = run("user create kept --password-stdin", "", "a-password\n");
+        assertThat(created.code()).as("%s", created).isZero();
+        awaitOutput("user list -o name", "kept\n");
+    }
+
     private void allowUncleanElectionsElsewhere() {
         ok("topic alter kept -c " + UNCLEAN + "=false");
         ok("config set cluster --yes " + UNCLEAN + "=true");
@@ -174,6 +181,7 @@ final class ConfirmationIT extends CommandsIT {
         return List.of(
                         admin.listReassignments().join(),
                         admin.describeBrokers().join(),
+                        admin.describeUsers().join(),
                         Files.exists(stray()),
                         ok("config get cluster log.retention.ms"),
                         ok("acl create --dry-run " + ACL),
