@@ -68,8 +68,8 @@ class DiskFloorsIT extends CommandsIT {
         assertThat(produceAtBroker2("led")).isEqualTo("DISK_LOW");
         assertThat(run("reassign plan move elsewhere/0=2 -f " + root.resolve("plan.json"))
                         .toString())
-                .contains("broker 2 is below its floor");
-        patiently().until(() -> run("cluster health").out().contains("broker 2 is below its floor"));
+                .contains("broker 2 is below its free disk space floor");
+        patiently().until(() -> run("cluster health").out().contains("broker 2 is below its free disk space floor"));
         assertThat(run("topic create everywhere -p 1 -r 3").err()).contains("broker 2 is low on disk space");
 
         ok("topic trim led --to latest --yes");
