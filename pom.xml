@@ -261,6 +261,11 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
+        <artifactId>groups</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
         <artifactId>server</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -18,6 +18,9 @@ public sealed interface Response {
     /** Success, with nothing to report. */
     record Done() implements Response {}
 
+    /** The broker that coordinates a group, as far as this broker knows. */
+    record Located(int brokerId) implements Response {}
+
     /** The error MEMBER_ID_REQUIRED: the client must join again with this id. */
     record MemberIdRequired(String memberId) implements Response {}
 

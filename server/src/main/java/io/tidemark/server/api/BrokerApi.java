@@ -8,4 +8,5 @@ public record BrokerApi(
         MetadataApi metadata,
         AdminApi admin,
         AclApi acls,
-        UserApi users) {}
+        UserApi users,
+        GroupApi groups) {}

@@ -136,6 +136,7 @@ final class GrpcTransport implements Transport.Peers {
                 replicas,
                 host.metadata(),
                 broker.producerIds(),
+                broker.groups(),
                 channel,
                 new GrpcLeaderRoute(host.config().brokerId(), leader, host.metadata(), connections),
                 leader,

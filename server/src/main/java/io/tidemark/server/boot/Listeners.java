@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.Endpoint;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.runtime.EventLoops;
@@ -16,6 +17,7 @@ import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.EpochEndsPort;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.FileComparisons;
+import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.LeaderRoute;
 import io.tidemark.server.api.LocalController;
@@ -93,6 +95,7 @@ final class Listeners {
             ReplicationAssembly replicas,
             MetadataCache metadata,
             ProducerIds producerIds,
+            GroupCoordinator groups,
             AdminRoute route,
             LeaderRoute leaders,
             LocalLeader leader,
@@ -183,7 +186,8 @@ final class Listeners {
                         components.strays(),
                         runtime.scheduler()),
                 new AclApi(components.acls()::alter, components.security()::policy),
-                components.users().api(components.security()::policy));
+                components.users().api(components.security()::policy),
+                new GroupApi(components.groups()));
     }
 
     private List<BindableService> dataPath(StreamContext clients) {

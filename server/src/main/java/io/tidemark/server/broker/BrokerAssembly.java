@@ -3,6 +3,7 @@ package io.tidemark.server.broker;
 import io.tidemark.coordination.broker.PeerIdentifier;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.log.LogDirectories;
+import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.replication.ReplicationAssembly;
@@ -133,6 +134,10 @@ public final class BrokerAssembly {
 
     public ProducerIds producerIds() {
         return producerIds;
+    }
+
+    public GroupCoordinator groups() {
+        return new NoCoordinator();
     }
 
     public ControllerCommands commands() {

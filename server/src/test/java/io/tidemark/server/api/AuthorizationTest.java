@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
@@ -75,7 +76,8 @@ final class AuthorizationTest {
                     new StrayCalls(spy(Supplier.class), spy(Consumer.class), spy(Executor.class)),
                     new ManualScheduler(new ManualClock())),
             new AclApi(spy(AclApi.Store.class), spy(Supplier.class)),
-            new UserApi(spy(UserApi.Store.class), spy(Supplier.class), spy(Supplier.class)));
+            new UserApi(spy(UserApi.Store.class), spy(Supplier.class), spy(Supplier.class)),
+            new GroupApi(spy(GroupCoordinator.class)));
 
     @FunctionalInterface
     private interface Call {

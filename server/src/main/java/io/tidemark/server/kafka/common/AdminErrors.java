@@ -44,19 +44,7 @@ public final class AdminErrors {
             case REASSIGNMENT_IN_PROGRESS -> KafkaError.REASSIGNMENT_IN_PROGRESS;
             case NO_REASSIGNMENT_IN_PROGRESS, UNKNOWN_REASSIGNMENT -> KafkaError.NO_REASSIGNMENT_IN_PROGRESS;
             case KAFKA_STORAGE_ERROR, DISK_LOW -> KafkaError.KAFKA_STORAGE_ERROR;
-            case UNKNOWN_SERVER_ERROR,
-                    CORRUPT_MESSAGE,
-                    MESSAGE_TOO_LARGE,
-                    INVALID_REQUIRED_ACKS,
-                    INVALID_RECORD,
-                    INVALID_TIMESTAMP,
-                    OUT_OF_ORDER_SEQUENCE_NUMBER,
-                    INVALID_PRODUCER_EPOCH,
-                    UNKNOWN_PRODUCER_ID,
-                    FETCH_SESSION_ID_NOT_FOUND,
-                    INVALID_FETCH_SESSION_EPOCH,
-                    STALE_BROKER_EPOCH,
-                    INVALID_UPDATE_VERSION -> KafkaError.UNKNOWN_SERVER_ERROR;
+            default -> KafkaError.UNKNOWN_SERVER_ERROR;
         };
     }
 }

@@ -41,24 +41,7 @@ final class DataErrors {
             case INVALID_PRODUCER_EPOCH -> KafkaError.INVALID_PRODUCER_EPOCH;
             case UNKNOWN_PRODUCER_ID ->
                 version >= 5 ? KafkaError.UNKNOWN_PRODUCER_ID : KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER;
-            case UNKNOWN_SERVER_ERROR,
-                    OFFSET_OUT_OF_RANGE,
-                    OFFSET_NOT_AVAILABLE,
-                    FETCH_SESSION_ID_NOT_FOUND,
-                    INVALID_FETCH_SESSION_EPOCH,
-                    STALE_BROKER_EPOCH,
-                    STALE_CONTROLLER_EPOCH,
-                    NOT_CONTROLLER,
-                    TOPIC_ALREADY_EXISTS,
-                    INVALID_PARTITIONS,
-                    INVALID_REPLICATION_FACTOR,
-                    INVALID_CONFIG,
-                    INELIGIBLE_REPLICA,
-                    INVALID_UPDATE_VERSION,
-                    INVALID_REPLICA_ASSIGNMENT,
-                    REASSIGNMENT_IN_PROGRESS,
-                    NO_REASSIGNMENT_IN_PROGRESS,
-                    UNKNOWN_REASSIGNMENT -> KafkaError.UNKNOWN_SERVER_ERROR;
+            default -> KafkaError.UNKNOWN_SERVER_ERROR;
         };
     }
 
@@ -81,33 +64,7 @@ final class DataErrors {
             case AUTHORIZATION_FAILED, AUTHENTICATION_FAILED -> KafkaError.TOPIC_AUTHORIZATION_FAILED;
             case CORRUPT_MESSAGE -> KafkaError.CORRUPT_MESSAGE;
             case INVALID_REQUEST -> KafkaError.INVALID_REQUEST;
-            case UNKNOWN_SERVER_ERROR,
-                    MESSAGE_TOO_LARGE,
-                    NOT_ENOUGH_REPLICAS,
-                    NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-                    INVALID_REQUIRED_ACKS,
-                    INVALID_RECORD,
-                    INVALID_TIMESTAMP,
-                    OUT_OF_ORDER_SEQUENCE_NUMBER,
-                    INVALID_PRODUCER_EPOCH,
-                    UNKNOWN_PRODUCER_ID,
-                    DISK_LOW,
-                    POLICY_VIOLATION,
-                    FETCH_SESSION_ID_NOT_FOUND,
-                    INVALID_FETCH_SESSION_EPOCH,
-                    STALE_BROKER_EPOCH,
-                    STALE_CONTROLLER_EPOCH,
-                    NOT_CONTROLLER,
-                    TOPIC_ALREADY_EXISTS,
-                    INVALID_PARTITIONS,
-                    INVALID_REPLICATION_FACTOR,
-                    INVALID_CONFIG,
-                    INELIGIBLE_REPLICA,
-                    INVALID_UPDATE_VERSION,
-                    INVALID_REPLICA_ASSIGNMENT,
-                    REASSIGNMENT_IN_PROGRESS,
-                    NO_REASSIGNMENT_IN_PROGRESS,
-                    UNKNOWN_REASSIGNMENT -> KafkaError.UNKNOWN_SERVER_ERROR;
+            default -> KafkaError.UNKNOWN_SERVER_ERROR;
         };
     }
 
@@ -131,34 +88,7 @@ final class DataErrors {
             case REQUEST_TIMED_OUT -> KafkaError.REQUEST_TIMED_OUT;
             case CORRUPT_MESSAGE -> KafkaError.CORRUPT_MESSAGE;
             case INVALID_REQUEST -> KafkaError.INVALID_REQUEST;
-            case UNKNOWN_SERVER_ERROR,
-                    OFFSET_OUT_OF_RANGE,
-                    MESSAGE_TOO_LARGE,
-                    NOT_ENOUGH_REPLICAS,
-                    NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-                    INVALID_REQUIRED_ACKS,
-                    INVALID_RECORD,
-                    INVALID_TIMESTAMP,
-                    OUT_OF_ORDER_SEQUENCE_NUMBER,
-                    INVALID_PRODUCER_EPOCH,
-                    UNKNOWN_PRODUCER_ID,
-                    DISK_LOW,
-                    POLICY_VIOLATION,
-                    FETCH_SESSION_ID_NOT_FOUND,
-                    INVALID_FETCH_SESSION_EPOCH,
-                    STALE_BROKER_EPOCH,
-                    STALE_CONTROLLER_EPOCH,
-                    NOT_CONTROLLER,
-                    TOPIC_ALREADY_EXISTS,
-                    INVALID_PARTITIONS,
-                    INVALID_REPLICATION_FACTOR,
-                    INVALID_CONFIG,
-                    INELIGIBLE_REPLICA,
-                    INVALID_UPDATE_VERSION,
-                    INVALID_REPLICA_ASSIGNMENT,
-                    REASSIGNMENT_IN_PROGRESS,
-                    NO_REASSIGNMENT_IN_PROGRESS,
-                    UNKNOWN_REASSIGNMENT -> KafkaError.UNKNOWN_SERVER_ERROR;
+            default -> KafkaError.UNKNOWN_SERVER_ERROR;
         };
     }
 }

@@ -87,6 +87,7 @@ final class AdminRig {
                     null,
                     scheduler),
             new AclApi(this::store, this::aclPolicy),
+            null,
             null);
 
     @SuppressWarnings("unchecked") // The test scripts the response that belongs to the request.

@@ -89,6 +89,7 @@ final class DataRig {
                 new MetadataApi(this::view, "cluster", 1, Map.of(), null),
                 new AdminApi(toController, (request, timeout, done) -> unexpected(), null, null, null, scheduler),
                 null,
+                null,
                 null);
         routes = DataRoutes.routes(api, scheduler, autoCreate);
     }

@@ -1,0 +1,47 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.GroupEvent.GroupRequest;
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.runtime.Cancellable;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+
+/**
+ * The groups that one broker coordinates. It authorizes nothing. Thread-safe, and never blocks; each callback runs exactly once, on any
+ * thread, and must not block. Any request can get {@link Response.Failed} with NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE or
+ * COORDINATOR_LOAD_IN_PROGRESS.
+ */
+public interface GroupCoordinator {
+    /** The topic that stores groups and their offsets. */
+    String OFFSETS_TOPIC = "__consumer_offsets";
+
+    /** A token that no other request to this coordinator has. */
+    long newToken();
+
+    /** Gives {@link Response.Located}. Creates the offsets topic if there is none. */
+    void find(String group, Consumer<Response> callback);
+
+    /**
+     * Runs a request. Requests of one thread to one group are applied in order.
+     *
+     * @return to cancel when the client no longer waits; the callback still runs
+     */
+    Cancellable submit(GroupRequest request, Consumer<Response> callback);
+
+    /** Gives {@link Response.Listed}, with the groups of all partitions of the offsets topic that this broker leads. */
+    void list(Consumer<Response> callback);
+
+    /** Gives {@link Response.Done} if the group was deleted. */
+    void delete(String group, Consumer<Response> callback);
+
+    /** The stored pattern of a KIP-848 member; {@link ResolvedPattern#NONE} if it has none or is unknown here. */
+    void pattern(String group, String memberId, Consumer<ResolvedPattern> callback);
+
+    /** For monitoring: the groups of the loaded shards, by name. They may include writes that are not yet committed. */
+    void survey(Consumer<SortedMap<String, Summary>> callback);
+
+    /** A group's state, its number of members, and its offsets for topics that exist. */
+    record Summary(GroupState state, int members, SortedMap<TopicPartition, Offset> offsets) {}
+}
