@@ -52,6 +52,8 @@ final class ClassicGroup extends Group {
         boolean isNew;
 
         boolean owesSync;
+        /** The {@link Footprint} of a value that is not stored yet. */
+        long unstoredBytes;
 
         Member(String id, ClassicMember value) {
             this.id = id;
@@ -90,6 +92,11 @@ final class ClassicGroup extends Group {
         state = members.isEmpty() ? GroupState.EMPTY : GroupState.STABLE;
     }
 
+    @Override
+    void discard() {
+        List.copyOf(pending).forEach(this::removePending);
+    }
+
     void join(Join request) {
         String id = request.member().memberId();
         String instanceId = request.member().instanceId();
@@ -100,6 +107,7 @@ final class ClassicGroup extends Group {
         boolean isPending = instanceId == null && pending.contains(id);
         Member known = id.isEmpty() || isPending ? byInstance(instanceId) : member(request.member());
         checkJoin(request, value, known);
+        shard.checkMemory(Footprint.of(value) - (known == null ? 0 : Footprint.of(known.value)));
         if (known != null && id.isEmpty()) {
             replaceStatic(known, request, value.withAssignment(known.value.assignment()));
         } else if (known != null) {
@@ -149,6 +157,7 @@ final class ClassicGroup extends Group {
         }
         if (request.requiresMemberId() && value.instanceId() == null) {
             pending.add(id);
+            shard.heapBytes += Footprint.PENDING_MEMBER;
             schedule(Timers.Kind.PENDING_MEMBER, id, value.sessionTimeoutMs());
             reply(request.token(), new MemberIdRequired(id));
         } else {
@@ -242,9 +251,15 @@ final class ClassicGroup extends Group {
     }
 
     private void awaitJoin(Member member, long token) {
+        chargeUnstored(member, Footprint.of(member.value));
         prepareRebalance();
         defer(member, token);
         completeJoinIfReady();
+    }
+
+    private void chargeUnstored(Member member, long bytes) {
+        shard.heapBytes += bytes - member.unstoredBytes;
+        member.unstoredBytes = bytes;
     }
 
     private void prepareRebalance() {
@@ -376,14 +391,18 @@ final class ClassicGroup extends Group {
                 .forEach(id -> records.add(memberRecord(id, null)));
         members.forEach((id, m) ->
                 records.add(memberRecord(id, m.value.withAssignment(assignments.getOrDefault(id, Bytes.EMPTY)))));
-        if (!shard.fits(records)) {
+        try {
+            shard.writeOrRefuse(stored, records, GroupError.UNKNOWN_SERVER_ERROR);
+        } catch (Refusal refusal) {
             // The leader gets the refusal; the others must not wait for it.
             prepareRebalance();
+            throw refusal;
         }
-        shard.writeOrRefuse(stored, records, GroupError.UNKNOWN_SERVER_ERROR);
-        members.values()
-                .forEach(m ->
-                        m.value = Objects.requireNonNull(stored.classicMembers().get(m.id)));
+        for (Member member : members.values()) {
+            member.value = Objects.requireNonNull(stored.classicMembers().get(member.id));
+            chargeUnstored(member, 0);
+        }
+        shard.rebalances++;
         state = GroupState.STABLE;
     }
 
@@ -460,11 +479,14 @@ final class ClassicGroup extends Group {
         respond(member, reason);
         cancel(Timers.Kind.SESSION, member.id);
         members.remove(member.id);
+        chargeUnstored(member, 0);
     }
 
     private boolean removePending(String id) {
         cancel(Timers.Kind.PENDING_MEMBER, id);
-        return pending.remove(id);
+        boolean wasPending = pending.remove(id);
+        shard.heapBytes -= wasPending ? Footprint.PENDING_MEMBER : 0;
+        return wasPending;
     }
 
     /** A member cannot send heartbeats while it waits for a response, so its session does not run. */
@@ -555,6 +577,11 @@ final class ClassicGroup extends Group {
     @Override
     GroupState state() {
         return state;
+    }
+
+    @Override
+    int memberCount() {
+        return members.size();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.tidemark.groups;
 
+
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
@@ -167,7 +168,9 @@ final class ConsumerGroup extends Group {
                 records.add(memberRecord(id, member));
             }
         });
+        boolean isNewTarget = head.targetEpoch() != head().targetEpoch();
         shard.writeOrRefuse(stored, records, GroupError.UNKNOWN_SERVER_ERROR);
+        shard.rebalances += isNewTarget ? 1 : 0;
         if (replacedId != null) {
             cancel(Timers.Kind.SESSION, replacedId);
         }
@@ -330,6 +333,17 @@ final class ConsumerGroup extends Group {
         return member.ownership().held().allMatch(partition -> current.containsKey(partition.topic()));
     }
 
+    /** True if the member does not hold the partition, but holds one with its number in a topic that is gone. */
+    @Override
+    boolean isForDeletedTopic(CommitOffsets request, PartitionId current) {
+        ConsumerMember member = stored.consumerMembers().get(request.member().memberId());
+        if (member == null || member.ownership().heldSince(current, Integer.MAX_VALUE)) {
+            return false;
+        }
+        SortedMap<TopicId, Integer> existing = shard.topics.partitionCounts(member.subscription().allTopics());
+        return member.ownership().held().anyMatch(held -> held.partition() == current.partition() && !existing.containsKey(held.topic()));
+    }
+
     private boolean heldSince(Ownership held, TopicPartition partition, int epoch) {
         Topic topic = shard.topics.byName().get(partition.topic());
         return topic != null && held.heldSince(new PartitionId(topic.id(), partition.partition()), epoch);
@@ -391,6 +405,11 @@ final class ConsumerGroup extends Group {
                 .allMatch(m -> m.ownership().epoch() == head.epoch()
                         && m.ownership().assigned().keySet().equals(m.target()));
         return isStable ? GroupState.STABLE : GroupState.RECONCILING;
+    }
+
+    @Override
+    int memberCount() {
+        return stored.consumerMembers().size();
     }
 
     @Override

@@ -25,7 +25,12 @@ abstract sealed class Group permits ClassicGroup, ConsumerGroup {
     /** Gives every stored member a full session after a load. */
     abstract void resume();
 
+    /** Releases the state that is not stored, when an empty group is deleted or changes its protocol. */
+    void discard() {}
+
     abstract GroupState state();
+
+    abstract int memberCount();
 
     abstract String protocolType();
 
@@ -36,6 +41,11 @@ abstract sealed class Group permits ClassicGroup, ConsumerGroup {
 
     /** Refuses a commit from a sender that may not make it. */
     abstract void admitCommit(CommitOffsets request);
+
+    /** Whether a commit without a topic id was probably meant for a deleted topic that had the name of {@code current}'s. */
+    boolean isForDeletedTopic(CommitOffsets request, PartitionId current) {
+        return false;
+    }
 
     abstract void onTimer(Timer timer);
 

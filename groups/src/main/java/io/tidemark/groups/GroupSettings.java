@@ -11,6 +11,7 @@ package io.tidemark.groups;
  * @param maxMembers in one group
  * @param maxMemberBytes of one member's protocols or subscription
  * @param maxBatchBytes of the records of one decision, by {@link GroupRecord#size}
+ * @param maxHeapBytes of all shards of a broker, by {@link Footprint}
  */
 public record GroupSettings(
         int minSessionTimeoutMs,
@@ -24,7 +25,7 @@ public record GroupSettings(
         int maxMembers,
         int maxMemberBytes,
         int maxOffsetMetadataBytes,
-        int maxBatchBytes) {
+        int maxBatchBytes, long maxHeapBytes) {
     /** Of a group, member, instance or rack id, and of a protocol's type or name, in characters. */
     public static final int MAX_ID_LENGTH = 1024;
 
@@ -32,7 +33,7 @@ public record GroupSettings(
     public static final int MIN_BATCH_BYTES = 32 << 10;
 
     public static final GroupSettings DEFAULTS = new GroupSettings(
-            6_000, 1_800_000, 3_000, 45_000, 5_000, 7 * 86_400_000L, 600_000, 10_000, 1_000, 1 << 20, 4096, 8 << 20);
+            6_000, 1_800_000, 3_000, 45_000, 5_000, 7 * 86_400_000L, 600_000, 10_000, 1_000, 1 << 20, 4096, 8 << 20, 128 << 20);
 
     public GroupSettings {
         if (maxBatchBytes < MIN_BATCH_BYTES) {
@@ -41,5 +42,10 @@ public record GroupSettings(
         if (retentionCheckMs <= 0) {
             throw new IllegalArgumentException("the interval of retention checks must be positive");
         }
+    }
+
+    /** For a topic that may take smaller batches than these settings allow. */
+    public GroupSettings withBatchesOfAtMost(int bytes) {
+        return new GroupSettings(minSessionTimeoutMs, maxSessionTimeoutMs, initialDelayMs, consumerSessionTimeoutMs, consumerHeartbeatIntervalMs, retentionMs, retentionCheckMs, maxGroups, maxMembers, maxMemberBytes, maxOffsetMetadataBytes, Math.max(MIN_BATCH_BYTES, Math.min(maxBatchBytes, bytes)), maxHeapBytes);
     }
 }

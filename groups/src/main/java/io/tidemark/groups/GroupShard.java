@@ -1,5 +1,7 @@
 package io.tidemark.groups;
 
+import java.util.stream.Stream;
+
 import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.GroupEvent.Abandoned;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
@@ -63,8 +65,10 @@ public final class GroupShard {
         loaded.shard.now = now;
         loaded.shard.topics = topics;
         SortedMap<String, StoredGroup> stored = new TreeMap<>();
-        values.forEach((key, value) ->
-                stored.computeIfAbsent(key.group(), StoredGroup::new).apply(new GroupRecord(key, value)));
+        values.forEach((key, value) -> {
+            stored.computeIfAbsent(key.group(), StoredGroup::new).apply(new GroupRecord(key, value));
+            loaded.shard.heapBytes += Footprint.of(key, value);
+        });
         for (StoredGroup each : stored.values()) {
             boolean isConsumer = each.head() instanceof ConsumerHead;
             if ((!isConsumer && !each.consumerMembers().isEmpty())
@@ -80,8 +84,10 @@ public final class GroupShard {
         return loaded;
     }
 
-    public Decision decide(GroupEvent event, Now now) {
+    /** @param heapBytesElsewhere the {@link #heapBytes} of the broker's other shards, which share one limit */
+    public Decision decide(GroupEvent event, Now now, long heapBytesElsewhere) {
         shard.now = now;
+        shard.heapBytesElsewhere = heapBytesElsewhere;
         if (event instanceof GroupRequest request) {
             try {
                 handle(request);
@@ -124,6 +130,26 @@ public final class GroupShard {
         ConsumerMember member =
                 group == null ? null : group.stored.consumerMembers().get(memberId);
         return member == null ? ResolvedPattern.NONE : member.subscription().pattern();
+    }
+
+    /** The {@link Footprint} of all groups. */
+    public long heapBytes() {
+        return shard.heapBytes;
+    }
+
+    /** How many assignments were made since the load. */
+    public long rebalances() {
+        return shard.rebalances;
+    }
+
+    public Stream<GroupState> states() {
+        return groups.values().stream().map(Group::state);
+    }
+
+    public SortedMap<String, GroupCoordinator.Summary> summaries() {
+        SortedMap<String, GroupCoordinator.Summary> all = new TreeMap<>();
+        groups.forEach((id, group) -> all.put(id, new GroupCoordinator.Summary(group.state(), group.memberCount(), offsets.current(group, null))));
+        return all;
     }
 
     /** All stored state, including writes that are not yet committed: what {@link #load} would get from the log. */
@@ -233,6 +259,9 @@ public final class GroupShard {
                     GroupError.POLICY_VIOLATION,
                     "this partition of the offsets topic has reached the limit of " + shard.settings.maxGroups()
                             + " groups");
+            // The last quarter is left to the groups that exist, which need room to rebalance.
+            Refusal.unless(shard.freeHeapBytes() > shard.settings.maxHeapBytes() / 4, GroupError.POLICY_VIOLATION,
+                    "the coordinator takes no new groups: its groups use three quarters of group.memory.max.bytes");
         }
         return findOrEmpty(id);
     }
@@ -245,10 +274,17 @@ public final class GroupShard {
 
     /** Keeps a group exactly as long as something of it is stored. Not called after a refusal, which thus creates and converts nothing. */
     private void register(Group group) {
-        if (!group.stored.exists()) {
-            groups.remove(group.stored.id);
+        String id = group.stored.id;
+        Group next = group.stored.exists() ? group : null;
+        Group old = next == null ? groups.remove(id) : groups.put(id, next);
+        if (old != null && !old.equals(next)) {
+            old.discard();
+        }
+        if (old != null && next == null) {
+            shard.heapBytes -= Footprint.ofGroup(id);
             group.cancel(Timers.Kind.RETENTION, "");
-        } else if (groups.put(group.stored.id, group) == null) {
+        } else if (old == null && next != null) {
+            shard.heapBytes += Footprint.ofGroup(id);
             group.schedule(Timers.Kind.RETENTION, "", shard.settings.retentionCheckMs());
         }
     }

@@ -1,5 +1,7 @@
 package io.tidemark.groups;
 
+import org.jspecify.annotations.Nullable;
+
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.DeleteOffsets;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
@@ -36,6 +38,8 @@ final class Offsets {
                 errors.put(partition, GroupError.UNKNOWN_TOPIC_OR_PARTITION);
             } else if (commit.topicId() != null && !topic.id().equals(commit.topicId())) {
                 errors.put(partition, GroupError.UNKNOWN_TOPIC_ID);
+            } else if (commit.topicId() == null && group.isForDeletedTopic(request, new PartitionId(topic.id(), partition.partition()))) {
+                errors.put(partition, GroupError.UNKNOWN_TOPIC_OR_PARTITION);
             } else if (commit.metadata().getBytes(StandardCharsets.UTF_8).length
                     > shard.settings.maxOffsetMetadataBytes()) {
                 errors.put(partition, GroupError.OFFSET_METADATA_TOO_LARGE);
@@ -54,15 +58,20 @@ final class Offsets {
         if (group instanceof ConsumerGroup consumers) {
             consumers.admitFetch(request);
         }
+        return new Fetched(current(group, request.partitions()));
+    }
+
+    /** The offsets of these partitions, or of all, without those of deleted topics. */
+    SortedMap<TopicPartition, Offset> current(Group group, @Nullable SortedSet<TopicPartition> partitions) {
         SortedMap<TopicPartition, Offset> all = group.stored.offsets();
         SortedMap<TopicPartition, Offset> found = new TreeMap<>();
-        for (TopicPartition partition : Objects.requireNonNullElse(request.partitions(), all.keySet())) {
+        for (TopicPartition partition : Objects.requireNonNullElse(partitions, all.keySet())) {
             Offset offset = all.get(partition);
             if (offset != null && shard.topics.isCurrent(partition.topic(), offset)) {
                 found.put(partition, offset);
             }
         }
-        return new Fetched(found);
+        return found;
     }
 
     Response delete(Group group, DeleteOffsets request) {

@@ -21,6 +21,11 @@ final class ShardContext {
     long topicsVersion;
     Now now = new Now(0, 0, () -> "");
 
+    /** The {@link Footprint} of this shard, and of the broker's other shards. */
+    long heapBytes;
+    long heapBytesElsewhere;
+    long rebalances;
+
     private final List<GroupRecord> records = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
     private long batchBytes;
@@ -34,19 +39,32 @@ final class ShardContext {
         return batchBytes + more.stream().mapToLong(GroupRecord::size).sum() <= settings.maxBatchBytes();
     }
 
-    /** Applies all of the records, or refuses with this error if they would make the batch too large. */
+    /** Applies all of the records, or refuses with this error if they would make the batch too large. Also checks the memory. */
     void writeOrRefuse(StoredGroup group, List<GroupRecord> more, GroupError error) {
         if (!fits(more)) {
             throw new Refusal(
                     error, "the change exceeds the limit of " + settings.maxBatchBytes() + " bytes for one write");
         }
+        checkMemory(more.stream().mapToLong(group::growth).sum());
         more.forEach(record -> write(group, record));
+    }
+
+    /** What does not grow is never refused, so that groups can commit, and shrink, at the limit. */
+    void checkMemory(long growth) {
+        if (growth > 0 && growth > freeHeapBytes()) {
+            throw new Refusal(GroupError.POLICY_VIOLATION, "the coordinator's groups have reached group.memory.max.bytes, " + settings.maxHeapBytes() + " bytes");
+        }
+    }
+
+    long freeHeapBytes() {
+        return settings.maxHeapBytes() - heapBytes - heapBytesElsewhere;
     }
 
     /** For a record that is known to fit. */
     void write(StoredGroup group, GroupRecord record) {
         records.add(record);
         batchBytes += record.size();
+        heapBytes += group.growth(record);
         group.apply(record);
     }
 

@@ -50,6 +50,17 @@ final class StoredGroup {
         }
     }
 
+    /** By how much the record would change the {@link Footprint} of the values. */
+    long growth(GroupRecord record) {
+        RecordKey key = record.key();
+        Value old = switch (key.kind()) {
+            case HEAD -> head;
+            case MEMBER -> classicMembers.containsKey(key.name()) ? classicMembers.get(key.name()) : consumerMembers.get(key.name());
+            case OFFSET -> offsets.get(new TopicPartition(key.name(), key.partition()));
+        };
+        return Footprint.of(key, record.value()) - Footprint.of(key, old);
+    }
+
     boolean exists() {
         return head != null || !offsets.isEmpty();
     }

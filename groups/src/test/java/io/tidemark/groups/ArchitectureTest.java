@@ -5,20 +5,20 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import io.tidemark.architecture.ArchitectureContract;
 import org.junit.jupiter.api.Test;
 
-/** The whole module decides, and knows no protocol. */
+/** The module knows no protocol, and only its shell has threads and I/O. */
 final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected String[] visiblePackages() {
-        return new String[] {"io.tidemark.groups.."};
+        return new String[] {"io.tidemark.groups..", "io.tidemark.core.runtime.."};
     }
 
     @Override
     protected DescribedPredicate<JavaClass> mappers() {
-        return nobody();
+        return named("ValueMapper");
     }
 
     @Test
     void shouldDecideWithoutDoing() {
-        checkDeciders(JavaClass.Predicates.resideInAPackage("io.tidemark.groups.."));
+        checkDeciders(JavaClass.Predicates.resideInAnyPackage("io.tidemark.groups", "io.tidemark.groups.assign"));
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.groups;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.groups.Decision.Reply;
@@ -81,7 +82,7 @@ final class TestShard {
                 maxMembers,
                 20_000,
                 4096,
-                GroupSettings.MIN_BATCH_BYTES);
+                GroupSettings.MIN_BATCH_BYTES, 1 << 20);
     }
 
     static Topics topics(TopicId ordersId, int partitions) {
@@ -132,7 +133,7 @@ final class TestShard {
         if (event instanceof Request request) {
             open.add(request.token());
         }
-        last = shard.decide(event, now());
+        last = shard.decide(event, now(), 0);
         assertThat(last.records().stream().mapToLong(GroupRecord::size).sum())
                 .isLessThanOrEqualTo(settings.maxBatchBytes());
         last.records().forEach(record -> log.compute(record.key(), (key, old) -> record.value()));

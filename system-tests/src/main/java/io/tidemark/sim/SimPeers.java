@@ -1,5 +1,10 @@
 package io.tidemark.sim;
 
+import java.util.function.BiConsumer;
+import io.tidemark.runtime.Randomness;
+import io.tidemark.model.TopicId;
+import io.tidemark.coordination.cluster.TopicSpec;
+
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -47,6 +52,7 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
     private final BrokerEpoch brokerEpoch;
     private final LocalControllerHandle localController;
     private final boolean reportsBreaks;
+    private final Randomness topicIds;
     private final SortedMap<Integer, PushStream> pushes = new TreeMap<>();
     private int controller = -1;
 
@@ -61,6 +67,7 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
         this.process = process;
         this.brokerEpoch = brokerEpoch;
         this.localController = localController;
+        this.topicIds = threads.randomness().fork("internal topics");
         this.reportsBreaks = around.settings().detection() == Detection.FAST;
     }
 
@@ -222,6 +229,15 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
                         result instanceof Answer.ProducerIdBlock block
                                 ? new ProducerIdsAnswer(ErrorCode.NONE, block.firstId(), block.count())
                                 : new ProducerIdsAnswer(error(result), -1, 0)));
+    }
+
+    @Override
+    public void createTopic(TopicSpec topic, BiConsumer<ErrorCode, String> callback) {
+        TopicId id = TopicId.random(topicIds);
+        long start = topicIds.nextLong();
+        askController(MessageKind.ADMIN, token -> new ClusterEvent.TopicCreationRequested(token, topic, id, start, ClusterEvent.Effect.APPLIED),
+                result -> callback.accept(result instanceof Answer.TopicCreated ? ErrorCode.NONE : error(result),
+                        result instanceof Answer.Refused refused ? refused.message() : "no controller responded"));
     }
 
     private static ErrorCode error(@Nullable Answer answer) {

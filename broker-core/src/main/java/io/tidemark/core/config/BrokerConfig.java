@@ -55,6 +55,8 @@ public final class BrokerConfig {
         refuseShorter(errors, BrokerKeys.LOG_ROLL, BrokerKeys.LOG_ROLL_JITTER);
         refuseShorter(errors, BrokerKeys.LOG_CLEANER_MAX_COMPACTION_LAG, BrokerKeys.LOG_CLEANER_MIN_COMPACTION_LAG);
         refuseSmaller(errors, BrokerKeys.QUEUED_MAX_REQUEST_BYTES, BrokerKeys.MESSAGE_MAX_BYTES);
+        refuseSmaller(errors, GroupKeys.MAX_SESSION, GroupKeys.MIN_SESSION);
+        refuseSmaller(errors, GroupKeys.CONSUMER_SESSION, GroupKeys.CONSUMER_HEARTBEAT);
         Addresses.check(config, errors);
         checkFaults(errors);
         if (!unresponsiveTimeout().isZero() && unresponsiveTimeout().toMillis() < 600) {
@@ -131,6 +133,11 @@ public final class BrokerConfig {
     /** The listener for Kafka's clients. */
     public KafkaConfig kafka() {
         return KafkaKeys.read(config, security());
+    }
+
+    /** The group coordinator. */
+    public GroupsConfig groups() {
+        return GroupKeys.read(config);
     }
 
     public ZooKeeperConfig zooKeeper() {

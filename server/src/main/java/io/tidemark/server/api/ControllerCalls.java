@@ -66,14 +66,16 @@ public final class ControllerCalls {
                     .addAllAssignedPartitions(assigned.partitions())
                     .build());
 
-    public static final List<ControllerCall<?, ?>> ALL = List.of(
-            ControllerCall.of(
+    public static final ControllerCall<CreateTopicRequest, CreateTopicResponse> CREATE_TOPIC = ControllerCall.of(
                     AdminRequest.CREATE_TOPIC,
                     ControllerCalls::createTopic,
                     Answer.TopicCreated.class,
                     created -> CreateTopicResponse.newBuilder()
                             .setTopicId(created.topicId().toString())
-                            .build()),
+                            .build());
+
+    public static final List<ControllerCall<?, ?>> ALL = List.of(
+            CREATE_TOPIC,
             ControllerCall.of(
                     AdminRequest.ADD_PARTITIONS,
                     (request, context) -> token -> new ClusterEvent.PartitionsRequested(

@@ -1,5 +1,9 @@
 package io.tidemark.server.boot;
 
+import java.util.function.BiConsumer;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.coordination.cluster.TopicSpec;
+
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
@@ -185,6 +189,11 @@ final class GrpcTransport implements Transport.Peers {
     @Override
     public Pinger pinger() {
         return pinger;
+    }
+
+    @Override
+    public void createTopic(TopicSpec topic, BiConsumer<ErrorCode, String> callback) {
+        channel.createTopic(topic, callback);
     }
 
     @Override

@@ -23,6 +23,7 @@ public final class BrokerAssembly {
     private final Logs logs;
     private final Transport.Peers peers;
     private final Replicas replicas;
+    private final Groups groups;
     private final ControllerCommands commands;
     private final DiskSpaceMonitor diskSpace;
     private final HealthWatchdog watchdog;
@@ -44,17 +45,16 @@ public final class BrokerAssembly {
         peers = steps.start(
                 "peer connections", () -> context.transport().connect(epoch, controller), Transport.Peers::close);
         replicas = steps.start("replicas", () -> new Replicas(context, logs, epoch, peers), Replicas::close);
+        groups = steps.start("group coordinator", () -> new Groups(context, replicas, peers), Groups::close);
         commands = steps.start(
                 "controller commands",
-                () -> new ControllerCommands(context, logs, replicas, peers, epoch, readiness),
+                () -> new ControllerCommands(context, logs, replicas, groups, peers, epoch, readiness),
                 ControllerCommands::close);
         steps.start("scrubber", () -> new Scrubber(context, logs, replicas), Scrubber::close);
         diskSpace = steps.start(
                 "housekeeping", () -> DiskSpaceMonitor.start(context, logs, replicas), DiskSpaceMonitor::close);
         steps.startAsync("log cleaner", () -> new Cleaner(context, logs), Cleaner::stop);
 
-        // A coordinator that keeps its state in partitions is one more step here, with an accessor for the request
-        // layer.
         producerIds = new ProducerIds(
                 commands.loop(),
                 peers.controller(),
@@ -137,7 +137,7 @@ public final class BrokerAssembly {
     }
 
     public GroupCoordinator groups() {
-        return new NoCoordinator();
+        return groups.coordinator();
     }
 
     public ControllerCommands commands() {

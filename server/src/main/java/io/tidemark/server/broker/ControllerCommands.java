@@ -25,6 +25,7 @@ public final class ControllerCommands {
             BrokerContext context,
             Logs logs,
             Replicas local,
+            Groups groups,
             Transport.Peers peers,
             BrokerEpoch epoch,
             BrokerReadiness readiness) {
@@ -47,6 +48,7 @@ public final class ControllerCommands {
                 readiness.refusesToLead(refusals.observe(update));
                 context.observer().applied(before, update);
                 readiness.stateReceived(inSync.observe(update));
+                groups.onApplied(before);
             }
         };
         this.pushes = new PushApplication(

@@ -1,5 +1,9 @@
 package io.tidemark.server.broker;
 
+import java.util.function.BiConsumer;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.coordination.cluster.TopicSpec;
+
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -35,6 +39,9 @@ public interface Transport {
         PeerProbe probe();
 
         Pinger pinger();
+
+        /** Asks the controller once, in this broker's own name. The callback gets the error and its message, once, on any thread. */
+        void createTopic(TopicSpec topic, BiConsumer<ErrorCode, String> callback);
 
         /** The controller has changed; null while none is known. */
         void controllerIs(@Nullable Controller controller);

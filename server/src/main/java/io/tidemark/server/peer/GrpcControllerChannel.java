@@ -1,5 +1,11 @@
 package io.tidemark.server.peer;
 
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.server.api.ControllerCalls;
+import io.tidemark.wire.v1.CreateTopicRequest;
+import io.tidemark.wire.v1.CreateTopicResponse;
+import io.tidemark.coordination.cluster.TopicSpec;
+
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -144,6 +150,19 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
                 (asked, to) -> local.decide(call, asked, to),
                 reason -> new Forwarded.Answered<>(call.refusal(ErrorCode.INVALID_REQUEST, reason)));
         call(route, request, timeout, answer);
+    }
+
+    /** Asks once, in this broker's own name. The callback gets the error and its message. */
+    public void createTopic(TopicSpec topic, BiConsumer<ErrorCode, String> callback) {
+        CreateTopicRequest request = CreateTopicRequest.newBuilder().setName(topic.name()).setPartitions(topic.partitions())
+                .setReplicationFactor(topic.replicationFactor()).putAllConfigs(topic.configs()).build();
+        forward(ControllerCalls.CREATE_TOPIC, request, Duration.ofSeconds(10), outcome -> {
+            if (outcome instanceof Forwarded.Answered<CreateTopicResponse> response) {
+                callback.accept(AdminMapper.error(response.message()), AdminMapper.errorMessage(response.message()));
+            } else {
+                callback.accept(ErrorCode.NOT_CONTROLLER, "no controller responded");
+            }
+        });
     }
 
     private <Q, A> void call(Route<Q, A> route, Q request, Duration timeout, Consumer<Forwarded<A>> answer) {

@@ -1,0 +1,43 @@
+package io.tidemark.groups;
+
+import io.tidemark.groups.GroupRecord.ClassicMember;
+import io.tidemark.groups.GroupRecord.ConsumerMember;
+import org.jspecify.annotations.Nullable;
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.RecordKey;
+import io.tidemark.groups.GroupRecord.Value;
+
+/** Estimates the heap that the state of groups takes, with its map entries and timers. */
+public final class Footprint {
+    /** A member id that was given out and has not joined yet. */
+    static final long PENDING_MEMBER = 1024;
+
+    private static final long GROUP = 768;
+    private static final long ENTRY = 256;
+    private static final long MEMBER = 768;
+    private static final long TOPIC_NAME = 80;
+
+    private Footprint() {}
+
+    /** Of a stored value and its key, without the group's id; 0 for a tombstone. */
+    public static long of(RecordKey key, @Nullable Value value) {
+        return value == null ? 0 : ENTRY + 2L * key.name().length() + of(value);
+    }
+
+    static long ofGroup(String id) {
+        return GROUP + 2L * id.length();
+    }
+
+    static long of(Value value) {
+        if (value instanceof Offset offset) {
+            return 2L * offset.metadata().length();
+        } else if (value instanceof ClassicMember member) {
+            long names = member.protocols().stream().mapToLong(p -> 2 + (p.topics() == null ? 0 : p.topics().size())).sum();
+            return MEMBER + 2 * member.size() + TOPIC_NAME * names;
+        } else if (value instanceof ConsumerMember member) {
+            long names = (long) member.subscription().topics().size() + member.subscription().pattern().topics().size();
+            return MEMBER + 4 * member.size() + TOPIC_NAME * names;
+        }
+        return 2 * value.size();
+    }
+}

@@ -1,0 +1,35 @@
+package io.tidemark.groups.shell;
+
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.io.IOException;
+
+/** One partition of the offsets topic in one leader epoch. Two instances are equal if they stand for the same leadership. Thread-safe. */
+public interface GroupLog {
+    /** Whether this broker still leads the partition in that epoch. Once false, it stays false. */
+    boolean isLeader();
+
+    /** The largest batch that the topic takes now. */
+    int maxBatchBytes();
+
+    /** Appends with acks=all and no timeout. Never blocks; the callback runs once, on any thread. */
+    void append(ByteBuffer batch, Consumer<Outcome> callback);
+
+    long startOffset();
+
+    /**
+     * Reads whole committed batches, and at least one however large it is. May wait for the disk.
+     *
+     * @throws IOException if the log is damaged there, or the leadership has ended
+     */
+    ByteBuffer read(long offset, int maxBytes) throws IOException;
+
+    /** What became of an append. */
+    sealed interface Outcome {}
+
+    /** The batch, which begins at this offset, and everything before it are committed. */
+    record Committed(long offset) implements Outcome {}
+
+    /** The batch may or may not be in the log. */
+    record NotCommitted(String reason) implements Outcome {}
+}

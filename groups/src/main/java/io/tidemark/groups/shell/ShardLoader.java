@@ -1,0 +1,96 @@
+package io.tidemark.groups.shell;
+
+import java.nio.ByteBuffer;
+import io.tidemark.groups.Footprint;
+import io.tidemark.groups.GroupRecord;
+import java.io.IOException;
+import io.tidemark.record.InvalidBatchException;
+import java.util.LinkedHashMap;
+import io.tidemark.record.LogRecord;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.RecordBatches;
+import io.tidemark.groups.store.RecordCodec;
+import io.tidemark.groups.GroupRecord.RecordKey;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import io.tidemark.groups.GroupRecord.Value;
+
+/** Reads a log in bounded steps and keeps the last value of each key. One thread at a time. */
+final class ShardLoader {
+    static final int STEP_BYTES = 1 << 20;
+
+    private final GroupLog log;
+    private final long endOffset;
+    private final SortedMap<RecordKey, Value> values = new TreeMap<>();
+    private long offset;
+    private long heapBytes;
+
+    /** @param endOffset everything below it is committed */
+    ShardLoader(GroupLog log, long endOffset) {
+        this.log = log;
+        this.endOffset = endOffset;
+        this.offset = log.startOffset();
+    }
+
+    /**
+     * Reads the next batches, if there are any.
+     *
+     * @throws IOException if the log is damaged or can no longer be read
+     */
+    void step() throws IOException {
+        if (isDone()) {
+            return;
+        }
+        long from = offset;
+        try {
+            // Most records of a busy log are overwritten within the step, and need no decoding.
+            Map<ByteBuffer, @Nullable ByteBuffer> latest = new LinkedHashMap<>();
+            for (RecordBatch batch : RecordBatches.of(log.read(from, STEP_BYTES))) {
+                collect(batch, latest);
+                offset = batch.nextOffset();
+            }
+            latest.forEach(this::apply);
+        } catch (InvalidBatchException | IllegalArgumentException e) {
+            throw new IOException("the log is damaged at or after offset " + from + ": " + e.getMessage(), e);
+        }
+        if (offset <= from) {
+            // Compaction leaves a placeholder for what it removes, so this is no empty stretch (KAFKA-9065).
+            throw new IOException("the log is damaged: it has no batch at offset " + from);
+        }
+    }
+
+    private static void collect(RecordBatch batch, Map<ByteBuffer, @Nullable ByteBuffer> latest) {
+        if (!batch.isCrcValid()) {
+            throw new IllegalArgumentException("a batch has a wrong checksum");
+        }
+        for (LogRecord record : batch.records()) {
+            if (record.key() == null) {
+                throw new IllegalArgumentException("a record has no key");
+            }
+            latest.put(record.key(), record.value());
+        }
+    }
+
+    private void apply(ByteBuffer keyBytes, @Nullable ByteBuffer valueBytes) {
+        GroupRecord record = RecordCodec.decode(keyBytes, valueBytes);
+        if (record != null) {
+            RecordKey key = record.key();
+            Value old = record.value() == null ? values.remove(key) : values.put(key, record.value());
+            heapBytes += Footprint.of(key, record.value()) - Footprint.of(key, old);
+        }
+    }
+
+    boolean isDone() {
+        return offset >= endOffset;
+    }
+
+    SortedMap<RecordKey, Value> values() {
+        return values;
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+}

@@ -1,0 +1,154 @@
+package io.tidemark.groups.store;
+
+import java.nio.ByteBuffer;
+import io.tidemark.groups.GroupRecord;
+import io.tidemark.groups.GroupRecord.Head;
+import org.jspecify.annotations.Nullable;
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.RecordKey;
+import java.nio.charset.StandardCharsets;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.groups.GroupRecord.Value;
+
+import java.nio.BufferUnderflowException;
+
+/** Keys and values of the offsets topic, as docs/storage-format.md describes them. Offsets have Kafka's format, for lag monitors. */
+public final class RecordCodec {
+    private static final short OFFSET_KEY = 1;
+    private static final short HEAD_KEY = 1000;
+    private static final short MEMBER_KEY = 1001;
+    private static final short BARRIER_KEY = 1002;
+    private static final short OFFSET_VALUE = 4;
+    private static final short PROTOBUF_VALUE = 0;
+    private static final int TOPIC_ID_TAG = 0;
+    private static final int TOPIC_ID_BYTES = 16;
+
+    private RecordCodec() {}
+
+    /** The key of a record that changes nothing. Its commit proves that its writer still leads the partition. */
+    public static ByteBuffer barrierKey() {
+        return ByteBuffer.allocate(2).putShort(BARRIER_KEY).flip();
+    }
+
+    public static ByteBuffer encode(RecordKey key) {
+        byte[] group = key.group().getBytes(StandardCharsets.UTF_8);
+        byte[] name = key.name().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer out = ByteBuffer.allocate(10 + group.length + name.length);
+        switch (key.kind()) {
+            case HEAD -> putString(out.putShort(HEAD_KEY), group);
+            case MEMBER -> putString(putString(out.putShort(MEMBER_KEY), group), name);
+            case OFFSET -> putString(putString(out.putShort(OFFSET_KEY), group), name).putInt(key.partition());
+        }
+        return out.flip();
+    }
+
+    public static ByteBuffer encode(Value value) {
+        if (!(value instanceof Offset offset)) {
+            byte[] message = ValueMapper.encode(value);
+            return ByteBuffer.allocate(2 + message.length).putShort(PROTOBUF_VALUE).put(message).flip();
+        }
+        byte[] metadata = offset.metadata().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer out = ByteBuffer.allocate(46 + metadata.length);
+        out.putShort(OFFSET_VALUE).putLong(offset.offset()).putInt(offset.leaderEpoch());
+        putVarint(out, metadata.length + 1);
+        out.put(metadata).putLong(offset.commitTimeMs());
+        out.put((byte) 1).put((byte) TOPIC_ID_TAG).put((byte) TOPIC_ID_BYTES);
+        return out.putLong(offset.topicId().high()).putLong(offset.topicId().low()).flip();
+    }
+
+    /**
+     * Reads a record without moving the buffers.
+     *
+     * @return null for a barrier, and for a key version that only a later release knows
+     * @throws IllegalArgumentException if the record is malformed
+     */
+    public static @Nullable GroupRecord decode(ByteBuffer keyBytes, @Nullable ByteBuffer valueBytes) {
+        try {
+            RecordKey key = decodeKey(keyBytes.duplicate());
+            return key == null ? null : new GroupRecord(key, valueBytes == null ? null : decodeValue(key.kind(), valueBytes.duplicate()));
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("a key or value is too short", e);
+        }
+    }
+
+    private static @Nullable RecordKey decodeKey(ByteBuffer in) {
+        return switch (in.getShort()) {
+            case HEAD_KEY -> RecordKey.head(string(in, in.getShort()));
+            case MEMBER_KEY -> RecordKey.member(string(in, in.getShort()), string(in, in.getShort()));
+            case OFFSET_KEY -> RecordKey.offset(string(in, in.getShort()), new TopicPartition(string(in, in.getShort()), in.getInt()));
+            default -> null;
+        };
+    }
+
+    private static Value decodeValue(RecordKey.Kind kind, ByteBuffer in) {
+        short version = in.getShort();
+        if (version != (kind == RecordKey.Kind.OFFSET ? OFFSET_VALUE : PROTOBUF_VALUE)) {
+            throw new IllegalArgumentException("a value has the unknown version " + version);
+        }
+        if (kind == RecordKey.Kind.OFFSET) {
+            return decodeOffset(in);
+        }
+        Value value = ValueMapper.decode(in);
+        if ((value instanceof Head) != (kind == RecordKey.Kind.HEAD)) {
+            throw new IllegalArgumentException("a value does not match its key");
+        }
+        return value;
+    }
+
+    private static Offset decodeOffset(ByteBuffer in) {
+        long offset = in.getLong();
+        int leaderEpoch = in.getInt();
+        String metadata = string(in, varint(in) - 1);
+        long commitTimeMs = in.getLong();
+        TopicId topicId = null;
+        for (int fields = varint(in); fields > 0; fields--) {
+            int tag = varint(in);
+            ByteBuffer field = ByteBuffer.wrap(bytes(in, varint(in)));
+            if (tag == TOPIC_ID_TAG) {
+                topicId = new TopicId(field.getLong(), field.getLong());
+            }
+        }
+        if (topicId == null) {
+            throw new IllegalArgumentException("an offset has no topic id");
+        }
+        return new Offset(offset, leaderEpoch, metadata, commitTimeMs, topicId);
+    }
+
+    private static ByteBuffer putString(ByteBuffer out, byte[] text) {
+        return out.putShort((short) text.length).put(text);
+    }
+
+    private static String string(ByteBuffer in, int length) {
+        return length == 0 ? "" : new String(bytes(in, length), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] bytes(ByteBuffer in, int length) {
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
+    }
+
+    private static void putVarint(ByteBuffer out, int value) {
+        int rest = value;
+        for (; rest >= 0x80; rest >>>= 7) {
+            out.put((byte) (rest | 0x80));
+        }
+        out.put((byte) rest);
+    }
+
+    private static int varint(ByteBuffer in) {
+        int value = 0;
+        for (int shift = 0; shift < Integer.SIZE; shift += 7) {
+            byte next = in.get();
+            value |= (next & 0x7f) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        throw new IllegalArgumentException("a varint is too long");
+    }
+}

@@ -1,0 +1,153 @@
+package io.tidemark.groups.store;
+
+import java.nio.ByteBuffer;
+import io.tidemark.groups.Bytes;
+import io.tidemark.groups.GroupRecord.ClassicHead;
+import io.tidemark.groups.GroupRecord.ClassicMember;
+import io.tidemark.groups.GroupRecord.Client;
+import io.tidemark.groups.GroupRecord.ConsumerHead;
+import io.tidemark.groups.GroupRecord.ConsumerMember;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import io.tidemark.groups.GroupRecord.Ownership;
+import io.tidemark.groups.PartitionId;
+import io.tidemark.groups.GroupRecord.Protocol;
+import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import java.util.SortedMap;
+import io.tidemark.groups.GroupRecord.Subscription;
+import io.tidemark.model.TopicId;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import io.tidemark.groups.GroupRecord.Value;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.wire.store.v1.GroupValue;
+import io.tidemark.wire.store.v1.StoredClassicHead;
+import io.tidemark.wire.store.v1.StoredClassicMember;
+import io.tidemark.wire.store.v1.StoredConsumerHead;
+import io.tidemark.wire.store.v1.StoredConsumerMember;
+import io.tidemark.wire.store.v1.StoredGroupProtocol;
+import io.tidemark.wire.store.v1.StoredMemberPartition;
+import com.google.protobuf.InvalidProtocolBufferException;
+
+/** Heads and members as protobuf messages. */
+final class ValueMapper {
+    private ValueMapper() {}
+
+    static byte[] encode(Value value) {
+        GroupValue.Builder stored = GroupValue.newBuilder();
+        if (value instanceof ClassicHead head) {
+            stored.setClassicHead(StoredClassicHead.newBuilder().setGeneration(head.epoch()).setProtocolType(head.protocolType())
+                    .setProtocol(head.protocol()).setLeader(head.leader()).setEmptySinceMs(head.emptySinceMs()));
+        } else if (value instanceof ConsumerHead head) {
+            stored.setConsumerHead(StoredConsumerHead.newBuilder().setEpoch(head.epoch()).setTargetEpoch(head.targetEpoch())
+                    .setAssignor(head.assignor()).setTopicsHash(head.topicsHash()).setEmptySinceMs(head.emptySinceMs()));
+        } else if (value instanceof ClassicMember member) {
+            stored.setClassicMember(toStored(member));
+        } else {
+            stored.setConsumerMember(toStored((ConsumerMember) value));
+        }
+        return stored.build().toByteArray();
+    }
+
+    /** @throws IllegalArgumentException if the bytes are no value that this version knows */
+    static Value decode(ByteBuffer bytes) {
+        GroupValue stored;
+        try {
+            stored = GroupValue.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("a value is not a valid protobuf message", e);
+        }
+        return switch (stored.getKindCase()) {
+            case CLASSIC_HEAD -> fromStored(stored.getClassicHead());
+            case CONSUMER_HEAD -> fromStored(stored.getConsumerHead());
+            case CLASSIC_MEMBER -> fromStored(stored.getClassicMember());
+            case CONSUMER_MEMBER -> fromStored(stored.getConsumerMember());
+            case KIND_NOT_SET -> throw new IllegalArgumentException("a value is of an unknown kind");
+        };
+    }
+
+    private static StoredClassicMember.Builder toStored(ClassicMember member) {
+        StoredClassicMember.Builder stored = StoredClassicMember.newBuilder()
+                .setClientId(member.client().id())
+                .setClientHost(member.client().host())
+                .setSessionTimeoutMs(member.sessionTimeoutMs())
+                .setRebalanceTimeoutMs(member.rebalanceTimeoutMs())
+                .setAssignment(ByteString.copyFrom(member.assignment().toArray()));
+        Optional.ofNullable(member.instanceId()).ifPresent(stored::setInstanceId);
+        for (Protocol protocol : member.protocols()) {
+            stored.addProtocols(StoredGroupProtocol.newBuilder()
+                    .setName(protocol.name())
+                    .setMetadata(ByteString.copyFrom(protocol.metadata().toArray()))
+                    .setTopicsKnown(protocol.topics() != null)
+                    .addAllTopics(Objects.requireNonNullElse(protocol.topics(), List.of())));
+        }
+        return stored;
+    }
+
+    private static StoredConsumerMember.Builder toStored(ConsumerMember member) {
+        Subscription subscription = member.subscription();
+        Ownership ownership = member.ownership();
+        StoredConsumerMember.Builder stored = StoredConsumerMember.newBuilder()
+                .setClientId(member.client().id())
+                .setClientHost(member.client().host())
+                .setRebalanceTimeoutMs(member.rebalanceTimeoutMs())
+                .addAllTopics(subscription.topics())
+                .setPattern(subscription.pattern().regex())
+                .addAllPatternTopics(subscription.pattern().topics())
+                .setEpoch(ownership.epoch())
+                .setPreviousEpoch(ownership.previousEpoch());
+        Optional.ofNullable(member.instanceId()).ifPresent(stored::setInstanceId);
+        Optional.ofNullable(member.rackId()).ifPresent(stored::setRackId);
+        Optional.ofNullable(subscription.assignor()).ifPresent(stored::setAssignor);
+        member.target().forEach(partition -> stored.addTarget(toStored(partition, 0)));
+        ownership.assigned().forEach((partition, since) -> stored.addAssigned(toStored(partition, since)));
+        ownership.revoking().forEach((partition, since) -> stored.addRevoking(toStored(partition, since)));
+        return stored;
+    }
+
+    private static StoredMemberPartition.Builder toStored(PartitionId partition, int sinceEpoch) {
+        return StoredMemberPartition.newBuilder().setTopicIdHigh(partition.topic().high()).setTopicIdLow(partition.topic().low())
+                .setPartition(partition.partition()).setSinceEpoch(sinceEpoch);
+    }
+
+    private static ClassicHead fromStored(StoredClassicHead head) {
+        return new ClassicHead(head.getGeneration(), head.getProtocolType(), head.getProtocol(), head.getLeader(), head.getEmptySinceMs());
+    }
+
+    private static ConsumerHead fromStored(StoredConsumerHead head) {
+        return new ConsumerHead(head.getEpoch(), head.getTargetEpoch(), head.getAssignor(), head.getTopicsHash(), head.getEmptySinceMs());
+    }
+
+    private static ClassicMember fromStored(StoredClassicMember member) {
+        List<Protocol> protocols = member.getProtocolsList().stream()
+                .map(protocol -> new Protocol(protocol.getName(), new Bytes(protocol.getMetadata().toByteArray()),
+                        protocol.getTopicsKnown() ? new TreeSet<>(protocol.getTopicsList()) : null))
+                .toList();
+        return new ClassicMember(new Client(member.getClientId(), member.getClientHost()),
+                member.hasInstanceId() ? member.getInstanceId() : null, member.getSessionTimeoutMs(), member.getRebalanceTimeoutMs(),
+                protocols, new Bytes(member.getAssignment().toByteArray()));
+    }
+
+    private static ConsumerMember fromStored(StoredConsumerMember member) {
+        return new ConsumerMember(new Client(member.getClientId(), member.getClientHost()),
+                member.hasInstanceId() ? member.getInstanceId() : null,
+                member.hasRackId() ? member.getRackId() : null,
+                member.getRebalanceTimeoutMs(),
+                new Subscription(new TreeSet<>(member.getTopicsList()),
+                        new ResolvedPattern(member.getPattern(), new TreeSet<>(member.getPatternTopicsList())),
+                        member.hasAssignor() ? member.getAssignor() : null),
+                new TreeSet<>(fromStored(member.getTargetList()).keySet()),
+                new Ownership(member.getEpoch(), member.getPreviousEpoch(), fromStored(member.getAssignedList()), fromStored(member.getRevokingList())));
+    }
+
+    private static SortedMap<PartitionId, Integer> fromStored(List<StoredMemberPartition> partitions) {
+        SortedMap<PartitionId, Integer> since = new TreeMap<>();
+        for (StoredMemberPartition each : partitions) {
+            TopicId topic = new TopicId(each.getTopicIdHigh(), each.getTopicIdLow());
+            since.put(new PartitionId(topic, each.getPartition()), each.getSinceEpoch());
+        }
+        return since;
+    }
+}

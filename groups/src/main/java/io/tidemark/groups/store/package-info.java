@@ -1,0 +1,2 @@
+/** The format of the records in the offsets topic. */
+package io.tidemark.groups.store;
