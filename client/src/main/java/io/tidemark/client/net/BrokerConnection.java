@@ -29,6 +29,11 @@ public interface BrokerConnection extends AutoCloseable {
     /** Any of {@link AdminRequests}; the broker passes it on to whoever decides. */
     <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer);
 
+    /** A unary call of GroupService or LagService, which this broker serves itself. */
+    default <Q, A extends Message, T> void group(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
+        admin(request, answer);
+    }
+
     /** The broker is up, by the news: if the connection is broken it is tried at once, whatever pause it is in. */
     void reconnect();
 

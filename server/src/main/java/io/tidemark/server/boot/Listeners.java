@@ -47,6 +47,9 @@ import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
 import io.tidemark.server.grpc.data.ProduceService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
+import io.tidemark.groups.GroupSettings;
+import io.tidemark.server.grpc.group.GroupMethods;
+import io.tidemark.server.grpc.group.GroupService;
 import io.tidemark.server.grpc.plain.LimitedSubscriptions;
 import io.tidemark.server.grpc.plain.PlainService;
 import io.tidemark.server.grpc.plain.StoppablePublishes;
@@ -194,7 +197,8 @@ final class Listeners {
         return List.of(
                 new ProduceService(api.produce(), clients),
                 new FetchService(api.fetch(), api.offsets(), clients),
-                new MetadataService(api.metadata(), clients));
+                new MetadataService(api.metadata(), clients),
+                new GroupService(new GroupMethods(api.groups(), api.metadata(), GroupSettings.DEFAULTS), clients));
     }
 
     private GrpcListeners.Services forClients(BrokerRuntime runtime, Components components, StreamContext clients) {

@@ -21,6 +21,7 @@ import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.FetchServiceGrpc;
+import io.tidemark.wire.v1.GroupServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
@@ -65,6 +66,7 @@ final class AccessRules implements ServerInterceptor {
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));
+        all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
         // The service does not start unless each of these is an AdminRequest.
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
         return all;
@@ -89,6 +91,7 @@ final class AccessRules implements ServerInterceptor {
         all.open(ProduceServiceGrpc.getServiceDescriptor().getMethods());
         all.open(FetchServiceGrpc.getServiceDescriptor().getMethods());
         all.open(MetadataServiceGrpc.getServiceDescriptor().getMethods());
+        all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
         return all;
     }
 

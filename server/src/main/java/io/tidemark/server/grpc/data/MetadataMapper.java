@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Metadata between values and messages. */
-final class MetadataMapper {
+public final class MetadataMapper {
     private MetadataMapper() {}
 
     static TopicSelection fromWire(MetadataRequest request) {
@@ -74,7 +74,7 @@ final class MetadataMapper {
         return members.stream().map(Member::brokerId).toList();
     }
 
-    private static BrokerNode toWire(BrokerRegistration broker, Set<Integer> drained) {
+    public static BrokerNode toWire(BrokerRegistration broker, Set<Integer> drained) {
         BrokerNode.Builder wire = BrokerNode.newBuilder()
                 .setId(broker.id())
                 .setClient(StateMapper.toWire(broker.client()))

@@ -1,0 +1,211 @@
+package io.tidemark.client.group;
+
+import io.tidemark.client.net.AdminRequest;
+import io.tidemark.client.net.BrokerConnection;
+import io.tidemark.client.net.ClusterClient;
+import io.tidemark.client.net.Reply;
+import io.tidemark.client.net.RetryRules;
+import io.tidemark.model.Endpoint;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.runtime.Cancellable;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs unary calls at a group's coordinator, with retries until a deadline; so a request may be applied more than once. Confined to the
+ * cluster's loop. A callback runs there exactly once and never inside the call, unless the call is cancelled or this is closed.
+ */
+public final class GroupCalls {
+    /** Short, so that commits resume as soon as a new coordinator has loaded. */
+    private static final RetryRules RETRIES = new RetryRules(Duration.ofMillis(20), Duration.ofMillis(100));
+    /** Longer than a coordinator waits for a write by default. */
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(6);
+
+    private static final Duration FIND_TIMEOUT = Duration.ofSeconds(2);
+    private static final int MAX_CACHED_GROUPS = 10_000;
+
+    private final ClusterClient cluster;
+    private final Map<String, Integer> coordinators = new HashMap<>();
+    private final Set<Call<?>> open = new LinkedHashSet<>();
+    /** The connection that failed last. Lookups avoid it, since a frozen broker costs them a timeout. */
+    private @Nullable BrokerConnection suspect;
+
+    private boolean closed;
+
+    public GroupCalls(ClusterClient cluster) {
+        this.cluster = cluster;
+    }
+
+    ClusterClient cluster() {
+        return cluster;
+    }
+
+    /** Sends the request to the group's coordinator. After the timeout the callback gets the last error. */
+    public <T> Cancellable call(
+            String group, AdminRequest<?, ?, T> request, Duration timeout, Consumer<Reply<T>> callback) {
+        return new Call<>(group, -1, request, callback).start(timeout);
+    }
+
+    /** Sends the request to one broker. */
+    public <T> Cancellable callBroker(
+            int brokerId, AdminRequest<?, ?, T> request, Duration timeout, Consumer<Reply<T>> callback) {
+        return new Call<>(null, brokerId, request, callback).start(timeout);
+    }
+
+    /** The broker that is cached as the group's coordinator, as it is after a successful call; otherwise -1. */
+    public int coordinator(String group) {
+        return coordinators.getOrDefault(group, -1);
+    }
+
+    /** Cancels all calls. Idempotent. */
+    public void close() {
+        closed = true;
+        List.copyOf(open).forEach(Call::cancel);
+    }
+
+    /** Whether a later attempt may succeed. An unknown error that a broker reported itself would only repeat. */
+    static boolean isRetriable(Reply.Failure<?> failure) {
+        return failure.error().isRetriable()
+                && !(failure.isVerdict() && failure.error() == ErrorCode.UNKNOWN_SERVER_ERROR);
+    }
+
+    private final class Call<T> implements Cancellable {
+        private final @Nullable String group;
+        private final int brokerId;
+        private final AdminRequest<?, ?, T> request;
+        private final Consumer<Reply<T>> callback;
+        private Reply.Failure<T> lastFailure = new Reply.Failure<>(ErrorCode.REQUEST_TIMED_OUT, "no response", false);
+        private Cancellable deadline = () -> {};
+        private Cancellable timer = () -> {};
+        private int failures;
+        private int unsupported;
+        private long step;
+        private boolean maybeApplied;
+
+        Call(@Nullable String group, int brokerId, AdminRequest<?, ?, T> request, Consumer<Reply<T>> callback) {
+            this.group = group;
+            this.brokerId = brokerId;
+            this.request = request;
+            this.callback = callback;
+        }
+
+        Cancellable start(Duration timeout) {
+            if (!closed) {
+                open.add(this);
+                deadline = cluster.loop().schedule(timeout, this::expire);
+                if (cluster.metadata().brokers().isEmpty()) {
+                    cluster.refresh();
+                }
+                attempt();
+            }
+            return this;
+        }
+
+        @Override
+        public void cancel() {
+            open.remove(this);
+            step++;
+            deadline.cancel();
+            timer.cancel();
+        }
+
+        private void finish(Reply<T> reply) {
+            cancel();
+            callback.accept(reply);
+        }
+
+        private void expire() {
+            forget();
+            ErrorCode error = lastFailure.error();
+            finish(Reply.failed(
+                    maybeApplied && error.outcome() != ErrorCode.Outcome.UNKNOWN ? ErrorCode.REQUEST_TIMED_OUT : error,
+                    "timed out waiting for " + (group == null ? "broker " + brokerId : "the group's coordinator") + ": "
+                            + lastFailure.message()));
+        }
+
+        private void attempt() {
+            String name = group;
+            int target = name == null ? brokerId : coordinator(name);
+            BrokerConnection connection = cluster.broker(target);
+            if (connection != null) {
+                maybeApplied = true;
+                send(connection, request, ATTEMPT_TIMEOUT, value -> finish(Reply.of(value)));
+            } else if (name != null && target < 0) {
+                send(anyBroker(), GroupMapper.findCoordinator(name), FIND_TIMEOUT, found -> {
+                    if (coordinators.size() >= MAX_CACHED_GROUPS) {
+                        coordinators.clear();
+                    }
+                    coordinators.put(name, found);
+                    attempt();
+                });
+            } else {
+                onFailure(new Reply.Failure<>(
+                        ErrorCode.BROKER_NOT_AVAILABLE, "broker " + target + " is not known to be up", false));
+            }
+        }
+
+        private BrokerConnection anyBroker() {
+            List<Endpoint> brokers = cluster.inTurn();
+            BrokerConnection first = cluster.at(brokers.get(0));
+            return first.equals(suspect) && unsupported == 0 ? cluster.at(brokers.get(1 % brokers.size())) : first;
+        }
+
+        private <R> void send(
+                BrokerConnection connection, AdminRequest<?, ?, R> message, Duration timeout, Consumer<R> onValue) {
+            long sent = ++step;
+            Consumer<Reply<R>> once = reply -> {
+                if (sent != step) {
+                    return;
+                }
+                step++;
+                timer.cancel();
+                if (reply instanceof Reply.Value<R> response) {
+                    onValue.accept(response.value());
+                } else if (reply instanceof Reply.Failure<R> failure) {
+                    suspect = failure.isVerdict() ? suspect : connection;
+                    onFailure(new Reply.Failure<>(failure.error(), failure.message(), failure.isVerdict()));
+                }
+            };
+            timer = cluster.loop()
+                    .schedule(timeout, () -> once.accept(Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no response")));
+            connection.group(message, reply -> cluster.loop().execute(() -> once.accept(reply)));
+        }
+
+        private void onFailure(Reply.Failure<T> failure) {
+            lastFailure = failure;
+            if (!failure.isVerdict() && failure.message().contains("UNIMPLEMENTED")) {
+                lastFailure = new Reply.Failure<>(
+                        ErrorCode.INVALID_REQUEST,
+                        "the broker's version has no consumer groups; upgrade all brokers (" + failure.message() + ")",
+                        false);
+                // During an upgrade another broker may have them.
+                if (++unsupported > cluster.metadata().brokers().size()) {
+                    finish(lastFailure);
+                    return;
+                }
+            } else if (!isRetriable(failure)) {
+                finish(failure);
+                return;
+            }
+            if (failure.error() != ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
+                forget();
+            }
+            if (!failure.isVerdict()) {
+                cluster.refresh();
+            }
+            timer = cluster.loop().schedule(RETRIES.pause(++failures, cluster.randomness()), this::attempt);
+        }
+
+        private void forget() {
+            if (group != null) {
+                coordinators.remove(group);
+            }
+        }
+    }
+}

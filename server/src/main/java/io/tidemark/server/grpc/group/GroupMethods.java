@@ -1,0 +1,147 @@
+package io.tidemark.server.grpc.group;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.tidemark.groups.GroupError;
+import io.tidemark.groups.GroupEvent;
+import io.tidemark.groups.GroupSettings;
+import io.tidemark.groups.Response;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.ClusterMetadata;
+import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.api.TopicSelection;
+import io.tidemark.server.api.mapping.Responses;
+import io.tidemark.server.grpc.data.MetadataMapper;
+import io.tidemark.wire.v1.CommitOffsetsRequest;
+import io.tidemark.wire.v1.CommitOffsetsResponse;
+import io.tidemark.wire.v1.DeleteGroupRequest;
+import io.tidemark.wire.v1.DeleteGroupResponse;
+import io.tidemark.wire.v1.DeleteOffsetsRequest;
+import io.tidemark.wire.v1.DeleteOffsetsResponse;
+import io.tidemark.wire.v1.DescribeGroupRequest;
+import io.tidemark.wire.v1.FetchOffsetsRequest;
+import io.tidemark.wire.v1.FindCoordinatorRequest;
+import io.tidemark.wire.v1.FindCoordinatorResponse;
+import io.tidemark.wire.v1.GroupHeartbeatRequest;
+import io.tidemark.wire.v1.ListGroupsRequest;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The methods of GroupService over {@link GroupApi}, without a transport, so that the simulator runs them too. Thread-safe. */
+public final class GroupMethods {
+    private final GroupApi api;
+    private final MetadataApi metadata;
+    private final GroupSettings settings;
+
+    public GroupMethods(GroupApi api, MetadataApi metadata, GroupSettings settings) {
+        this.api = api;
+        this.metadata = metadata;
+        this.settings = settings;
+    }
+
+    /**
+     * Runs one call. The callback runs exactly once, on any thread; every refusal is a response with an error.
+     *
+     * @return to cancel when the caller no longer waits
+     */
+    @SuppressWarnings("unchecked") // each request type belongs to one method, and is mapped to that method's response
+    public <Q, A extends Message> Cancellable call(
+            Caller caller, String host, MethodDescriptor<Q, A> method, Q request, Consumer<A> callback) {
+        Consumer<Response> respond = response -> callback.accept(
+                response instanceof Response.Failed failed
+                        ? AdminMapper.refusal(method, error(request, failed.error()), Responses.brief(failed.message()))
+                        : (A) toWire(caller, request, response));
+        if (request instanceof FindCoordinatorRequest find) {
+            api.find(caller, find.getGroup(), respond);
+        } else if (request instanceof ListGroupsRequest) {
+            api.list(caller, respond);
+        } else if (request instanceof DeleteGroupRequest delete) {
+            api.delete(caller, delete.getGroup(), respond);
+        } else {
+            GroupEvent.GroupRequest event = fromWire(request, host, respond);
+            if (event != null) {
+                return api.call(caller, event, respond);
+            }
+        }
+        return () -> {};
+    }
+
+    /** Null after it has refused a malformed request. */
+    private GroupEvent.@Nullable GroupRequest fromWire(Object request, String host, Consumer<Response> respond) {
+        long token = api.newToken();
+        try {
+            if (request instanceof GroupHeartbeatRequest heartbeat) {
+                return GroupRequestMapper.heartbeat(token, heartbeat, host);
+            } else if (request instanceof CommitOffsetsRequest commit) {
+                return GroupRequestMapper.commit(token, commit);
+            } else if (request instanceof FetchOffsetsRequest fetch) {
+                return GroupRequestMapper.fetch(token, fetch);
+            } else if (request instanceof DeleteOffsetsRequest delete) {
+                return GroupRequestMapper.delete(token, delete);
+            }
+            return new GroupEvent.Describe(token, ((DescribeGroupRequest) request).getGroup());
+        } catch (IllegalArgumentException e) {
+            respond.accept(new Response.Failed(GroupError.INVALID_REQUEST, String.valueOf(e.getMessage())));
+            return null;
+        }
+    }
+
+    /** KIP-848 refuses a join of a classic group with GROUP_ID_NOT_FOUND, which would mislead. */
+    private static ErrorCode error(Object request, GroupError error) {
+        return error == GroupError.GROUP_ID_NOT_FOUND
+                        && request instanceof GroupHeartbeatRequest heartbeat
+                        && heartbeat.getMemberEpoch() == GroupEvent.ConsumerHeartbeat.JOIN
+                ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL
+                : GroupResponseMapper.error(error);
+    }
+
+    private Message toWire(Caller caller, Object request, Response response) {
+        Function<TopicId, String> names = id -> metadata.lookUp(caller, new TopicSelection.ById(List.of(id)))
+                .topics()
+                .get(0)
+                .name();
+        if (response instanceof Response.Located located) {
+            return coordinator(caller, located.brokerId());
+        } else if (response instanceof Response.Assigned assigned) {
+            return GroupResponseMapper.assigned(assigned, settings.consumerSessionTimeoutMs(), names);
+        } else if (response instanceof Response.PartitionResults results) {
+            return request instanceof CommitOffsetsRequest
+                    ? CommitOffsetsResponse.newBuilder()
+                            .addAllResults(GroupResponseMapper.results(results))
+                            .build()
+                    : DeleteOffsetsResponse.newBuilder()
+                            .addAllResults(GroupResponseMapper.results(results))
+                            .build();
+        } else if (response instanceof Response.Fetched fetched) {
+            return GroupResponseMapper.fetched(fetched);
+        } else if (response instanceof Response.Listed listed) {
+            return GroupResponseMapper.listed(listed);
+        } else if (response instanceof Response.ConsumerDescription group) {
+            return GroupResponseMapper.described(group, names);
+        } else if (response instanceof Response.ClassicDescription group) {
+            return GroupResponseMapper.described(group, caller::sees);
+        }
+        return DeleteGroupResponse.getDefaultInstance();
+    }
+
+    private FindCoordinatorResponse coordinator(Caller caller, int brokerId) {
+        ClusterMetadata cluster = metadata.lookUp(caller, new TopicSelection.ByName(List.of()));
+        BrokerRegistration broker = cluster.brokers().get(brokerId);
+        return broker == null
+                ? Responses.withError(
+                        FindCoordinatorResponse.getDefaultInstance(),
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "the coordinator, broker " + brokerId + ", is not up")
+                : FindCoordinatorResponse.newBuilder()
+                        .setCoordinator(MetadataMapper.toWire(broker, cluster.drained()))
+                        .build();
+    }
+}

@@ -1,0 +1,63 @@
+package io.tidemark.server.grpc.group;
+
+import com.google.protobuf.Message;
+import io.grpc.BindableService;
+import io.grpc.Grpc;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.server.api.RequestMeter;
+import io.tidemark.server.api.RequestMeters;
+import io.tidemark.server.grpc.CallerContext;
+import io.tidemark.server.grpc.StreamContext;
+import io.tidemark.server.grpc.UnaryResponder;
+import io.tidemark.wire.v1.GroupServiceGrpc;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+
+/** {@link GroupMethods} on a gRPC listener. */
+public final class GroupService implements BindableService {
+    private final GroupMethods methods;
+    private final RequestMeters meters;
+
+    public GroupService(GroupMethods methods, StreamContext context) {
+        this.methods = methods;
+        this.meters = context.meters();
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // every response is a message
+    public ServerServiceDefinition bindService() {
+        ServerServiceDefinition.Builder service =
+                ServerServiceDefinition.builder(GroupServiceGrpc.getServiceDescriptor());
+        GroupServiceGrpc.getServiceDescriptor()
+                .getMethods()
+                .forEach(method -> bind(service, (MethodDescriptor<?, ? extends Message>) method));
+        return service.build();
+    }
+
+    private <Q, A extends Message> void bind(ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method) {
+        RequestMeter meter = meters.of(Objects.requireNonNull(method.getBareMethodName()));
+        service.addMethod(
+                method,
+                (call, headers) -> ServerCalls.<Q, A>asyncUnaryCall((request, observer) -> {
+                            UnaryResponder<A> responder = new UnaryResponder<>(observer, meter);
+                            responder.whenGone(methods.call(
+                                    CallerContext.current(),
+                                    host(call),
+                                    method,
+                                    request,
+                                    response -> responder.respond(response, AdminMapper.error(response)))::cancel);
+                        })
+                        .startCall(call, headers));
+    }
+
+    /** With a leading slash, as Kafka's tools show a member's host. */
+    private static String host(ServerCall<?, ?> call) {
+        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress address
+                ? "/" + address.getHostString()
+                : "";
+    }
+}

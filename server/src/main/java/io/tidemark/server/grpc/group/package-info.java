@@ -1,0 +1,2 @@
+/** Consumer groups over gRPC. */
+package io.tidemark.server.grpc.group;
