@@ -141,7 +141,8 @@ public final class GroupMember {
 
     private void subscribe(Subscription next) {
         if (subscription == null) {
-            // Fresh metadata closes the connection to a coordinator that is gone, which ends the calls that wait for it.
+            // Fresh metadata closes the connection to a coordinator that is gone, which ends the calls that wait for
+            // it.
             metadataWatch = cluster.watch(() -> {});
         }
         subscription = next;
@@ -160,8 +161,8 @@ public final class GroupMember {
             PartitionId id = held.get(entry.getKey());
             CommittedOffset offset = entry.getValue();
             if (id == null) {
-                callback.accept(Reply.failed(
-                        ErrorCode.STALE_MEMBER_EPOCH, entry.getKey() + " is not assigned to this member"));
+                callback.accept(
+                        Reply.failed(ErrorCode.STALE_MEMBER_EPOCH, entry.getKey() + " is not assigned to this member"));
                 return;
             }
             String topicId = offset.topicId().isEmpty() ? id.topicId() : offset.topicId();

@@ -133,7 +133,9 @@ final class GroupResponseMapper {
             }
             member.protocols().stream()
                     .flatMap(protocol ->
-                            ConsumerSubscription.topics(ByteBuffer.wrap(protocol.metadata().toArray())).stream())
+                            ConsumerSubscription.topics(
+                                    ByteBuffer.wrap(protocol.metadata().toArray()))
+                                    .stream())
                     .flatMap(List::stream)
                     .distinct()
                     .filter(visible)
