@@ -1,23 +1,26 @@
 package io.tidemark.client.consumer;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.group.GroupMember;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.ClusterClient;
-import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.RetryRules;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,30 +29,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A position belongs to one topic, not to its name. If that topic is deleted, {@link #poll} throws {@link
  * TopicDeletedException}, and nothing of a new topic of the same name is read until the application seeks.
+ *
+ * <p>Partitions are either assigned by hand, or by a group that the consumer {@linkplain #subscribe subscribes} in (docs/groups.md).
  */
 public final class Consumer implements AutoCloseable {
     private static final Duration METADATA_MAX_AGE = Duration.ofSeconds(30);
-    private static final int MAX_POLL_RECORDS = 1_000;
 
     private final ConsumerConfig config;
     private final ClusterClient cluster;
     private final Fetcher fetcher;
     private final OffsetFinder offsets;
     private final Runnable releaseRuntime;
-
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition arrived = lock.newCondition();
-    private final FetchBuffer buffer = new FetchBuffer();
-    /** Ids of the topics of which all partitions are read, by name; empty while not known. */
-    private final SortedMap<String, String> followed = new TreeMap<>();
-    /** The last deletion that a poll has thrown, by topic. */
-    private final SortedMap<String, TopicDeletedException> reported = new TreeMap<>();
+    private final ReadState state;
     /** Used on the loop alone. */
     private boolean watching;
 
-    private @Nullable RuntimeException failure;
-    private boolean isFailureUntold;
-    private boolean closed;
+    private volatile @Nullable GroupReader group;
 
     /**
      * A consumer on the given runtime.
@@ -64,26 +59,22 @@ public final class Consumer implements AutoCloseable {
                 new ClusterClient.Settings(config.bootstrap(), METADATA_MAX_AGE, RetryRules.DEFAULT),
                 runtime,
                 transport);
+        this.state = new ReadState(config, cluster, this::pump);
         this.fetcher = new Fetcher(
                 new Fetcher.Settings(config.onOutOfRange(), config.fetchMaxWait(), config.request(), Fetcher.ENDLESS),
                 cluster,
-                new SharedState());
+                state);
         this.offsets = new OffsetFinder(cluster);
         runtime.loop().execute(fetcher::start);
     }
 
+    private void pump() {
+        fetcher.pump();
+    }
+
     /** Reads these partitions, and no others, from these offsets on. */
     public void assign(SortedMap<TopicPartition, Long> offsets) {
-        lock.lock();
-        try {
-            followed.clear();
-            buffer.retain(partition -> offsets.containsKey(partition));
-            offsets.forEach(this::move);
-            failure = null;
-        } finally {
-            lock.unlock();
-        }
-        cluster.loop().execute(fetcher::pump);
+        assignByHand(() -> state.assign(offsets));
     }
 
     /**
@@ -92,14 +83,7 @@ public final class Consumer implements AutoCloseable {
      * @param topicId that the offsets belong to, as {@link #topicId} or metadata gave it; empty for the topic that has the name now
      */
     public void assign(String topic, String topicId, SortedMap<Integer, Long> offsets) {
-        lock.lock();
-        try {
-            replace(topic, topicId, offsets);
-            followed.remove(topic);
-        } finally {
-            lock.unlock();
-        }
-        cluster.loop().execute(fetcher::pump);
+        assignByHand(() -> state.assign(topic, topicId, offsets, false));
     }
 
     /**
@@ -107,13 +91,7 @@ public final class Consumer implements AutoCloseable {
      * partitions that are added later, which are noticed within a few seconds.
      */
     public void assignAll(String topic, String topicId, SortedMap<Integer, Long> offsets) {
-        lock.lock();
-        try {
-            replace(topic, topicId, offsets);
-            followed.put(topic, topicId);
-        } finally {
-            lock.unlock();
-        }
+        assignByHand(() -> state.assign(topic, topicId, offsets, true));
         cluster.loop().execute(() -> {
             if (!watching) {
                 watching = true;
@@ -124,214 +102,236 @@ public final class Consumer implements AutoCloseable {
         });
     }
 
-    private void replace(String topic, String topicId, SortedMap<Integer, Long> offsets) {
-        buffer.retain(partition -> !partition.topic().equals(topic));
-        offsets.forEach((number, offset) -> buffer.seek(new TopicPartition(topic, number), offset, topicId));
-        failure = null;
+    private void assignByHand(Runnable assignment) {
+        if (group != null) {
+            throw new IllegalStateException("the consumer's group assigns its partitions; unsubscribe first");
+        }
+        state.update(assignment);
+        state.fetchSoon();
     }
 
     private void addPartitions() {
-        Metadata metadata = cluster.metadata();
-        lock.lock();
-        try {
-            followed.replaceAll((topic, topicId) -> topicId.isEmpty() ? metadata.topicId(topic) : topicId);
-            followed.forEach((topic, topicId) -> {
-                Metadata.Topic known = metadata.topics().get(topic);
-                if (known != null && known.topicId().equals(topicId)) {
-                    known.partitions()
-                            .keySet()
-                            .forEach(number -> buffer.addFromStart(new TopicPartition(topic, number), topicId));
-                }
-            });
-        } finally {
-            lock.unlock();
-        }
+        state.update(() -> state.addPartitions(cluster.metadata()));
         fetcher.pump();
     }
 
-    /** An offset counts for a new topic of the same name only if the application has heard of the deletion. */
-    private void move(TopicPartition partition, long offset) {
-        TopicDeletedException deletion = reported.get(partition.topic());
-        if (deletion != null && deletion.topicId().equals(buffer.topicId(partition))) {
-            buffer.seek(partition, offset, deletion.newTopicId());
-            followed.replace(partition.topic(), deletion.topicId(), deletion.newTopicId());
-        } else {
-            buffer.seek(partition, offset);
+    /** As {@link #subscribe(GroupConfig, Collection, RebalanceListener)}, without a listener. */
+    public void subscribe(GroupConfig groupConfig, Collection<String> topics) {
+        subscribe(groupConfig, topics, new RebalanceListener() {});
+    }
+
+    /**
+     * Joins a group, and reads the partitions that it assigns in place of all others. Called again with an equal configuration, it
+     * replaces topics and listener; with another one it unsubscribes first. A refusal by the group is thrown by {@link #poll}.
+     */
+    public void subscribe(GroupConfig groupConfig, Collection<String> topics, RebalanceListener listener) {
+        List<String> names = List.copyOf(topics);
+        if (names.isEmpty() || names.contains("")) {
+            throw new IllegalArgumentException("a subscription needs at least one topic, and no empty name");
         }
+        readerOf(groupConfig).subscribe(member -> member.subscribe(names), listener);
+    }
+
+    /** As {@link #subscribePattern(GroupConfig, String, RebalanceListener)}, without a listener. */
+    public void subscribePattern(GroupConfig groupConfig, String pattern) {
+        subscribePattern(groupConfig, pattern, new RebalanceListener() {});
+    }
+
+    /** Subscribes to all topics, also later ones, whose whole name matches an RE2 expression. */
+    public void subscribePattern(GroupConfig groupConfig, String pattern, RebalanceListener listener) {
+        if (pattern.isEmpty()) {
+            throw new IllegalArgumentException("the pattern is empty");
+        }
+        readerOf(groupConfig).subscribe(member -> member.subscribePattern(pattern), listener);
+    }
+
+    private GroupReader readerOf(GroupConfig groupConfig) {
+        if (state.read(state::isClosed)) {
+            throw new IllegalStateException("the consumer is closed");
+        }
+        GroupReader reader = group;
+        if (reader == null || !reader.config().equals(groupConfig)) {
+            reader = new GroupReader(groupConfig, cluster, state);
+            unsubscribe();
+            state.update(() -> state.clear(true));
+            group = reader;
+        }
+        return reader;
+    }
+
+    /**
+     * Revokes all partitions, commits if that is automatic, and leaves the group. Waits at most {@link ConsumerConfig#request} for the
+     * coordinator. It does not commit while another thread may still be processing the records of the last poll.
+     */
+    public void unsubscribe() {
+        GroupReader reader = group;
+        if (reader == null) {
+            return;
+        }
+        CompletableFuture<Void> left = new CompletableFuture<>();
+        try {
+            reader.end(() -> left.complete(null));
+        } finally {
+            group = null;
+            state.update(() -> state.clear(false));
+            left.completeOnTimeout(null, config.request().toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            cluster.loop().execute(reader::close);
+        }
+    }
+
+    /** The partitions that are read now. In a group they change only inside {@link #poll}. */
+    public SortedSet<TopicPartition> assignment() {
+        return state.read(state.buffer()::partitions);
+    }
+
+    /** Why the group's coordinator has not been reached for ten seconds or more; otherwise empty. The consumer keeps trying. */
+    public String groupProblem() {
+        GroupReader reader = group;
+        return reader == null ? "" : reader.lastProblem();
+    }
+
+    /**
+     * Commits the {@link #position} of every partition, and waits until the offsets are stored.
+     *
+     * @throws TidemarkException with FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH or UNKNOWN_MEMBER_ID if the partitions are no longer this
+     *     consumer's: keep polling, their new owner reads the records again
+     */
+    public void commit() {
+        awaitCommit(commitAsync());
+    }
+
+    /** As {@link #commit()}, for assigned partitions; each offset is that of the next record to read. */
+    public void commit(SortedMap<TopicPartition, Long> offsets) {
+        awaitCommit(commitAsync(offsets));
+    }
+
+    /** As {@link #commit()}, without waiting. Commits are stored in order. Actions on the future run on the loop and must not block. */
+    public CompletableFuture<Void> commitAsync() {
+        return subscribed().commit(null);
+    }
+
+    /** As {@link #commitAsync()}, for the given offsets. */
+    public CompletableFuture<Void> commitAsync(SortedMap<TopicPartition, Long> offsets) {
+        return subscribed().commit(offsets);
+    }
+
+    /** A commit may wait for one earlier request. */
+    private void awaitCommit(CompletableFuture<Void> commit) {
+        await(commit, GroupMember.COMMIT_TIMEOUT.multipliedBy(2), "committing offsets");
+    }
+
+    /** The group's offsets of those partitions that have one, whoever reads them. */
+    public SortedMap<TopicPartition, Long> committed(Collection<TopicPartition> partitions) {
+        GroupReader reader = subscribed();
+        List<TopicPartition> named = List.copyOf(partitions);
+        SortedMap<TopicPartition, Long> found = new TreeMap<>();
+        if (!named.isEmpty()) {
+            CompletableFuture<SortedMap<TopicPartition, CommittedOffset>> future = new CompletableFuture<>();
+            cluster.loop().execute(() -> reader.fetchOffsets(named, reply -> complete(future, reply)));
+            await(future, GroupMember.COMMIT_TIMEOUT, "fetching committed offsets")
+                    .forEach((partition, offset) -> found.put(partition, offset.offset()));
+        }
+        return found;
+    }
+
+    private GroupReader subscribed() {
+        GroupReader reader = group;
+        if (reader == null) {
+            throw new IllegalStateException("the consumer is in no group; subscribe first");
+        }
+        return reader;
     }
 
     /** Reads an assigned partition from {@code offset} on; clears a failure of the last poll. */
     public void seek(TopicPartition partition, long offset) {
-        lock.lock();
-        try {
-            move(partition, offset);
-            failure = null;
-        } finally {
-            lock.unlock();
-        }
-        cluster.loop().execute(fetcher::pump);
+        state.update(() -> {
+            if (group != null && !state.buffer().partitions().contains(partition)) {
+                throw new IllegalStateException("the group has not assigned " + partition + " to this consumer");
+            }
+            state.seek(partition, offset);
+        });
+        state.fetchSoon();
     }
 
     /**
      * Records that have arrived, in the order of each partition; empty when none came within {@code timeout}.
      * A partition's failure is thrown by the next poll, and until a seek by each one that has no records of others to give.
+     * In a group it also runs the listener and automatic commits; a refusal by the group is thrown until the next subscribe.
      *
      * @throws LogTruncatedException if records that were read are gone
-     * @throws TopicDeletedException if the topic of a position was deleted
+     * @throws TopicDeletedException if the topic of a position was deleted, except in a group
      * @throws TidemarkException if a position cannot be read and the configuration says to fail
      */
     public List<ConsumerRecord> poll(Duration timeout) {
-        long deadlineNs = cluster.clock().monotonicNs() + timeout.toNanos();
-        List<ConsumerRecord> records;
-        lock.lock();
-        try {
-            while (buffer.isEmpty() && failure == null && !closed) {
-                long leftNs = deadlineNs - cluster.clock().monotonicNs();
-                if (leftNs <= 0 || arrived.awaitNanos(leftNs) <= 0) {
-                    break;
-                }
-            }
-            RuntimeException broken = failure;
-            // Not only when nothing is buffered: busy partitions would hide for good that another stands still.
-            if (broken != null && (isFailureUntold || buffer.isEmpty())) {
-                isFailureUntold = false;
-                if (broken instanceof TopicDeletedException deletion) {
-                    reported.put(deletion.topic(), deletion);
-                }
-                throw broken;
-            }
-            records = buffer.poll(MAX_POLL_RECORDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return List.of();
-        } finally {
-            lock.unlock();
-        }
-        cluster.loop().execute(fetcher::pump);
+        GroupReader reader = group;
+        List<ConsumerRecord> records = reader != null
+                ? reader.poll(timeout)
+                : state.read(() -> state.await(state::isReady, timeout.toNanos()) ? state.take() : List.of());
+        state.fetchSoon();
         return records;
     }
 
     /**
      * Where the next {@link #poll} goes on in a partition, behind what the last one gave and behind offsets that have no
-     * record; -1 if the partition is not assigned.
+     * record; -1 if the partition is not assigned, or its start in a group is still being looked up.
      */
     public long position(TopicPartition partition) {
-        lock.lock();
-        try {
-            return buffer.position(partition);
-        } finally {
-            lock.unlock();
-        }
+        return state.read(() -> state.buffer().position(partition));
     }
 
     /** The id of the topic that {@link #position} belongs to, to be stored with it; empty until a broker has named one. */
     public String topicId(TopicPartition partition) {
-        lock.lock();
-        try {
-            return buffer.topicId(partition);
-        } finally {
-            lock.unlock();
-        }
+        return state.read(() -> state.buffer().topicId(partition));
     }
 
     /** Lists an offset: asks the partition's leader for the offset at {@code position}. LATEST is the high watermark. */
     public long endOf(TopicPartition partition, LogPosition position, Duration timeout) {
         CompletableFuture<Long> future = new CompletableFuture<>();
-        cluster.loop()
-                .execute(() -> offsets.find(partition, "", position, timeout, reply -> {
-                    if (reply instanceof Reply.Failure<Long> told) {
-                        future.completeExceptionally(told.exception());
-                    } else {
-                        future.complete(reply.orNull());
-                    }
-                }));
+        cluster.loop().execute(() -> offsets.find(partition, "", position, timeout, reply -> complete(future, reply)));
+        return await(future, timeout, "looking up the offset of " + partition);
+    }
+
+    private static <T> void complete(CompletableFuture<T> future, Reply<T> reply) {
+        if (reply instanceof Reply.Value<T> response) {
+            future.complete(response.value());
+        } else if (reply instanceof Reply.Failure<T> failure) {
+            future.completeExceptionally(failure.exception());
+        }
+    }
+
+    /** @param timeout after which the loop fails the future; the wait here is a little longer */
+    private <T> T await(CompletableFuture<T> future, Duration timeout, String doing) {
         try {
             return future.get(timeout.toMillis() + config.request().toMillis(), TimeUnit.MILLISECONDS);
-        } catch (java.util.concurrent.ExecutionException e) {
+        } catch (ExecutionException e) {
             throw e.getCause() instanceof TidemarkException known ? known : new IllegalStateException(e.getCause());
-        } catch (java.util.concurrent.TimeoutException e) {
-            throw new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, "timed out looking up the offset of " + partition);
+        } catch (TimeoutException e) {
+            throw new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, "timed out " + doing);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, "interrupted");
         }
     }
 
-    /** Stops fetching and releases connections. Idempotent. */
+    /** Leaves the group as {@link #unsubscribe} does, stops fetching and releases connections. Idempotent. */
     @Override
     public void close() {
-        lock.lock();
+        if (!state.read(state::close)) {
+            return;
+        }
         try {
-            if (closed) {
-                return;
-            }
-            closed = true;
-            arrived.signalAll();
+            unsubscribe();
         } finally {
-            lock.unlock();
-        }
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        cluster.loop().execute(() -> {
-            fetcher.close();
-            offsets.close();
-            cluster.close();
-            done.complete(null);
-        });
-        done.join();
-        releaseRuntime.run();
-    }
-
-    /** The buffer under the consumer's lock. */
-    private final class SharedState implements Fetcher.Sink {
-        @Override
-        public SortedMap<TopicPartition, FetchBuffer.Position> wanted() {
-            lock.lock();
-            try {
-                buffer.bind(cluster.metadata()::topicId);
-                return buffer.wanted();
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        @Override
-        public Fetcher.Limits limits(int leaders, long underWayBytes) {
-            return new Fetcher.Limits(config.fetchMaxBytes(), config.partitionMaxBytes());
-        }
-
-        @Override
-        public void fetched(TopicPartition partition, long version, FetchBuffer.Fetched fetched) {
-            guarded(() -> buffer.fetched(partition, version, fetched));
-        }
-
-        @Override
-        public void reset(TopicPartition partition, long version, long offset) {
-            guarded(() -> {
-                if (buffer.isCurrent(partition, version)) {
-                    buffer.seek(partition, offset);
-                }
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            cluster.loop().execute(() -> {
+                fetcher.close();
+                offsets.close();
+                cluster.close();
+                done.complete(null);
             });
-            fetcher.pump();
-        }
-
-        @Override
-        public void failed(TopicPartition partition, long version, RuntimeException why) {
-            guarded(() -> {
-                if (buffer.isCurrent(partition, version)) {
-                    isFailureUntold |= failure == null;
-                    failure = why;
-                }
-            });
-        }
-
-        private void guarded(Runnable action) {
-            lock.lock();
-            try {
-                action.run();
-                arrived.signalAll();
-            } finally {
-                lock.unlock();
-            }
+            done.join();
+            releaseRuntime.run();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.client.consumer;
 
+import io.tidemark.client.group.CommittedOffset;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.LogRecord;
@@ -12,7 +13,9 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +41,13 @@ final class FetchBuffer {
         private long readOffset;
         private long endOffset = NO_END;
         private int lastEpoch = -1;
+        private int readEpoch = -1;
         private long version;
         private long lastTurn;
         private boolean buffered;
         private String topicId = "";
         private boolean fromStart;
+        private boolean hasPosition = true;
 
         /** Without an end the largest offset there is is asked for too, and refused by the leader. */
         private boolean isBeforeEnd(long offset) {
@@ -115,6 +120,37 @@ final class FetchBuffer {
         }
     }
 
+    /** Reads from a committed offset on. Its leader epoch lets the leader detect a truncation below it. */
+    void resume(TopicPartition partition, CommittedOffset committed) {
+        Assigned state = at(committed.offset(), committed.topicId());
+        state.lastEpoch = committed.leaderEpoch();
+        state.readEpoch = committed.leaderEpoch();
+        assigned.put(partition, state);
+    }
+
+    /** Assigns a partition that is not fetched before a seek. Returns its version. */
+    long addWithoutPosition(TopicPartition partition, String topicId) {
+        Assigned state = at(-1, topicId);
+        state.hasPosition = false;
+        assigned.put(partition, state);
+        return state.version;
+    }
+
+    SortedSet<TopicPartition> partitions() {
+        return new TreeSet<>(assigned.keySet());
+    }
+
+    /** The offsets after the records that were taken, for the partitions that have a position. */
+    SortedMap<TopicPartition, CommittedOffset> positions() {
+        SortedMap<TopicPartition, CommittedOffset> positions = new TreeMap<>();
+        assigned.forEach((partition, state) -> {
+            if (state.readOffset >= 0) {
+                positions.put(partition, CommittedOffset.of(state.topicId, state.readOffset, state.readEpoch));
+            }
+        });
+        return positions;
+    }
+
     private Assigned at(long offset, String topicId) {
         Assigned state = new Assigned();
         state.fetchOffset = offset;
@@ -167,7 +203,7 @@ final class FetchBuffer {
     SortedMap<TopicPartition, Position> wanted() {
         SortedMap<TopicPartition, Position> wanted = new TreeMap<>();
         assigned.forEach((partition, state) -> {
-            if (!state.buffered && state.isBeforeEnd(state.fetchOffset)) {
+            if (state.hasPosition && !state.buffered && state.isBeforeEnd(state.fetchOffset)) {
                 wanted.put(
                         partition,
                         new Position(
@@ -258,7 +294,11 @@ final class FetchBuffer {
         List<ConsumerRecord> records = new ArrayList<>();
         boolean more = tryDrain(chunk, records, budget, state.endOffset);
         state.readOffset = more ? chunk.fromOffset : chunk.endOffset;
+        if (!records.isEmpty()) {
+            state.readEpoch = records.get(records.size() - 1).leaderEpoch();
+        }
         if (!more) {
+            state.readEpoch = chunk.epoch;
             remove(chunk);
             state.buffered = false;
         }
