@@ -20,6 +20,7 @@ import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.Routes;
 import io.tidemark.server.kafka.admin.AdminRoutes;
 import io.tidemark.server.kafka.data.DataRoutes;
+import io.tidemark.server.kafka.groups.GroupRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
 import io.tidemark.server.kafka.users.UserRoutes;
 import io.tidemark.server.metrics.LoadMeters;
@@ -63,6 +64,7 @@ final class KafkaEndpoint {
     private List<Route<?, ?>> routes(BrokerApi api) {
         List<Route<?, ?>> routes = new ArrayList<>(
                 DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
+        routes.addAll(GroupRoutes.routes(api.groups(), api.metadata()));
         routes.addAll(UserRoutes.routes(api.users()));
         routes.addAll(AdminRoutes.routes(
                 api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness("kafka")));

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -48,6 +49,11 @@ final class ChannelTransport implements Transport {
     @Override
     public String client() {
         return String.valueOf(channel.remoteAddress());
+    }
+
+    @Override
+    public String host() {
+        return channel.remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
     }
 
     @Override

@@ -17,6 +17,12 @@ public interface Exchange<R> {
     /** Who is authenticated on the connection. */
     Caller caller();
 
+    /** The start of the client id in the request's header. Any text: escape it before logging. */
+    String clientId();
+
+    /** The client's IP address. */
+    String clientHost();
+
     /** @param outcome the first error of the request's parts, or NONE; a label of the request metrics */
     void respond(R response, ErrorCode outcome);
 

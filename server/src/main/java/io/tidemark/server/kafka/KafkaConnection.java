@@ -32,6 +32,7 @@ final class KafkaConnection {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final StreamBounds BOUNDS = StreamBounds.PRODUCE;
     private static final int NO_PIPELINE = -1;
+    private static final int MAX_CLIENT_ID_LENGTH = 255;
 
     private final KafkaContext context;
     private final KafkaLimits limits;
@@ -127,6 +128,16 @@ final class KafkaConnection {
     /** Thread-safe. */
     void warn(String api, String problem) {
         context.warnings().warn(api, api + " of the Kafka client " + client() + " failed: " + problem);
+    }
+
+    /** Of the latest request. */
+    String clientId() {
+        return clientId;
+    }
+
+    /** Thread-safe. */
+    String clientHost() {
+        return transport.host();
     }
 
     /** Thread-safe. */
@@ -273,7 +284,7 @@ final class KafkaConnection {
             return;
         }
         RequestHeader header = RequestHeader.read(frame);
-        clientId = header.clientId().substring(0, Math.min(header.clientId().length(), 64));
+        clientId = prefix(header.clientId(), MAX_CLIENT_ID_LENGTH);
         Api<?, ?> versions = ApiVersionsMessages.API;
         Route<?, ?> route = context.routes().find(apiKey);
         if (apiKey == versions.key()
@@ -361,7 +372,13 @@ final class KafkaConnection {
     }
 
     private String client() {
-        return transport.client() + (clientId.isEmpty() ? "" : " (client id " + clientId + ")");
+        return transport.client() + (clientId.isEmpty() ? "" : " (client id " + prefix(clientId, 64) + ")");
+    }
+
+    private static String prefix(String text, int length) {
+        return text.length() <= length
+                ? text
+                : text.substring(0, Character.isLowSurrogate(text.charAt(length)) ? length - 1 : length);
     }
 
     private void addUnsent(long bytes) {

@@ -28,6 +28,7 @@ final class Slot<R> implements Exchange<R> {
     private final boolean isFetch;
     private final int version;
     private final @Nullable Caller caller;
+    private final String clientId;
     private final Function<R, List<ByteBuffer>> encoder;
     private final RequestMeter meter;
     private final long startNs;
@@ -55,6 +56,7 @@ final class Slot<R> implements Exchange<R> {
         this.isFetch = api.key() == FetchMessages.API.key();
         this.version = version;
         this.caller = caller;
+        this.clientId = connection.clientId();
         this.encoder = encoder;
         this.meter = meter;
         this.startNs = meter.nowNs();
@@ -68,6 +70,16 @@ final class Slot<R> implements Exchange<R> {
     @Override
     public Caller caller() {
         return Objects.requireNonNull(caller, "the client is not authenticated");
+    }
+
+    @Override
+    public String clientId() {
+        return clientId;
+    }
+
+    @Override
+    public String clientHost() {
+        return connection.clientHost();
     }
 
     @Override

@@ -8,6 +8,9 @@ interface Transport {
     /** The client's address, for the log. */
     String client();
 
+    /** The client's IP address. Thread-safe. */
+    String host();
+
     /** A view of the bytes that are received and not consumed; valid until {@link #reserve} or {@link #consume}. */
     ByteBuffer received();
 

@@ -95,6 +95,11 @@ final class KafkaConnectionTest {
         }
 
         @Override
+        public String host() {
+            return "192.0.2.1";
+        }
+
+        @Override
         public ByteBuffer received() {
             return input.duplicate();
         }
@@ -292,6 +297,19 @@ final class KafkaConnectionTest {
         client.send(new byte[1]);
 
         assertClosesAfter(client, Duration.ofSeconds(10), "incomplete_frame=1");
+    }
+
+    @Test
+    void shouldGiveEachRequestTheStartOfItsOwnClientId() {
+        byte[] header = ByteBuffer.allocate(8)
+                .putShort((short) PRODUCE)
+                .putShort((short) 1)
+                .putInt(1)
+                .array();
+        byte[] id = ByteBuffer.allocate(4).putInt(1).array();
+        connect().send(Frames.sized(Frames.join(header, Frames.string("x".repeat(300)), id)), fake(PRODUCE, 2));
+
+        assertThat(started.values()).extracting(Exchange::clientId).containsExactly("x".repeat(255), "c");
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.tidemark.model.Acl;
 import io.tidemark.server.api.Caller;
 
 /** A caller's rights as Kafka reports them (KIP-430): one bit for each of Kafka's ACL operations. */
-final class AuthorizedOperations {
+public final class AuthorizedOperations {
     private static final int READ = 1 << 3;
     private static final int WRITE = 1 << 4;
     private static final int CREATE = 1 << 5;
@@ -27,6 +27,12 @@ final class AuthorizedOperations {
                 | bits(caller, Access.toTopic(Operation.DELETE, topic), DELETE)
                 | bits(caller, Access.toTopic(Operation.ALTER, topic), ALTER | ALTER_CONFIGS)
                 | bits(caller, Access.toTopic(Operation.DESCRIBE, topic), DESCRIBE | DESCRIBE_CONFIGS);
+    }
+
+    public static int ofGroup(Caller caller, String group) {
+        return bits(caller, Access.toGroup(Operation.READ, group), READ)
+                | bits(caller, Access.toGroup(Operation.DELETE, group), DELETE)
+                | bits(caller, Access.toGroup(Operation.DESCRIBE, group), DESCRIBE);
     }
 
     /** None for a caller that may not describe the cluster. Any right is enough for a producer id. */

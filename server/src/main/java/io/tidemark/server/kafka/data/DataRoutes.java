@@ -2,7 +2,6 @@ package io.tidemark.server.kafka.data;
 
 import io.tidemark.kafka.wire.messages.DescribeClusterMessages;
 import io.tidemark.kafka.wire.messages.FetchMessages;
-import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.InitProducerIdMessages;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages;
 import io.tidemark.kafka.wire.messages.MetadataMessages;
@@ -22,7 +21,6 @@ public final class DataRoutes {
         KafkaMetadata metadata =
                 new KafkaMetadata(api.metadata(), autoCreateTopics ? new AutoCreation(api.admin(), scheduler) : null);
         KafkaOffsets offsets = new KafkaOffsets(api);
-        Coordinators coordinators = new Coordinators(api.produce());
         return List.of(
                 new Route<>(ProduceMessages.API, true, new KafkaProduce(api)::produce),
                 Route.of(FetchMessages.API, new KafkaFetch(api, scheduler)::fetch),
@@ -30,7 +28,6 @@ public final class DataRoutes {
                 Route.of(OffsetForLeaderEpochMessages.API, offsets::endsOfEpochs),
                 Route.of(MetadataMessages.API, metadata::metadata),
                 Route.of(DescribeClusterMessages.API, metadata::describeCluster),
-                Route.of(InitProducerIdMessages.API, coordinators::initProducerId),
-                Route.of(FindCoordinatorMessages.API, Coordinators::find));
+                Route.of(InitProducerIdMessages.API, new KafkaProducerIds(api.produce())::initProducerId));
     }
 }

@@ -85,7 +85,7 @@ final class KafkaProduce {
             ProduceMessages.Request request, int index, ByteBuffer batches, int version) {
         String transactionalId = request.transactionalId();
         if (transactionalId != null && !transactionalId.isEmpty()) {
-            return failed(index, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, Coordinators.NO_TRANSACTIONS);
+            return failed(index, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, KafkaProducerIds.NO_TRANSACTIONS);
         }
         if (request.acks() < -1 || request.acks() > 1) {
             return failed(index, KafkaError.INVALID_REQUIRED_ACKS, "acks must be -1, 0 or 1, not " + request.acks());

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What the cluster's metadata adds to the errors of one response. Only failed partitions are looked up. Not thread-safe. */
-final class Leaders {
+public final class Leaders {
     private final MetadataApi metadata;
     private final Caller caller;
     private final Map<Integer, NodeEndpoint> hinted = new TreeMap<>();
@@ -30,7 +30,7 @@ final class Leaders {
     }
 
     /** The broker's address for Kafka clients; empty if it is not live or has no Kafka listener. */
-    static Optional<NodeEndpoint> endpoint(ClusterMetadata cluster, int brokerId) {
+    public static Optional<NodeEndpoint> endpoint(ClusterMetadata cluster, int brokerId) {
         BrokerRegistration broker = cluster.brokers().get(brokerId);
         return broker == null
                 ? Optional.empty()

@@ -50,6 +50,16 @@ public final class RecordingExchange<R> implements Exchange<R> {
     }
 
     @Override
+    public String clientId() {
+        return "app";
+    }
+
+    @Override
+    public String clientHost() {
+        return "192.0.2.1";
+    }
+
+    @Override
     public void respond(R response, ErrorCode error) {
         responses.add(response);
         outcome = error;

@@ -4,17 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.kafka.wire.KafkaError;
-import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.InitProducerIdMessages;
 import io.tidemark.kafka.wire.messages.InitProducerIdMessages.Request;
 import io.tidemark.kafka.wire.messages.InitProducerIdMessages.Response;
 import io.tidemark.model.ErrorCode;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class CoordinatorsTest {
+final class KafkaProducerIdsTest {
     private final DataRig rig = new DataRig(false);
 
     @ParameterizedTest
@@ -38,32 +35,6 @@ final class CoordinatorsTest {
     void shouldRefuseAProducerId(String transactionalId, long producerId, KafkaError expected) {
         rig.restrictTo();
         assertThat(init(new Request(transactionalId, 0, producerId, -1))).isEqualTo(new Response(expected, -1, -1));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "0, COORDINATOR_NOT_AVAILABLE, consumer groups",
-        "1, CLUSTER_AUTHORIZATION_FAILED, transactions",
-        "2, INVALID_REQUEST, key type"
-    })
-    void shouldSayWhyThereIsNoCoordinator(int keyType, KafkaError expected, String reason) {
-        List<FindCoordinatorMessages.Coordinator> found = rig.send(
-                        FindCoordinatorMessages.API, 4, new FindCoordinatorMessages.Request(keyType, List.of("a", "b")))
-                .response()
-                .coordinators();
-
-        assertThat(found).extracting(FindCoordinatorMessages.Coordinator::key).containsExactly("a", "b");
-        assertThat(found)
-                .allMatch(each -> each.errorCode() == expected
-                        && each.nodeId() == -1
-                        && each.errorMessage().contains(reason));
-    }
-
-    @Test
-    void shouldLogThatThereAreNoGroups() {
-        assertThat(rig.send(FindCoordinatorMessages.API, 4, new FindCoordinatorMessages.Request(0, List.of("a")))
-                        .warnings)
-                .containsExactly("Tidemark does not support consumer groups; assign partitions instead");
     }
 
     private Response init(Request request) {

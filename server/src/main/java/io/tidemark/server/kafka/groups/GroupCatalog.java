@@ -1,0 +1,103 @@
+package io.tidemark.server.kafka.groups;
+
+import io.tidemark.groups.Response;
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.DeleteGroupsMessages;
+import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
+import io.tidemark.kafka.wire.messages.FindCoordinatorMessages.Coordinator;
+import io.tidemark.kafka.wire.messages.ListGroupsMessages;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.api.TopicSelection;
+import io.tidemark.server.kafka.Exchange;
+import io.tidemark.server.kafka.data.KafkaProducerIds;
+import io.tidemark.server.kafka.data.Leaders;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Serves FindCoordinator, ListGroups and DeleteGroups, which are the same for both group protocols. */
+final class GroupCatalog {
+    private static final int GROUP = 0;
+    private static final int TRANSACTION = 1;
+
+    private final GroupApi groups;
+    private final MetadataApi metadata;
+
+    GroupCatalog(GroupApi groups, MetadataApi metadata) {
+        this.groups = groups;
+        this.metadata = metadata;
+    }
+
+    void find(FindCoordinatorMessages.Request request, Exchange<FindCoordinatorMessages.Response> exchange) {
+        if (request.keyType() == GROUP) {
+            Calls.each(
+                    exchange,
+                    request.coordinatorKeys(),
+                    (group, done) -> groups.find(exchange.caller(), group, done),
+                    (group, response) -> coordinator(exchange.caller(), group, response),
+                    FindCoordinatorMessages.Response::new);
+            return;
+        }
+        // CLUSTER_AUTHORIZATION_FAILED is the only code on which both Java's client and librdkafka stop and show the
+        // message.
+        List<Coordinator> refused = request.coordinatorKeys().stream()
+                .map(key -> request.keyType() == TRANSACTION
+                        ? none(key, KafkaError.CLUSTER_AUTHORIZATION_FAILED, KafkaProducerIds.NO_TRANSACTIONS)
+                        : none(key, KafkaError.INVALID_REQUEST, "unknown key type"))
+                .toList();
+        exchange.respond(new FindCoordinatorMessages.Response(refused), ErrorCode.INVALID_REQUEST);
+    }
+
+    private Coordinator coordinator(Caller caller, String group, Response response) {
+        if (!(response instanceof Response.Located located)) {
+            return none(group, Codes.error(response), Codes.message(response));
+        }
+        return Leaders.endpoint(metadata.lookUp(caller, new TopicSelection.ByName(List.of())), located.brokerId())
+                .map(node -> new Coordinator(group, node.nodeId(), node.host(), node.port(), KafkaError.NONE, null))
+                .orElseGet(() -> none(
+                        group,
+                        KafkaError.COORDINATOR_NOT_AVAILABLE,
+                        "the coordinator, broker " + located.brokerId() + ", is down or has no Kafka listener"));
+    }
+
+    private static Coordinator none(String key, KafkaError error, @Nullable String message) {
+        return new Coordinator(key, -1, "", -1, error, message);
+    }
+
+    void list(ListGroupsMessages.Request request, Exchange<ListGroupsMessages.Response> exchange) {
+        Predicate<String> states = filter(request.statesFilter());
+        Predicate<String> types = filter(request.typesFilter());
+        groups.list(exchange.caller(), response -> {
+            List<Response.Listing> all = response instanceof Response.Listed listed ? listed.groups() : List.of();
+            List<ListGroupsMessages.Group> matching = all.stream()
+                    .map(each -> new ListGroupsMessages.Group(
+                            each.group(),
+                            each.protocolType(),
+                            Codes.state(each.state()),
+                            each.isClassic() ? "classic" : "consumer"))
+                    .filter(each -> states.test(each.groupState()) && types.test(each.groupType()))
+                    .toList();
+            Calls.respond(exchange, response, new ListGroupsMessages.Response(Codes.error(response), matching));
+        });
+    }
+
+    private static Predicate<String> filter(List<String> names) {
+        Set<String> wanted = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        names.forEach(name -> wanted.add(name.trim()));
+        return name -> wanted.isEmpty() || wanted.contains(name);
+    }
+
+    void delete(DeleteGroupsMessages.Request request, Exchange<DeleteGroupsMessages.Response> exchange) {
+        Calls.each(
+                exchange,
+                Calls.distinct(request.groupsNames()),
+                (group, done) -> groups.delete(exchange.caller(), group, done),
+                (group, response) -> new DeleteGroupsMessages.Result(group, Codes.error(response)),
+                DeleteGroupsMessages.Response::new);
+    }
+}
