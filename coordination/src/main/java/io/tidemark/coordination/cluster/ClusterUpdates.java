@@ -15,9 +15,8 @@ public final class ClusterUpdates {
 
     /** Everything, with the deletions that are under way or that some broker has not confirmed. */
     public static ClusterUpdate full(ClusterState state, int controllerId) {
-        List<TopicState> topics = state.topics().values().stream()
-                .map(topic -> topic.model(topic.partitions().keySet()))
-                .toList();
+        List<TopicState> topics =
+                state.topics().values().stream().map(Topic::model).toList();
         return new ClusterUpdate(
                 true,
                 state.reachable(),

@@ -4,6 +4,7 @@ import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -16,6 +17,7 @@ public final class ClusterUsage {
     private static final int BYTES_PER_NAME = 4;
 
     private final Map<ClusterLimit, Count> used = new EnumMap<>(ClusterLimit.class);
+    private final Count replicas = new Count();
     private final SortedMap<Integer, Count> replicasByBroker = new TreeMap<>();
 
     /** Mutable, so that counting allocates nothing. */
@@ -24,6 +26,7 @@ public final class ClusterUsage {
     }
 
     private ClusterUsage(ClusterDraft draft) {
+        used.put(ClusterLimit.REPLICAS, replicas);
         draft.topics.now().values().forEach(this::count);
         // The nodes of a topic stay until its deletion is done.
         draft.deletions.now().keySet().forEach(this::countName);
@@ -81,8 +84,10 @@ public final class ClusterUsage {
         add(ClusterLimit.TOPIC_OVERRIDE_BYTES, overrideBytes(topic.configs()));
         add(ClusterLimit.PARTITIONS, topic.partitions().size());
         for (VersionedState partition : topic.partitions().values()) {
-            for (Integer brokerId : partition.state().replicas()) {
-                countReplica(brokerId);
+            // By index: every creation of a topic runs this for the whole cluster, so it must not allocate iterators.
+            List<Integer> brokers = partition.state().replicas();
+            for (int i = 0; i < brokers.size(); i++) {
+                countReplica(brokers.get(i));
             }
         }
     }
@@ -100,7 +105,7 @@ public final class ClusterUsage {
     }
 
     private void countReplica(Integer brokerId) {
-        add(ClusterLimit.REPLICAS, 1);
+        replicas.value++;
         replicasByBroker.computeIfAbsent(brokerId, id -> new Count()).value++;
     }
 

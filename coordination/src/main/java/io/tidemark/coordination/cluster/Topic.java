@@ -28,6 +28,13 @@ public record Topic(
         partitions = Collections.unmodifiableSortedMap(new TreeMap<>(partitions));
     }
 
+    /** The whole topic as brokers get it. One pass, without a lookup or a boxed number for each partition. */
+    TopicState model() {
+        SortedMap<Integer, PartitionState> all = new TreeMap<>();
+        partitions.forEach((number, partition) -> all.put(number, partition.state()));
+        return new TopicState(name, id, configs, all);
+    }
+
     /** The topic as brokers hear of it, with only the partitions named; those that it does not have are left out. */
     public TopicState model(Collection<Integer> numbers) {
         SortedMap<Integer, PartitionState> named = new TreeMap<>();

@@ -56,8 +56,7 @@ final class DecisionCostTest {
             LargeCluster.Cost large = fastest(() -> step.accept(tenfold));
             LargeCluster.Cost small = fastest(() -> step.accept(usual));
             System.out.println(sizes + ", " + what + ": " + small + " to " + large);
-            // Partition numbers above 127 are boxed anew, which adds up to a third.
-            assertThat(large.bytes()).as(what).isLessThan(14 * small.bytes());
+            assertThat(large.bytes()).as(what).isLessThan(11 * small.bytes());
         });
     }
 
