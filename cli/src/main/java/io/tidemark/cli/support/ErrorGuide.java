@@ -208,7 +208,68 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.BROKER_SHUTTING_DOWN,
                     "the broker is shutting down",
-                    "Retry: leadership is moving to other brokers."));
+                    "Retry: leadership is moving to other brokers."),
+            entry(
+                    ErrorCode.NOT_COORDINATOR,
+                    "the broker is not the coordinator of the group",
+                    "Clients find the new coordinator automatically; if it persists, see tidemark cluster health."),
+            entry(
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "the group's partition of __consumer_offsets has no leader or too few in-sync replicas, or the "
+                            + "topic cannot be created",
+                    "Restore the missing brokers; a small cluster needs a lower offsets.topic.replication.factor."),
+            entry(
+                    ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+                    "the coordinator is loading its groups after a leader change",
+                    "Retry shortly, or increase --timeout."),
+            entry(
+                    ErrorCode.INVALID_GROUP_ID,
+                    "the group id is empty or too long",
+                    "Use a group id within the limit given in the message."),
+            entry(
+                    ErrorCode.GROUP_ID_NOT_FOUND,
+                    "the group does not exist: it was never used, was deleted, or has expired",
+                    "List groups with tidemark group list."),
+            entry(
+                    ErrorCode.UNKNOWN_MEMBER_ID,
+                    "the member's session expired, or a non-member committed offsets while the group has members",
+                    "Members rejoin automatically; to change a group's offsets, stop its members first."),
+            entry(
+                    ErrorCode.FENCED_MEMBER_EPOCH,
+                    "the member was fenced and has lost its partitions",
+                    "Members rejoin automatically; records after the last commit are delivered again."),
+            entry(
+                    ErrorCode.STALE_MEMBER_EPOCH,
+                    "the request has a stale member epoch",
+                    "Retry after the next heartbeat."),
+            entry(
+                    ErrorCode.FENCED_INSTANCE_ID,
+                    "another member joined the group with the same instance id",
+                    "Stop the older instance, or give each instance its own id."),
+            entry(
+                    ErrorCode.UNRELEASED_INSTANCE_ID,
+                    "a member that has not left the group still uses this instance id",
+                    "Stop that member or wait for its session to expire, or give each instance its own id."),
+            entry(
+                    ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+                    "the group has members that use another protocol",
+                    "Check them with tidemark group describe; stop them first, or use another group."),
+            entry(
+                    ErrorCode.GROUP_MAX_SIZE_REACHED,
+                    "the group has as many members as group.max.size allows",
+                    "Stop some members, or raise group.max.size."),
+            entry(
+                    ErrorCode.NON_EMPTY_GROUP,
+                    "the group has members",
+                    "Stop them first; tidemark group describe lists them."),
+            entry(
+                    ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC,
+                    "members of the group subscribe to the topic, so its offsets cannot be deleted",
+                    "Stop them first; tidemark group describe lists them."),
+            entry(
+                    ErrorCode.OFFSET_METADATA_TOO_LARGE,
+                    "the metadata of an offset is longer than offset.metadata.max.bytes",
+                    "Commit shorter metadata, or raise offset.metadata.max.bytes."));
 
     private ErrorGuide() {}
 
