@@ -5,6 +5,7 @@ import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.model.TopicPartition;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -54,8 +55,16 @@ public sealed interface Response {
     /** One outcome for each partition of the request. */
     record PartitionResults(SortedMap<TopicPartition, GroupError> errors) implements Response {}
 
-    /** Partitions without an offset are left out. */
-    record Fetched(SortedMap<TopicPartition, Offset> offsets) implements Response {}
+    /**
+     * Partitions without an offset are left out.
+     *
+     * @param refused the named partitions whose topic the caller may not describe; the request layer sets it
+     */
+    record Fetched(SortedMap<TopicPartition, Offset> offsets, SortedSet<TopicPartition> refused) implements Response {
+        public Fetched(SortedMap<TopicPartition, Offset> offsets) {
+            this(offsets, Collections.emptySortedSet());
+        }
+    }
 
     /** A classic group. During a rebalance, protocol and assignments are those of an earlier generation, or empty. */
     record ClassicDescription(

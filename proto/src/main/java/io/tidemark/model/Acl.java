@@ -42,8 +42,8 @@ public record Acl(Permission permission, String principal, Access access) {
     /** Whether it decides about {@code needed} for its principal. */
     boolean covers(Access needed) {
         if (permission == Permission.ALLOW && needed.operation() == Operation.DESCRIBE) {
-            // Nothing can be used unseen, and descriptions of the cluster name all topics.
-            return access.type() == ResourceType.CLUSTER || isAbout(needed);
+            // Every right implies DESCRIBE. Descriptions of the cluster name all topics, but no groups.
+            return (access.type() == ResourceType.CLUSTER && needed.type() != ResourceType.GROUP) || isAbout(needed);
         }
         boolean deniesAPart = permission == Permission.DENY && needed.operation() == Operation.ALL;
         return (access.operation() == needed.operation() || access.operation() == Operation.ALL || deniesAPart)

@@ -12,6 +12,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.coordination.controller.ControllerLoop;
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupShard;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.ReplicaInventory;
 import io.tidemark.replication.ReplicaManager;
@@ -84,6 +86,8 @@ final class RequestLayerTest {
                         Partition.class,
                         ControllerLoop.class,
                         AclStore.class,
+                        GroupCoordinator.class,
+                        GroupShard.class,
                         MetadataCache.class,
                         ClusterView.class,
                         ProducePort.class,

@@ -43,6 +43,12 @@ public final class Caller {
         return policy != null;
     }
 
+    /** The ACLs of this moment; null if they do not apply to it. */
+    @Nullable
+    AclPolicy policy() {
+        return policy == null ? null : policy.get();
+    }
+
     /** Whether a listing may show the topic; to leave it out is no refusal. */
     public boolean sees(String topic) {
         return policy == null || may(Access.toTopic(Access.Operation.DESCRIBE, topic));

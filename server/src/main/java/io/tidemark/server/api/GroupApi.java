@@ -2,19 +2,55 @@ package io.tidemark.server.api;
 
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupError;
+import io.tidemark.groups.GroupEvent.Commit;
+import io.tidemark.groups.GroupEvent.CommitOffsets;
+import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
+import io.tidemark.groups.GroupEvent.DeleteOffsets;
+import io.tidemark.groups.GroupEvent.Describe;
+import io.tidemark.groups.GroupEvent.FetchOffsets;
 import io.tidemark.groups.GroupEvent.GroupRequest;
+import io.tidemark.groups.GroupRecord.ConsumerMember;
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.Response;
+import io.tidemark.groups.Response.Failed;
 import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.Scheduler;
+import io.tidemark.server.metadata.ClusterView;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Consumer groups and their offsets. Each callback runs exactly once, on any thread. */
+/** Consumer groups and their offsets, with Kafka's rights. Each callback runs exactly once, on any thread. */
 public final class GroupApi {
-    private final GroupCoordinator coordinator;
+    /** For a request that the coordinator completes without waiting for other members. */
+    private static final Cancellable NOTHING_TO_CANCEL = () -> {};
 
-    public GroupApi(GroupCoordinator coordinator) {
+    private final GroupCoordinator coordinator;
+    private final Supplier<ClusterView> view;
+    private final PatternResolver patterns;
+
+    /** @param patternWorker matches patterns against all topics, which can take long */
+    public GroupApi(
+            GroupCoordinator coordinator, Supplier<ClusterView> view, Executor patternWorker, Scheduler scheduler) {
         this.coordinator = coordinator;
+        this.view = view;
+        this.patterns = new PatternResolver(view, patternWorker, scheduler);
     }
 
     /** The token for a new {@link GroupRequest}. */
@@ -24,42 +60,214 @@ public final class GroupApi {
 
     /** Gives {@link Response.Located}. Needs DESCRIBE on the group. */
     public void find(Caller caller, String group, Consumer<Response> callback) {
-        if (allows(caller, Access.Operation.DESCRIBE, group, callback)) {
+        if (allows(caller, Operation.DESCRIBE, group, callback)) {
             coordinator.find(group, callback);
         }
     }
 
     /**
-     * Runs a request. A transport gives a pattern without its topics; they are resolved here.
+     * Runs a request. A transport gives a pattern without its topics; they are resolved here. A partition that the caller may not use is
+     * reported in {@link Response.PartitionResults} or {@link Response.Fetched#refused}, and does not affect the others.
      *
      * @return to cancel when the caller no longer waits
      */
     public Cancellable call(Caller caller, GroupRequest request, Consumer<Response> callback) {
-        return allows(caller, Access.Operation.READ, request.group(), callback)
-                ? coordinator.submit(request, callback)
-                : () -> {};
+        if (!allows(caller, neededOnGroup(request), request.group(), callback)) {
+            return NOTHING_TO_CANCEL;
+        } else if (request instanceof ConsumerHeartbeat heartbeat) {
+            heartbeat(caller, heartbeat, callback);
+            return NOTHING_TO_CANCEL;
+        } else if (!caller.isRestricted()) {
+            return coordinator.submit(request, callback);
+        } else if (request instanceof CommitOffsets commit) {
+            return commit(caller, commit, callback);
+        } else if (request instanceof DeleteOffsets delete) {
+            return deleteOffsets(caller, delete, callback);
+        } else if (request instanceof FetchOffsets fetch) {
+            return fetch(caller, fetch, callback);
+        }
+        return coordinator.submit(request, response -> callback.accept(unlessItRevealsTopics(caller, response)));
     }
 
-    /** Gives {@link Response.Listed}, with the groups that the caller may describe. */
+    /** Gives {@link Response.Listed}: all groups with DESCRIBE on the cluster, otherwise those that the caller may describe. */
     public void list(Caller caller, Consumer<Response> callback) {
         coordinator.list(response -> callback.accept(
-                response instanceof Response.Listed listed
+                response instanceof Response.Listed listed && !caller.may(Access.toCluster(Operation.DESCRIBE))
                         ? new Response.Listed(listed.groups().stream()
-                                .filter(each -> caller.may(Access.toGroup(Access.Operation.DESCRIBE, each.group())))
+                                .filter(each -> caller.may(Access.toGroup(Operation.DESCRIBE, each.group())))
                                 .toList())
                         : response));
     }
 
     /** Gives {@link Response.Done}. Needs DELETE on the group. */
     public void delete(Caller caller, String group, Consumer<Response> callback) {
-        if (allows(caller, Access.Operation.DELETE, group, callback)) {
+        if (allows(caller, Operation.DELETE, group, callback)) {
             coordinator.delete(group, callback);
         }
     }
 
-    private static boolean allows(Caller caller, Access.Operation operation, String group, Consumer<Response> refused) {
+    private static Operation neededOnGroup(GroupRequest request) {
+        if (request instanceof Describe || request instanceof FetchOffsets) {
+            return Operation.DESCRIBE;
+        }
+        return request instanceof DeleteOffsets ? Operation.DELETE : Operation.READ;
+    }
+
+    private void heartbeat(Caller caller, ConsumerHeartbeat request, Consumer<Response> callback) {
+        Optional<String> refusal = Stream.ofNullable(request.topics())
+                .flatMap(Collection::stream)
+                .flatMap(topic -> caller.refusal(Operation.DESCRIBE, topic).stream())
+                .findFirst();
+        ResolvedPattern sent = request.pattern();
+        if (refusal.isPresent()) {
+            callback.accept(new Failed(GroupError.TOPIC_AUTHORIZATION_FAILED, refusal.get()));
+        } else if (sent == null && request.epoch() > ConsumerHeartbeat.JOIN) {
+            coordinator.pattern(
+                    request.group(), request.member().memberId(), stored -> refresh(caller, request, stored, callback));
+        } else if (sent == null || request.epoch() < ConsumerHeartbeat.JOIN) {
+            submit(request, null, callback);
+        } else if (sent.regex().isEmpty()) {
+            submit(request, ResolvedPattern.NONE, callback);
+        } else {
+            patterns.resolve(caller, sent.regex(), outcome -> {
+                if (outcome.failure() == null) {
+                    submit(request, outcome.pattern(), callback);
+                } else {
+                    callback.accept(outcome.failure());
+                }
+            });
+        }
+    }
+
+    /** Clients send a pattern once. If it cannot be resolved again now, the member keeps its topics until a later heartbeat. */
+    private void refresh(
+            Caller caller, ConsumerHeartbeat request, ResolvedPattern stored, Consumer<Response> callback) {
+        if (stored.regex().isEmpty()) {
+            submit(request, null, callback);
+            return;
+        }
+        patterns.resolve(caller, stored.regex(), outcome -> {
+            boolean isChanged = outcome.failure() == null && !outcome.pattern().equals(stored);
+            submit(request, isChanged ? outcome.pattern() : null, callback);
+        });
+    }
+
+    private void submit(ConsumerHeartbeat sent, @Nullable ResolvedPattern pattern, Consumer<Response> callback) {
+        coordinator.submit(
+                new ConsumerHeartbeat(
+                        sent.token(),
+                        sent.group(),
+                        sent.member(),
+                        sent.epoch(),
+                        sent.client(),
+                        sent.rackId(),
+                        sent.rebalanceTimeoutMs(),
+                        sent.topics(),
+                        pattern,
+                        sent.assignor(),
+                        sent.owned()),
+                callback);
+    }
+
+    private Cancellable commit(Caller caller, CommitOffsets request, Consumer<Response> callback) {
+        SortedMap<TopicPartition, Commit> allowed = new TreeMap<>(request.offsets());
+        SortedSet<TopicPartition> refused = removeRefused(caller, Operation.READ, allowed.keySet());
+        return change(
+                new CommitOffsets(request.token(), request.group(), request.member(), request.epoch(), allowed),
+                allowed.isEmpty(),
+                refused,
+                callback);
+    }
+
+    private Cancellable deleteOffsets(Caller caller, DeleteOffsets request, Consumer<Response> callback) {
+        SortedSet<TopicPartition> allowed = new TreeSet<>(request.partitions());
+        SortedSet<TopicPartition> refused = removeRefused(caller, Operation.READ, allowed);
+        return change(
+                new DeleteOffsets(request.token(), request.group(), allowed), allowed.isEmpty(), refused, callback);
+    }
+
+    /** Submits the allowed part of a request, and adds the refused partitions to its results. */
+    private Cancellable change(
+            GroupRequest allowed, boolean isEmpty, SortedSet<TopicPartition> refused, Consumer<Response> callback) {
+        SortedMap<TopicPartition, GroupError> errors = new TreeMap<>();
+        refused.forEach(partition -> errors.put(partition, GroupError.TOPIC_AUTHORIZATION_FAILED));
+        if (isEmpty && !refused.isEmpty()) {
+            callback.accept(new Response.PartitionResults(errors));
+            return NOTHING_TO_CANCEL;
+        }
+        return coordinator.submit(allowed, response -> {
+            if (response instanceof Response.PartitionResults results) {
+                errors.putAll(results.errors());
+                callback.accept(new Response.PartitionResults(errors));
+            } else {
+                callback.accept(response);
+            }
+        });
+    }
+
+    private Cancellable fetch(Caller caller, FetchOffsets request, Consumer<Response> callback) {
+        SortedSet<TopicPartition> allowed = request.partitions() == null ? null : new TreeSet<>(request.partitions());
+        SortedSet<TopicPartition> refused =
+                allowed == null ? new TreeSet<>() : removeRefused(caller, Operation.DESCRIBE, allowed);
+        return coordinator.submit(
+                new FetchOffsets(request.token(), request.group(), request.member(), request.epoch(), allowed),
+                response -> {
+                    if (response instanceof Response.Fetched fetched) {
+                        SortedMap<TopicPartition, Offset> visible = new TreeMap<>(fetched.offsets());
+                        if (allowed == null) {
+                            Map<String, Boolean> sees = new HashMap<>();
+                            visible.keySet().removeIf(each -> !sees.computeIfAbsent(each.topic(), caller::sees));
+                        }
+                        callback.accept(new Response.Fetched(visible, refused));
+                    } else {
+                        callback.accept(response);
+                    }
+                });
+    }
+
+    /** Returns what it removed. Checks each topic once. */
+    private static SortedSet<TopicPartition> removeRefused(
+            Caller caller, Operation operation, Collection<TopicPartition> partitions) {
+        Map<String, Optional<String>> refusals = new HashMap<>();
+        SortedSet<TopicPartition> refused = new TreeSet<>();
+        for (TopicPartition partition : partitions) {
+            refusals.computeIfAbsent(partition.topic(), topic -> caller.refusal(operation, topic))
+                    .ifPresent(why -> refused.add(partition));
+        }
+        partitions.removeAll(refused);
+        return refused;
+    }
+
+    private Response unlessItRevealsTopics(Caller caller, Response response) {
+        if (response instanceof Response.ConsumerDescription description
+                && !topicsOf(description.members().values()).allMatch(caller::sees)) {
+            String why = "the group uses a topic that principal " + caller.principal() + " may not describe";
+            return new Failed(
+                    GroupError.TOPIC_AUTHORIZATION_FAILED, caller.refuse(why).orElseThrow());
+        }
+        return response;
+    }
+
+    private Stream<String> topicsOf(Collection<ConsumerMember> members) {
+        SortedMap<TopicId, String> names = view.get().topicNames();
+        Stream<String> subscribed = members.stream()
+                .map(ConsumerMember::subscription)
+                .flatMap(each -> Stream.of(each.topics(), each.pattern().topics()))
+                .flatMap(Collection::stream);
+        Stream<String> assigned = members.stream()
+                .flatMap(each -> Stream.of(
+                        each.target(),
+                        each.ownership().assigned().keySet(),
+                        each.ownership().revoking().keySet()))
+                .flatMap(Collection::stream)
+                .map(partition -> names.get(partition.topic()))
+                .filter(Objects::nonNull);
+        return Stream.concat(subscribed, assigned).distinct();
+    }
+
+    private static boolean allows(Caller caller, Operation operation, String group, Consumer<Response> refused) {
         Optional<String> refusal = caller.refusal(Access.toGroup(operation, group));
-        refusal.ifPresent(why -> refused.accept(new Response.Failed(GroupError.GROUP_AUTHORIZATION_FAILED, why)));
+        refusal.ifPresent(why -> refused.accept(new Failed(GroupError.GROUP_AUTHORIZATION_FAILED, why)));
         return refusal.isEmpty();
     }
 }

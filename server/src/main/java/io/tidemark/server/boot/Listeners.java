@@ -85,6 +85,7 @@ final class Listeners {
     private final TimeSearches timeSearches;
     private final FileComparisons fileComparisons;
     private final EventLoops.Loop describer;
+    private final EventLoops.Loop patternWorker;
 
     /** The parts of the broker that the services use. */
     record Components(
@@ -121,6 +122,7 @@ final class Listeners {
         timeSearches = timeSearches(runtime, components);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = runtime.loops().open("describe-replicas");
+        patternWorker = runtime.loops().open("group-patterns");
         health = components.health();
         plainAccess = new PlainAccess(
                 plainLimits(config, runtime, components.metadata()),
@@ -187,7 +189,7 @@ final class Listeners {
                         runtime.scheduler()),
                 new AclApi(components.acls()::alter, components.security()::policy),
                 components.users().api(components.security()::policy),
-                new GroupApi(components.groups()));
+                new GroupApi(components.groups(), components.metadata()::view, patternWorker, runtime.scheduler()));
     }
 
     private List<BindableService> dataPath(StreamContext clients) {
@@ -303,6 +305,7 @@ final class Listeners {
         timeSearches.close();
         fileComparisons.close();
         describer.close();
+        patternWorker.close();
         http.close();
         jvmMeters.close();
     }

@@ -8,6 +8,8 @@ import io.grpc.MethodDescriptor;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupError;
+import io.tidemark.groups.Response;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
@@ -25,6 +27,7 @@ import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
@@ -77,7 +80,7 @@ final class AuthorizationTest {
                     new ManualScheduler(new ManualClock())),
             new AclApi(spy(AclApi.Store.class), spy(Supplier.class)),
             new UserApi(spy(UserApi.Store.class), spy(Supplier.class), spy(Supplier.class)),
-            new GroupApi(spy(GroupCoordinator.class)));
+            new GroupApi(spy(GroupCoordinator.class), spy(Supplier.class), spy(Executor.class), spy(Scheduler.class)));
 
     @FunctionalInterface
     private interface Call {
@@ -89,7 +92,9 @@ final class AuthorizationTest {
         return Stream.of(BrokerApi.class.getRecordComponents())
                 .flatMap(part -> Stream.of(part.getType().getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
-                .map(AuthorizationTest::name);
+                .map(AuthorizationTest::name)
+                // A token reveals nothing, and a listing is filtered instead of refused: see GroupApiTest.
+                .filter(name -> !List.of("GroupApi.newToken", "GroupApi.list").contains(name));
     }
 
     static List<AdminRequest<?, ?>> adminRequests() {
@@ -247,6 +252,12 @@ final class AuthorizationTest {
             case "UserApi.describe" -> () -> api.users().describe(caller);
             case "UserApi.alter" -> () -> api.users().alter(caller, List.of(), outcome -> {});
             case "UserApi.authorizeAlter" -> () -> api.users().authorizeAlter(caller);
+            case "GroupApi.find" -> () -> api.groups().find(caller, "secret", this::noteGroupRefusal);
+            case "GroupApi.delete" -> () -> api.groups().delete(caller, "secret", this::noteGroupRefusal);
+            case "GroupApi.call" ->
+                () -> GroupApiTest.RIGHTS
+                        .keySet()
+                        .forEach(each -> api.groups().call(caller, each, this::noteGroupRefusal));
             default -> throw new AssertionError(operation + " needs a case in this test");
         };
     }
@@ -291,6 +302,11 @@ final class AuthorizationTest {
 
     private void note(OffsetLookup lookup) {
         errors.add(((OffsetLookup.Refused) lookup).error());
+    }
+
+    private void noteGroupRefusal(Response response) {
+        assertThat(((Response.Failed) response).error()).isEqualTo(GroupError.GROUP_AUTHORIZATION_FAILED);
+        errors.add(ErrorCode.AUTHORIZATION_FAILED);
     }
 
     private void allow(Access access) {

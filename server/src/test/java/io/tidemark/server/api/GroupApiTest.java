@@ -1,0 +1,357 @@
+package io.tidemark.server.api;
+
+import static io.tidemark.groups.GroupError.COORDINATOR_LOAD_IN_PROGRESS;
+import static io.tidemark.groups.GroupError.GROUP_AUTHORIZATION_FAILED;
+import static io.tidemark.groups.GroupError.INVALID_REGULAR_EXPRESSION;
+import static io.tidemark.groups.GroupError.TOPIC_AUTHORIZATION_FAILED;
+import static io.tidemark.model.Access.Operation.DELETE;
+import static io.tidemark.model.Access.Operation.DESCRIBE;
+import static io.tidemark.model.Access.Operation.READ;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupError;
+import io.tidemark.groups.GroupEvent;
+import io.tidemark.groups.GroupEvent.CommitOffsets;
+import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
+import io.tidemark.groups.GroupEvent.DeleteOffsets;
+import io.tidemark.groups.GroupEvent.FetchOffsets;
+import io.tidemark.groups.GroupEvent.GroupRequest;
+import io.tidemark.groups.GroupEvent.Identity;
+import io.tidemark.groups.GroupRecord;
+import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import io.tidemark.groups.GroupState;
+import io.tidemark.groups.PartitionId;
+import io.tidemark.groups.Response;
+import io.tidemark.model.Access;
+import io.tidemark.model.Access.Operation;
+import io.tidemark.model.Acl;
+import io.tidemark.model.AclPolicy;
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.Principal;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TopicState;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.metadata.ClusterView;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rights of each group request, and the resolution of patterns. */
+final class GroupApiTest {
+    private static final Identity MEMBER = new Identity("m", null);
+    private static final GroupRecord.Client CLIENT = new GroupRecord.Client("client", "host");
+    private static final TopicPartition OPEN = new TopicPartition("open", 0);
+    private static final TopicPartition SECRET = new TopicPartition("secret", 0);
+
+    /** A request of each kind, with what it needs on its group. */
+    static final Map<GroupRequest, Operation> RIGHTS = Map.of(
+            new GroupEvent.Join(1, "g", MEMBER, CLIENT, 1, 1, "consumer", List.of(), true, true),
+            READ,
+            new GroupEvent.Sync(1, "g", MEMBER, 1, null, null, new TreeMap<>()),
+            READ,
+            new GroupEvent.Heartbeat(1, "g", MEMBER, 1),
+            READ,
+            new GroupEvent.Leave(1, "g", List.of(MEMBER)),
+            READ,
+            heartbeat(0, null, null),
+            READ,
+            commit(),
+            READ,
+            new FetchOffsets(1, "g", MEMBER, 1, null),
+            DESCRIBE,
+            new GroupEvent.Describe(1, "g"),
+            DESCRIBE,
+            new DeleteOffsets(1, "g", sorted()),
+            DELETE);
+
+    private final List<GroupRequest> submitted = new ArrayList<>();
+    private final List<Response> responses = new ArrayList<>();
+    private final Queue<Runnable> worker = new ArrayDeque<>();
+    private final ManualScheduler scheduler = new ManualScheduler(new ManualClock());
+    private AclPolicy policy = new AclPolicy(true, List.of(), List.of());
+    private ClusterView view = view("open", "secret", GroupCoordinator.OFFSETS_TOPIC);
+    private Response next = new Response.Done();
+    private ResolvedPattern stored = ResolvedPattern.NONE;
+    private Caller caller = Caller.of(new Principal("eve"), () -> policy, why -> {});
+    private final GroupApi api = new GroupApi(coordinator(), () -> view, worker::add, scheduler);
+
+    // Fails if: a request kind needs another right than in Kafka, or a new kind has no case here
+    @Test
+    void shouldNeedExactlyKafkasRightOnTheGroup() {
+        assertThat(RIGHTS.keySet().stream().<Class<?>>map(Object::getClass))
+                .containsExactlyInAnyOrder(GroupRequest.class.getPermittedSubclasses());
+        for (Operation granted : List.of(READ, DESCRIBE, DELETE)) {
+            allow(Access.toGroup(granted, "g"), Access.toGroup(Operation.ALL, "h"));
+            RIGHTS.forEach((request, needed) -> {
+                submitted.clear();
+                boolean passes = needed == granted || needed == DESCRIBE;
+                assertThat(error(call(request))).isEqualTo(passes ? GroupError.NONE : GROUP_AUTHORIZATION_FAILED);
+                assertThat(submitted).isEqualTo(passes ? List.of(request) : List.of());
+            });
+            api.find(caller, "g", responses::add);
+            api.delete(caller, "g", responses::add);
+            assertThat(responses.stream().map(GroupApiTest::error))
+                    .containsExactly(GroupError.NONE, granted == DELETE ? GroupError.NONE : GROUP_AUTHORIZATION_FAILED);
+            responses.clear();
+        }
+    }
+
+    @Test
+    void shouldChangeOnlyTheOffsetsOfTopicsThatTheCallerMayRead() {
+        allow(Access.toGroup(Operation.ALL, "g"), Access.toTopic(READ, "open"), Access.toTopic(DESCRIBE, "secret"));
+        next = new Response.PartitionResults(new TreeMap<>(Map.of(OPEN, GroupError.NONE)));
+        Response both = new Response.PartitionResults(
+                new TreeMap<>(Map.of(OPEN, GroupError.NONE, SECRET, TOPIC_AUTHORIZATION_FAILED)));
+
+        assertThat(call(commit(OPEN, SECRET))).isEqualTo(both);
+        assertThat(call(new DeleteOffsets(1, "g", sorted(OPEN, SECRET)))).isEqualTo(both);
+        assertThat(call(commit(SECRET)))
+                .isEqualTo(new Response.PartitionResults(new TreeMap<>(Map.of(SECRET, TOPIC_AUTHORIZATION_FAILED))));
+        assertThat(submitted).containsExactly(commit(OPEN), new DeleteOffsets(1, "g", sorted(OPEN)));
+    }
+
+    @Test
+    void shouldReportRefusedPartitionsThatAreNamedAndOmitTheOthers() {
+        allow(Access.toGroup(DESCRIBE, "g"), Access.toTopic(DESCRIBE, "open"));
+        GroupRecord.Offset offset = new GroupRecord.Offset(7, -1, "", 0, id("open"));
+        SortedMap<TopicPartition, GroupRecord.Offset> open = new TreeMap<>(Map.of(OPEN, offset));
+
+        next = new Response.Fetched(open);
+        assertThat(call(new FetchOffsets(1, "g", MEMBER, 1, sorted(OPEN, SECRET))))
+                .isEqualTo(new Response.Fetched(open, sorted(SECRET)));
+        assertThat(submitted).containsExactly(new FetchOffsets(1, "g", MEMBER, 1, sorted(OPEN)));
+
+        next = new Response.Fetched(new TreeMap<>(Map.of(OPEN, offset, SECRET, offset)));
+        assertThat(call(new FetchOffsets(1, "g", MEMBER, 1, null))).isEqualTo(new Response.Fetched(open));
+    }
+
+    @Test
+    void shouldNotDescribeAGroupThatUsesAHiddenTopic() {
+        allow(Access.toGroup(DESCRIBE, "g"), Access.toTopic(DESCRIBE, "open"));
+        GroupRequest describe = new GroupEvent.Describe(1, "g");
+
+        next = description("open", "open", "open");
+        assertThat(call(describe)).isEqualTo(next);
+        for (Response revealing : List.of(
+                description("secret", "open", "open"),
+                description("open", "secret", "open"),
+                description("open", "open", "secret"))) {
+            next = revealing;
+            Response response = call(describe);
+            assertThat(error(response)).isEqualTo(TOPIC_AUTHORIZATION_FAILED);
+            assertThat(response.toString()).doesNotContain("secret");
+        }
+    }
+
+    @Test
+    void shouldListAllGroupsOnlyWithDescribeOnTheCluster() {
+        Response.Listing own = new Response.Listing("g", true, "", GroupState.EMPTY);
+        next = new Response.Listed(List.of(own, new Response.Listing("h", true, "", GroupState.EMPTY)));
+
+        api.list(caller, responses::add);
+        allow(Access.toGroup(READ, "g"));
+        api.list(caller, responses::add);
+        allow(Access.toCluster(DESCRIBE));
+        api.list(caller, responses::add);
+
+        assertThat(responses).containsExactly(new Response.Listed(List.of()), new Response.Listed(List.of(own)), next);
+        responses.clear();
+        assertThat(error(call(new GroupEvent.Describe(1, "g")))).isEqualTo(GROUP_AUTHORIZATION_FAILED);
+    }
+
+    @Test
+    void shouldRefuseASubscriptionToAHiddenTopic() {
+        allow(Access.toGroup(READ, "g"), Access.toTopic(DESCRIBE, "open"));
+
+        assertThat(error(call(heartbeat(0, sorted("open", "secret"), null)))).isEqualTo(TOPIC_AUTHORIZATION_FAILED);
+        assertThat(error(call(heartbeat(0, sorted("open"), null)))).isEqualTo(GroupError.NONE);
+        assertThat(submitted).containsExactly(heartbeat(0, sorted("open"), null));
+    }
+
+    // Fails if: a steady heartbeat scans the topics, or a change of topics or ACLs is missed
+    @Test
+    void shouldResolveAPatternAgainOnlyAfterTopicsOrAclsChange() {
+        allow(Access.toGroup(READ, "g"), Access.toTopic(DESCRIBE, "o*"));
+        assertThat(patternSubmittedFor(subscribe(".*"))).isEqualTo(new ResolvedPattern(".*", sorted("open")));
+        stored = new ResolvedPattern(".*", sorted("open"));
+
+        api.call(caller, heartbeat(1, null, null), response -> {});
+        assertThat(worker).isEmpty();
+        assertThat(submitted).last().isEqualTo(heartbeat(1, null, null));
+
+        view = view("open", "other", "secret");
+        assertThat(patternSubmittedFor(heartbeat(1, null, null)).topics()).containsExactly("open", "other");
+        allow(Access.toGroup(READ, "g"), Access.toTopic(DESCRIBE, "secret"));
+        assertThat(patternSubmittedFor(heartbeat(1, null, null)).topics()).containsExactly("secret");
+        assertThat(patternSubmittedFor(subscribe(""))).isEqualTo(ResolvedPattern.NONE);
+    }
+
+    @Test
+    void shouldMatchWholeNamesForEachPrincipalAndNeverTheOffsetsTopic() {
+        allow(Access.toGroup(READ, "g"));
+        assertThat(patternSubmittedFor(subscribe(".*")).topics()).isEmpty();
+
+        caller = Caller.ANONYMOUS;
+        assertThat(patternSubmittedFor(subscribe(".*")).topics()).containsExactly("open", "secret");
+        assertThat(patternSubmittedFor(subscribe("ope|[a-z]{6}|([0-9a-f]{4}-){3}[0-9a-f]{12}"))
+                        .topics())
+                .containsExactly("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(",
+                "(?=a)",
+                "((a{1000}){1000}){1000}",
+                "((a{1,1000}){1000,}){0,1000}",
+                "a{1000}\\Q\\E{1000}\\Q\\E{1000}",
+                "(a{1000}){9}"
+            })
+    void shouldRefuseABadPattern(String regex) {
+        caller = Caller.ANONYMOUS;
+
+        assertThat(error(call(subscribe(regex)))).isEqualTo(INVALID_REGULAR_EXPRESSION);
+        assertThat(submitted).isEmpty();
+    }
+
+    @Test
+    void shouldBoundTheLengthOfAPatternAndTheWorkOfMatchingIt() {
+        caller = Caller.ANONYMOUS;
+
+        assertThat(error(call(subscribe("a".repeat(TopicPattern.MAX_LENGTH))))).isEqualTo(GroupError.NONE);
+        assertThat(error(call(subscribe("a".repeat(TopicPattern.MAX_LENGTH + 1)))))
+                .isEqualTo(INVALID_REGULAR_EXPRESSION);
+        assertThatThrownBy(() -> TopicPattern.select("(.?){900}", Collections.nCopies(10_000, "t".repeat(200))))
+                .hasMessage("the pattern is too complex for 10000 topics");
+    }
+
+    // Fails if: a busy worker holds up a member's heartbeat, or its queue has no bound
+    @Test
+    void shouldNotWaitLongForABusyWorker() {
+        caller = Caller.ANONYMOUS;
+        stored = new ResolvedPattern(".*", sorted());
+        api.call(caller, heartbeat(1, null, null), responses::add);
+        for (int i = 0; i < PatternResolver.MAX_QUEUED; i++) {
+            api.call(caller, subscribe("t" + i), responses::add);
+        }
+        assertThat(worker).hasSize(PatternResolver.MAX_QUEUED);
+        assertThat(responses.stream().map(GroupApiTest::error)).containsExactly(COORDINATOR_LOAD_IN_PROGRESS);
+
+        scheduler.advance(PatternResolver.MAX_WAIT);
+        runWorker();
+
+        assertThat(responses).hasSize(PatternResolver.MAX_QUEUED + 1);
+        assertThat(submitted).containsExactly(heartbeat(1, null, null));
+        responses.clear();
+        assertThat(patternSubmittedFor(subscribe("o.*")).topics()).containsExactly("open");
+    }
+
+    private Response call(GroupRequest request) {
+        api.call(caller, request, responses::add);
+        runWorker();
+        assertThat(responses).hasSize(1);
+        return responses.remove(0);
+    }
+
+    private void runWorker() {
+        while (!worker.isEmpty()) {
+            worker.remove().run();
+        }
+    }
+
+    private ResolvedPattern patternSubmittedFor(ConsumerHeartbeat request) {
+        assertThat(call(request)).isEqualTo(next);
+        return ((ConsumerHeartbeat) submitted.get(submitted.size() - 1)).pattern();
+    }
+
+    /** Replaces all ACLs. */
+    private void allow(Access... rights) {
+        policy = new AclPolicy(
+                true,
+                List.of(),
+                Stream.of(rights)
+                        .map(right -> new Acl(Acl.Permission.ALLOW, "eve", right))
+                        .toList());
+    }
+
+    @SuppressWarnings("unchecked") // The last argument of each method that is used is its callback.
+    private GroupCoordinator coordinator() {
+        return (GroupCoordinator) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {GroupCoordinator.class}, (self, method, arguments) -> {
+                    if (arguments[0] instanceof GroupRequest request) {
+                        submitted.add(request);
+                    }
+                    ((Consumer<Object>) arguments[arguments.length - 1])
+                            .accept(method.getName().equals("pattern") ? stored : next);
+                    return (Cancellable) () -> {};
+                });
+    }
+
+    private static GroupError error(Response response) {
+        return response instanceof Response.Failed failed ? failed.error() : GroupError.NONE;
+    }
+
+    private static ConsumerHeartbeat subscribe(String regex) {
+        return heartbeat(0, null, new ResolvedPattern(regex, sorted("forged")));
+    }
+
+    private static ConsumerHeartbeat heartbeat(int epoch, SortedSet<String> topics, ResolvedPattern pattern) {
+        return new ConsumerHeartbeat(1, "g", MEMBER, epoch, CLIENT, "rack", 5, topics, pattern, "range", sorted());
+    }
+
+    private static CommitOffsets commit(TopicPartition... partitions) {
+        SortedMap<TopicPartition, GroupEvent.Commit> offsets = new TreeMap<>();
+        Stream.of(partitions).forEach(partition -> offsets.put(partition, new GroupEvent.Commit(7, -1, "", null)));
+        return new CommitOffsets(1, "g", MEMBER, 1, offsets);
+    }
+
+    private static Response description(String named, String matched, String revoking) {
+        GroupRecord.ConsumerMember member = new GroupRecord.ConsumerMember(
+                CLIENT,
+                null,
+                null,
+                1,
+                new GroupRecord.Subscription(sorted(named), new ResolvedPattern(".*", sorted(matched)), null),
+                sorted(),
+                new GroupRecord.Ownership(
+                        1, 0, new TreeMap<>(), new TreeMap<>(Map.of(new PartitionId(id(revoking), 0), 1))));
+        return new Response.ConsumerDescription(
+                GroupState.STABLE, new GroupRecord.ConsumerHead(1, 1, "", 0, -1), new TreeMap<>(Map.of("m", member)));
+    }
+
+    private static ClusterView view(String... names) {
+        SortedMap<String, TopicState> topics = new TreeMap<>();
+        Stream.of(names)
+                .forEach(name -> topics.put(name, new TopicState(name, id(name), new TreeMap<>(), new TreeMap<>())));
+        return new ClusterView(1, 1, new TreeMap<>(), topics, BrokerPolicy.NONE);
+    }
+
+    private static TopicId id(String topic) {
+        return new TopicId(1, topic.hashCode());
+    }
+
+    @SafeVarargs
+    @SuppressWarnings("varargs") // The array is only read.
+    private static <T extends Comparable<T>> SortedSet<T> sorted(T... items) {
+        return new TreeSet<>(List.of(items));
+    }
+}
