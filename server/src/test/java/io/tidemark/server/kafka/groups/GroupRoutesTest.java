@@ -60,7 +60,7 @@ final class GroupRoutesTest {
     private final List<Consumer<Response>> waiting = new ArrayList<>();
     private final List<GroupRequest> cancelled = new ArrayList<>();
     private final List<Route<?, ?>> routes = GroupRoutes.routes(
-            new GroupApi(new WaitingCoordinator()),
+            new GroupApi(new WaitingCoordinator(), GroupRoutesTest::view, Runnable::run, null),
             new MetadataApi(GroupRoutesTest::view, "cluster", 1, Map.of(), null));
     private Caller caller = Caller.ANONYMOUS;
 
