@@ -10,6 +10,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.wire.v1.DescribeGroupResponse;
 import io.tidemark.wire.v1.FetchOffsetsResponse;
 import io.tidemark.wire.v1.GroupAssignment;
@@ -66,7 +67,15 @@ final class GroupResponseMapper {
                 .toList();
     }
 
+    /** A partition that was left out would look as if it had no offset, so one refusal fails the request. */
     static FetchOffsetsResponse fetched(Response.Fetched fetched) {
+        if (!fetched.refused().isEmpty()) {
+            return Responses.withError(
+                    FetchOffsetsResponse.getDefaultInstance(),
+                    ErrorCode.AUTHORIZATION_FAILED,
+                    "the ACLs do not allow DESCRIBE on topic "
+                            + fetched.refused().first().topic());
+        }
         FetchOffsetsResponse.Builder wire = FetchOffsetsResponse.newBuilder();
         fetched.offsets().forEach((partition, offset) -> {
             GroupOffset.Builder each = wire.addOffsetsBuilder()
