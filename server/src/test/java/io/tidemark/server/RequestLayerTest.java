@@ -44,6 +44,9 @@ import io.tidemark.server.grpc.control.LeaderService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
 import io.tidemark.server.grpc.plain.PublishPort;
 import io.tidemark.server.grpc.plain.SubscribePort;
+import io.tidemark.server.lag.ClusterLags;
+import io.tidemark.server.lag.LagRoute;
+import io.tidemark.server.lag.LeaderLags;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import org.junit.jupiter.api.Test;
@@ -96,6 +99,8 @@ final class RequestLayerTest {
                         DeleteRecordsPort.class,
                         AdminRoute.class,
                         LeaderRoute.class,
+                        LagRoute.class,
+                        ClusterLags.class,
                         ControllerPort.class,
                         StrayCalls.class,
                         FileComparisons.class,
@@ -114,6 +119,7 @@ final class RequestLayerTest {
     void shouldLeaveWhatBrokersAskOfEachOtherToTheirOwnServices() {
         onlyTransportOf(LocalController.class, ControllerService.class);
         onlyTransportOf(LocalLeader.class, LeaderService.class);
+        onlyTransportOf(LeaderLags.class, LeaderService.class);
         onlyTransportOf(ReplicaFetchPort.class, ReplicaFetchService.class);
         onlyTransportOf(PushTarget.class, BrokerCommandService.class);
     }

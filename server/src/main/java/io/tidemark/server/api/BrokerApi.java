@@ -9,4 +9,5 @@ public record BrokerApi(
         AdminApi admin,
         AclApi acls,
         UserApi users,
-        GroupApi groups) {}
+        GroupApi groups,
+        LagApi lag) {}

@@ -128,6 +128,7 @@ final class GrpcTransport implements Transport.Peers {
             StreamContext peerContext) {
         ReplicationAssembly replicas = broker.replication();
         LocalLeader leader = new LocalLeader(replicas.deletions()::delete);
+        GroupLags lags = new GroupLags(host, broker, connections);
         return new Listeners.Components(
                 broker.identity().clusterId(),
                 host.security(),
@@ -140,6 +141,7 @@ final class GrpcTransport implements Transport.Peers {
                 channel,
                 new GrpcLeaderRoute(host.config().brokerId(), leader, host.metadata(), connections),
                 leader,
+                lags,
                 localController,
                 commandService,
                 new StrayCalls(

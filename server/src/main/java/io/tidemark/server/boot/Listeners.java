@@ -41,6 +41,7 @@ import io.tidemark.server.grpc.control.AclService;
 import io.tidemark.server.grpc.control.AdminService;
 import io.tidemark.server.grpc.control.BrokerCommandService;
 import io.tidemark.server.grpc.control.ControllerService;
+import io.tidemark.server.grpc.control.LagService;
 import io.tidemark.server.grpc.control.LeaderService;
 import io.tidemark.server.grpc.control.UserService;
 import io.tidemark.server.grpc.data.FetchService;
@@ -85,6 +86,7 @@ final class Listeners {
     private final TimeSearches timeSearches;
     private final FileComparisons fileComparisons;
     private final EventLoops.Loop describer;
+    private final GroupLags lags;
 
     /** The parts of the broker that the services use. */
     record Components(
@@ -99,6 +101,7 @@ final class Listeners {
             AdminRoute route,
             LeaderRoute leaders,
             LocalLeader leader,
+            GroupLags lags,
             LocalController controller,
             BrokerCommandService commands,
             StrayCalls strays,
@@ -121,6 +124,7 @@ final class Listeners {
         timeSearches = timeSearches(runtime, components);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = runtime.loops().open("describe-replicas");
+        lags = components.lags();
         health = components.health();
         plainAccess = new PlainAccess(
                 plainLimits(config, runtime, components.metadata()),
@@ -187,7 +191,8 @@ final class Listeners {
                         runtime.scheduler()),
                 new AclApi(components.acls()::alter, components.security()::policy),
                 components.users().api(components.security()::policy),
-                new GroupApi(components.groups()));
+                new GroupApi(components.groups()),
+                components.lags().api());
     }
 
     private List<BindableService> dataPath(StreamContext clients) {
@@ -201,6 +206,7 @@ final class Listeners {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(
                 new AdminService(api.admin(), clients),
+                new LagService(api.lag(), clients),
                 new AclService(api.acls(), clients),
                 new UserService(api.users(), clients),
                 plain));
@@ -225,7 +231,7 @@ final class Listeners {
                 components.commands(),
                 controller,
                 controller.adminCalls(),
-                new LeaderService(components.leader(), peers)));
+                new LeaderService(components.leader(), components.lags().leader(), peers)));
         return new GrpcListeners.Services(services, peers, components.security().peerGuard());
     }
 
@@ -303,6 +309,7 @@ final class Listeners {
         timeSearches.close();
         fileComparisons.close();
         describer.close();
+        lags.close();
         http.close();
         jvmMeters.close();
     }

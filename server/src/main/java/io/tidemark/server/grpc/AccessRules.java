@@ -21,6 +21,7 @@ import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.FetchServiceGrpc;
+import io.tidemark.wire.v1.LagServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
@@ -62,6 +63,7 @@ final class AccessRules implements ServerInterceptor {
                 AclServiceGrpc.getAlterAclsMethod(),
                 UserServiceGrpc.getDescribeUsersMethod(),
                 UserServiceGrpc.getAlterUserMethod(),
+                LagServiceGrpc.getDescribeLagMethod(),
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));
@@ -83,7 +85,8 @@ final class AccessRules implements ServerInterceptor {
                 BrokerCommandServiceGrpc.getIdentifyMethod(),
                 BrokerCommandServiceGrpc.getProbePeerMethod(),
                 BrokerCommandServiceGrpc.getDescribeLogEndsMethod(),
-                LeaderServiceGrpc.getDeleteRecordsMethod()));
+                LeaderServiceGrpc.getDeleteRecordsMethod(),
+                LeaderServiceGrpc.getMeasureLagMethod()));
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
         // For the plain API behind NAT. A broker may do all of this at the client listener too.
         all.open(ProduceServiceGrpc.getServiceDescriptor().getMethods());

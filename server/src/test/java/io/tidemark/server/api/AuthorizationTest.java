@@ -25,7 +25,10 @@ import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.EventLoop;
 import io.tidemark.server.grpc.control.AdminMethods;
+import io.tidemark.server.lag.ClusterLags;
+import io.tidemark.server.lag.LagRoute;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import java.lang.reflect.Method;
@@ -77,7 +80,10 @@ final class AuthorizationTest {
                     new ManualScheduler(new ManualClock())),
             new AclApi(spy(AclApi.Store.class), spy(Supplier.class)),
             new UserApi(spy(UserApi.Store.class), spy(Supplier.class), spy(Supplier.class)),
-            new GroupApi(spy(GroupCoordinator.class)));
+            new GroupApi(spy(GroupCoordinator.class)),
+            new LagApi(
+                    spy(GroupCoordinator.class),
+                    new ClusterLags(spy(Supplier.class), spy(LagRoute.class), spy(EventLoop.class))));
 
     @FunctionalInterface
     private interface Call {
@@ -234,6 +240,7 @@ final class AuthorizationTest {
                 };
             case "MetadataApi.topicDefaults" -> () -> api.metadata().topicDefaults(caller, "secret");
             case "MetadataApi.pendingRestart" -> () -> api.metadata().pendingRestart(caller, null, responder());
+            case "LagApi.describe" -> () -> api.lag().describe(caller, "group", lag -> {});
             case "AdminApi.call" -> () -> AdminRequest.ALL.forEach(this::admin);
             default -> securityCall(operation);
         };

@@ -88,6 +88,7 @@ final class AdminRig {
                     scheduler),
             new AclApi(this::store, this::aclPolicy),
             null,
+            null,
             null);
 
     @SuppressWarnings("unchecked") // The test scripts the response that belongs to the request.

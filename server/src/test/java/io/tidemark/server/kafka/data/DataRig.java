@@ -90,6 +90,7 @@ final class DataRig {
                 new AdminApi(toController, (request, timeout, done) -> unexpected(), null, null, null, scheduler),
                 null,
                 null,
+                null,
                 null);
         routes = DataRoutes.routes(api, scheduler, autoCreate);
     }

@@ -1,0 +1,23 @@
+package io.tidemark.server.lag;
+
+import io.tidemark.model.ErrorCode;
+
+/**
+ * How far a {@link Position} is behind the high watermark.
+ *
+ * @param error why the leader gave no figures; all are then {@link #UNKNOWN}
+ * @param records offsets from the position, or from the log start if that is later, to the high watermark
+ * @param ageMs of the first unread record, by the leader's clock; 0 if there is none or if its timestamp is in the future, {@link #UNKNOWN}
+ *     if it has no timestamp or could not be read in time
+ */
+public record Lag(ErrorCode error, long logStartOffset, long highWatermark, long records, long ageMs) {
+    public static final long UNKNOWN = -1;
+
+    public static Lag unknown(ErrorCode error) {
+        return new Lag(error, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN);
+    }
+
+    Lag withAge(long ageMs) {
+        return new Lag(error, logStartOffset, highWatermark, records, ageMs);
+    }
+}
