@@ -90,6 +90,7 @@ final class Listeners {
     private final FileComparisons fileComparisons;
     private final EventLoops.Loop describer;
     private final GroupLags lags;
+    private final EventLoops.Loop patternWorker;
 
     /** The parts of the broker that the services use. */
     record Components(
@@ -128,6 +129,7 @@ final class Listeners {
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = runtime.loops().open("describe-replicas");
         lags = components.lags();
+        patternWorker = runtime.loops().open("group-patterns");
         health = components.health();
         plainAccess = new PlainAccess(
                 plainLimits(config, runtime, components.metadata()),
@@ -194,7 +196,7 @@ final class Listeners {
                         runtime.scheduler()),
                 new AclApi(components.acls()::alter, components.security()::policy),
                 components.users().api(components.security()::policy),
-                new GroupApi(components.groups()),
+                new GroupApi(components.groups(), components.metadata()::view, patternWorker, runtime.scheduler()),
                 components.lags().api());
     }
 
@@ -314,6 +316,7 @@ final class Listeners {
         fileComparisons.close();
         describer.close();
         lags.close();
+        patternWorker.close();
         http.close();
         jvmMeters.close();
     }
