@@ -12,6 +12,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.coordination.controller.ControllerLoop;
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupShard;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.ReplicaInventory;
 import io.tidemark.replication.ReplicaManager;
@@ -44,6 +46,9 @@ import io.tidemark.server.grpc.control.LeaderService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
 import io.tidemark.server.grpc.plain.PublishPort;
 import io.tidemark.server.grpc.plain.SubscribePort;
+import io.tidemark.server.lag.ClusterLags;
+import io.tidemark.server.lag.LagRoute;
+import io.tidemark.server.lag.LeaderLags;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import org.junit.jupiter.api.Test;
@@ -84,6 +89,8 @@ final class RequestLayerTest {
                         Partition.class,
                         ControllerLoop.class,
                         AclStore.class,
+                        GroupCoordinator.class,
+                        GroupShard.class,
                         MetadataCache.class,
                         ClusterView.class,
                         ProducePort.class,
@@ -96,6 +103,8 @@ final class RequestLayerTest {
                         DeleteRecordsPort.class,
                         AdminRoute.class,
                         LeaderRoute.class,
+                        LagRoute.class,
+                        ClusterLags.class,
                         ControllerPort.class,
                         StrayCalls.class,
                         FileComparisons.class,
@@ -114,6 +123,7 @@ final class RequestLayerTest {
     void shouldLeaveWhatBrokersAskOfEachOtherToTheirOwnServices() {
         onlyTransportOf(LocalController.class, ControllerService.class);
         onlyTransportOf(LocalLeader.class, LeaderService.class);
+        onlyTransportOf(LeaderLags.class, LeaderService.class);
         onlyTransportOf(ReplicaFetchPort.class, ReplicaFetchService.class);
         onlyTransportOf(PushTarget.class, BrokerCommandService.class);
     }

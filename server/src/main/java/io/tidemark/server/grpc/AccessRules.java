@@ -21,6 +21,8 @@ import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.FetchServiceGrpc;
+import io.tidemark.wire.v1.GroupServiceGrpc;
+import io.tidemark.wire.v1.LagServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
@@ -62,9 +64,11 @@ final class AccessRules implements ServerInterceptor {
                 AclServiceGrpc.getAlterAclsMethod(),
                 UserServiceGrpc.getDescribeUsersMethod(),
                 UserServiceGrpc.getAlterUserMethod(),
+                LagServiceGrpc.getDescribeLagMethod(),
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));
+        all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
         // The service does not start unless each of these is an AdminRequest.
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
         return all;
@@ -83,12 +87,14 @@ final class AccessRules implements ServerInterceptor {
                 BrokerCommandServiceGrpc.getIdentifyMethod(),
                 BrokerCommandServiceGrpc.getProbePeerMethod(),
                 BrokerCommandServiceGrpc.getDescribeLogEndsMethod(),
-                LeaderServiceGrpc.getDeleteRecordsMethod()));
+                LeaderServiceGrpc.getDeleteRecordsMethod(),
+                LeaderServiceGrpc.getMeasureLagMethod()));
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
         // For the plain API behind NAT. A broker may do all of this at the client listener too.
         all.open(ProduceServiceGrpc.getServiceDescriptor().getMethods());
         all.open(FetchServiceGrpc.getServiceDescriptor().getMethods());
         all.open(MetadataServiceGrpc.getServiceDescriptor().getMethods());
+        all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
         return all;
     }
 
