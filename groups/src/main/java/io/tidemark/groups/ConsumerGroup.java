@@ -1,6 +1,5 @@
 package io.tidemark.groups;
 
-
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
@@ -340,8 +339,11 @@ final class ConsumerGroup extends Group {
         if (member == null || member.ownership().heldSince(current, Integer.MAX_VALUE)) {
             return false;
         }
-        SortedMap<TopicId, Integer> existing = shard.topics.partitionCounts(member.subscription().allTopics());
-        return member.ownership().held().anyMatch(held -> held.partition() == current.partition() && !existing.containsKey(held.topic()));
+        SortedMap<TopicId, Integer> existing =
+                shard.topics.partitionCounts(member.subscription().allTopics());
+        return member.ownership()
+                .held()
+                .anyMatch(held -> held.partition() == current.partition() && !existing.containsKey(held.topic()));
     }
 
     private boolean heldSince(Ownership held, TopicPartition partition, int epoch) {

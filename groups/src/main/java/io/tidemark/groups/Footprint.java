@@ -2,10 +2,10 @@ package io.tidemark.groups;
 
 import io.tidemark.groups.GroupRecord.ClassicMember;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
-import org.jspecify.annotations.Nullable;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.GroupRecord.Value;
+import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap that the state of groups takes, with its map entries and timers. */
 public final class Footprint {
@@ -32,10 +32,13 @@ public final class Footprint {
         if (value instanceof Offset offset) {
             return 2L * offset.metadata().length();
         } else if (value instanceof ClassicMember member) {
-            long names = member.protocols().stream().mapToLong(p -> 2 + (p.topics() == null ? 0 : p.topics().size())).sum();
+            long names = member.protocols().stream()
+                    .mapToLong(p -> 2 + (p.topics() == null ? 0 : p.topics().size()))
+                    .sum();
             return MEMBER + 2 * member.size() + TOPIC_NAME * names;
         } else if (value instanceof ConsumerMember member) {
-            long names = (long) member.subscription().topics().size() + member.subscription().pattern().topics().size();
+            long names = (long) member.subscription().topics().size()
+                    + member.subscription().pattern().topics().size();
             return MEMBER + 4 * member.size() + TOPIC_NAME * names;
         }
         return 2 * value.size();

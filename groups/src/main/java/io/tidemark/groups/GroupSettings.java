@@ -25,7 +25,8 @@ public record GroupSettings(
         int maxMembers,
         int maxMemberBytes,
         int maxOffsetMetadataBytes,
-        int maxBatchBytes, long maxHeapBytes) {
+        int maxBatchBytes,
+        long maxHeapBytes) {
     /** Of a group, member, instance or rack id, and of a protocol's type or name, in characters. */
     public static final int MAX_ID_LENGTH = 1024;
 
@@ -33,7 +34,19 @@ public record GroupSettings(
     public static final int MIN_BATCH_BYTES = 32 << 10;
 
     public static final GroupSettings DEFAULTS = new GroupSettings(
-            6_000, 1_800_000, 3_000, 45_000, 5_000, 7 * 86_400_000L, 600_000, 10_000, 1_000, 1 << 20, 4096, 8 << 20, 128 << 20);
+            6_000,
+            1_800_000,
+            3_000,
+            45_000,
+            5_000,
+            7 * 86_400_000L,
+            600_000,
+            10_000,
+            1_000,
+            1 << 20,
+            4096,
+            8 << 20,
+            128 << 20);
 
     public GroupSettings {
         if (maxBatchBytes < MIN_BATCH_BYTES) {
@@ -46,6 +59,19 @@ public record GroupSettings(
 
     /** For a topic that may take smaller batches than these settings allow. */
     public GroupSettings withBatchesOfAtMost(int bytes) {
-        return new GroupSettings(minSessionTimeoutMs, maxSessionTimeoutMs, initialDelayMs, consumerSessionTimeoutMs, consumerHeartbeatIntervalMs, retentionMs, retentionCheckMs, maxGroups, maxMembers, maxMemberBytes, maxOffsetMetadataBytes, Math.max(MIN_BATCH_BYTES, Math.min(maxBatchBytes, bytes)), maxHeapBytes);
+        return new GroupSettings(
+                minSessionTimeoutMs,
+                maxSessionTimeoutMs,
+                initialDelayMs,
+                consumerSessionTimeoutMs,
+                consumerHeartbeatIntervalMs,
+                retentionMs,
+                retentionCheckMs,
+                maxGroups,
+                maxMembers,
+                maxMemberBytes,
+                maxOffsetMetadataBytes,
+                Math.max(MIN_BATCH_BYTES, Math.min(maxBatchBytes, bytes)),
+                maxHeapBytes);
     }
 }

@@ -1,7 +1,5 @@
 package io.tidemark.groups;
 
-import java.util.stream.Stream;
-
 import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.GroupEvent.Abandoned;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
@@ -33,6 +31,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Decides for the groups of one partition of the offsets topic. Mutable, and confined to one thread. */
 public final class GroupShard {
@@ -148,7 +147,8 @@ public final class GroupShard {
 
     public SortedMap<String, GroupCoordinator.Summary> summaries() {
         SortedMap<String, GroupCoordinator.Summary> all = new TreeMap<>();
-        groups.forEach((id, group) -> all.put(id, new GroupCoordinator.Summary(group.state(), group.memberCount(), offsets.current(group, null))));
+        groups.forEach((id, group) -> all.put(
+                id, new GroupCoordinator.Summary(group.state(), group.memberCount(), offsets.current(group, null))));
         return all;
     }
 
@@ -260,7 +260,9 @@ public final class GroupShard {
                     "this partition of the offsets topic has reached the limit of " + shard.settings.maxGroups()
                             + " groups");
             // The last quarter is left to the groups that exist, which need room to rebalance.
-            Refusal.unless(shard.freeHeapBytes() > shard.settings.maxHeapBytes() / 4, GroupError.POLICY_VIOLATION,
+            Refusal.unless(
+                    shard.freeHeapBytes() > shard.settings.maxHeapBytes() / 4,
+                    GroupError.POLICY_VIOLATION,
                     "the coordinator takes no new groups: its groups use three quarters of group.memory.max.bytes");
         }
         return findOrEmpty(id);

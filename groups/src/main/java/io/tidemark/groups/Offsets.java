@@ -1,7 +1,5 @@
 package io.tidemark.groups;
 
-import org.jspecify.annotations.Nullable;
-
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.DeleteOffsets;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
@@ -19,6 +17,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Commits, reads, deletes and expires the offsets of a group, under either protocol. */
 final class Offsets {
@@ -38,7 +37,8 @@ final class Offsets {
                 errors.put(partition, GroupError.UNKNOWN_TOPIC_OR_PARTITION);
             } else if (commit.topicId() != null && !topic.id().equals(commit.topicId())) {
                 errors.put(partition, GroupError.UNKNOWN_TOPIC_ID);
-            } else if (commit.topicId() == null && group.isForDeletedTopic(request, new PartitionId(topic.id(), partition.partition()))) {
+            } else if (commit.topicId() == null
+                    && group.isForDeletedTopic(request, new PartitionId(topic.id(), partition.partition()))) {
                 errors.put(partition, GroupError.UNKNOWN_TOPIC_OR_PARTITION);
             } else if (commit.metadata().getBytes(StandardCharsets.UTF_8).length
                     > shard.settings.maxOffsetMetadataBytes()) {

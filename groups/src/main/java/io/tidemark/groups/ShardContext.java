@@ -23,6 +23,7 @@ final class ShardContext {
 
     /** The {@link Footprint} of this shard, and of the broker's other shards. */
     long heapBytes;
+
     long heapBytesElsewhere;
     long rebalances;
 
@@ -52,7 +53,10 @@ final class ShardContext {
     /** What does not grow is never refused, so that groups can commit, and shrink, at the limit. */
     void checkMemory(long growth) {
         if (growth > 0 && growth > freeHeapBytes()) {
-            throw new Refusal(GroupError.POLICY_VIOLATION, "the coordinator's groups have reached group.memory.max.bytes, " + settings.maxHeapBytes() + " bytes");
+            throw new Refusal(
+                    GroupError.POLICY_VIOLATION,
+                    "the coordinator's groups have reached group.memory.max.bytes, " + settings.maxHeapBytes()
+                            + " bytes");
         }
     }
 

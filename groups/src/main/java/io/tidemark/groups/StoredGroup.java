@@ -55,7 +55,10 @@ final class StoredGroup {
         RecordKey key = record.key();
         Value old = switch (key.kind()) {
             case HEAD -> head;
-            case MEMBER -> classicMembers.containsKey(key.name()) ? classicMembers.get(key.name()) : consumerMembers.get(key.name());
+            case MEMBER ->
+                classicMembers.containsKey(key.name())
+                        ? classicMembers.get(key.name())
+                        : consumerMembers.get(key.name());
             case OFFSET -> offsets.get(new TopicPartition(key.name(), key.partition()));
         };
         return Footprint.of(key, record.value()) - Footprint.of(key, old);

@@ -1,6 +1,5 @@
 package io.tidemark.groups;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.groups.Decision.Reply;
@@ -82,7 +81,8 @@ final class TestShard {
                 maxMembers,
                 20_000,
                 4096,
-                GroupSettings.MIN_BATCH_BYTES, 1 << 20);
+                GroupSettings.MIN_BATCH_BYTES,
+                1 << 20);
     }
 
     static Topics topics(TopicId ordersId, int partitions) {

@@ -1,10 +1,5 @@
 package io.tidemark.sim;
 
-import java.util.function.BiConsumer;
-import io.tidemark.runtime.Randomness;
-import io.tidemark.model.TopicId;
-import io.tidemark.coordination.cluster.TopicSpec;
-
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -12,11 +7,13 @@ import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.IsrProposal.ProposedMember;
+import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannel;
@@ -24,6 +21,7 @@ import io.tidemark.replication.LeaderChannels;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.DamageReport;
 import io.tidemark.replication.partition.IsrProposal;
+import io.tidemark.runtime.Randomness;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerEpoch;
 import io.tidemark.server.broker.LocalControllerHandle;
@@ -34,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -235,8 +234,11 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
     public void createTopic(TopicSpec topic, BiConsumer<ErrorCode, String> callback) {
         TopicId id = TopicId.random(topicIds);
         long start = topicIds.nextLong();
-        askController(MessageKind.ADMIN, token -> new ClusterEvent.TopicCreationRequested(token, topic, id, start, ClusterEvent.Effect.APPLIED),
-                result -> callback.accept(result instanceof Answer.TopicCreated ? ErrorCode.NONE : error(result),
+        askController(
+                MessageKind.ADMIN,
+                token -> new ClusterEvent.TopicCreationRequested(token, topic, id, start, ClusterEvent.Effect.APPLIED),
+                result -> callback.accept(
+                        result instanceof Answer.TopicCreated ? ErrorCode.NONE : error(result),
                         result instanceof Answer.Refused refused ? refused.message() : "no controller responded"));
     }
 

@@ -7,6 +7,18 @@ import java.time.Duration;
  *
  * @param maxMemoryBytes 0 if it follows from the heap
  */
-public record GroupsConfig(int topicPartitions, int topicReplicationFactor, int topicSegmentBytes, Duration commitTimeout, Duration retention,
-        Duration retentionCheckInterval, int maxOffsetMetadataBytes, int minSessionTimeoutMs, int maxSessionTimeoutMs, int initialRebalanceDelayMs,
-        int maxGroupSize, int consumerSessionTimeoutMs, int consumerHeartbeatIntervalMs, long maxMemoryBytes) {}
+public record GroupsConfig(
+        int topicPartitions,
+        int topicReplicationFactor,
+        int topicSegmentBytes,
+        Duration commitTimeout,
+        Duration retention,
+        Duration retentionCheckInterval,
+        int maxOffsetMetadataBytes,
+        int minSessionTimeoutMs,
+        int maxSessionTimeoutMs,
+        int initialRebalanceDelayMs,
+        int maxGroupSize,
+        int consumerSessionTimeoutMs,
+        int consumerHeartbeatIntervalMs,
+        long maxMemoryBytes) {}

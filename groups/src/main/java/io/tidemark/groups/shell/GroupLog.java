@@ -1,8 +1,8 @@
 package io.tidemark.groups.shell;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
-import java.io.IOException;
 
 /** One partition of the offsets topic in one leader epoch. Two instances are equal if they stand for the same leadership. Thread-safe. */
 public interface GroupLog {

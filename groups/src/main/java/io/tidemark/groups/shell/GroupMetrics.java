@@ -1,20 +1,23 @@
 package io.tidemark.groups.shell;
 
-import java.util.Collection;
-import java.time.Duration;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.tidemark.groups.GroupState;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import io.micrometer.core.instrument.MeterRegistry;
-
-import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.Counter;
 
 /** The coordinator's metrics. The gauges show the last census, so that a scrape never waits for the loop. */
 final class GroupMetrics {
-    enum ShardState { LOADING, ACTIVE, UNAVAILABLE }
+    enum ShardState {
+        LOADING,
+        ACTIVE,
+        UNAVAILABLE
+    }
 
     private final Counter commits;
     private final Counter rebalances;
@@ -25,18 +28,35 @@ final class GroupMetrics {
     private volatile long heapBytes;
 
     GroupMetrics(MeterRegistry registry, long maxHeapBytes) {
-        commits = Counter.builder("tidemark.group.offset.commits").description("offsets that were committed, one for each partition").register(registry);
-        rebalances = Counter.builder("tidemark.group.rebalances").description("assignments that were made for groups").register(registry);
-        loads = Timer.builder("tidemark.group.load").description("time to load a partition of the offsets topic").register(registry);
+        commits = Counter.builder("tidemark.group.offset.commits")
+                .description("offsets that were committed, one for each partition")
+                .register(registry);
+        rebalances = Counter.builder("tidemark.group.rebalances")
+                .description("assignments that were made for groups")
+                .register(registry);
+        loads = Timer.builder("tidemark.group.load")
+                .description("time to load a partition of the offsets topic")
+                .register(registry);
         gauges(registry, "tidemark.groups", "groups that this broker coordinates", GroupState.values());
-        gauges(registry, "tidemark.group.shards", "partitions of the offsets topic that this broker leads", ShardState.values());
-        Gauge.builder("tidemark.group.memory.bytes", () -> heapBytes).description("estimated heap of this broker's groups").register(registry);
-        Gauge.builder("tidemark.group.memory.limit.bytes", () -> maxHeapBytes).description("the heap up to which this broker's groups may grow").register(registry);
+        gauges(
+                registry,
+                "tidemark.group.shards",
+                "partitions of the offsets topic that this broker leads",
+                ShardState.values());
+        Gauge.builder("tidemark.group.memory.bytes", () -> heapBytes)
+                .description("estimated heap of this broker's groups")
+                .register(registry);
+        Gauge.builder("tidemark.group.memory.limit.bytes", () -> maxHeapBytes)
+                .description("the heap up to which this broker's groups may grow")
+                .register(registry);
     }
 
     private void gauges(MeterRegistry registry, String name, String description, Enum<?>[] states) {
         for (Enum<?> state : states) {
-            Gauge.builder(name, () -> counts.getOrDefault(state, 0)).tag("state", state.name().toLowerCase(Locale.ROOT)).description(description).register(registry);
+            Gauge.builder(name, () -> counts.getOrDefault(state, 0))
+                    .tag("state", state.name().toLowerCase(Locale.ROOT))
+                    .description(description)
+                    .register(registry);
         }
     }
 

@@ -1,21 +1,21 @@
 package io.tidemark.groups.shell;
 
-import java.nio.ByteBuffer;
 import io.tidemark.groups.Footprint;
 import io.tidemark.groups.GroupRecord;
-import java.io.IOException;
+import io.tidemark.groups.GroupRecord.RecordKey;
+import io.tidemark.groups.GroupRecord.Value;
+import io.tidemark.groups.store.RecordCodec;
 import io.tidemark.record.InvalidBatchException;
-import java.util.LinkedHashMap;
 import io.tidemark.record.LogRecord;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
-import io.tidemark.groups.store.RecordCodec;
-import io.tidemark.groups.GroupRecord.RecordKey;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import io.tidemark.groups.GroupRecord.Value;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a log in bounded steps and keeps the last value of each key. One thread at a time. */
 final class ShardLoader {

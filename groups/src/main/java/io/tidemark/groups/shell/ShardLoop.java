@@ -1,46 +1,45 @@
 package io.tidemark.groups.shell;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.core.runtime.TaskFailureHandler;
+import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupEvent.Abandoned;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
-import io.tidemark.runtime.Cancellable;
-import io.tidemark.runtime.Clock;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import io.tidemark.groups.GroupEvent.DeleteGroups;
+import io.tidemark.groups.GroupEvent.GroupRequest;
+import io.tidemark.groups.GroupEvent.Join;
+import io.tidemark.groups.GroupEvent.ListGroups;
+import io.tidemark.groups.GroupEvent.Request;
+import io.tidemark.groups.GroupEvent.Sync;
+import io.tidemark.groups.GroupEvent.TopicsChanged;
+import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import io.tidemark.groups.GroupSettings;
+import io.tidemark.groups.Response;
 import io.tidemark.groups.Response.Deleted;
 import io.tidemark.groups.Response.Done;
-import java.time.Duration;
-import io.tidemark.runtime.EventLoops;
-import io.tidemark.groups.GroupCoordinator;
-import io.tidemark.groups.GroupEvent.GroupRequest;
-import io.tidemark.groups.GroupSettings;
-import io.tidemark.groups.GroupEvent.Join;
-import java.util.List;
-import io.tidemark.groups.GroupEvent.ListGroups;
 import io.tidemark.groups.Response.Listed;
 import io.tidemark.groups.Response.Listing;
-import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.groups.Topics;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.EventLoops;
+import io.tidemark.runtime.Randomness;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import io.tidemark.runtime.Randomness;
-import io.tidemark.groups.GroupRecord.ResolvedPattern;
-import io.tidemark.groups.Response;
-import io.tidemark.model.SafetyRules;
 import java.util.SortedMap;
-import java.util.function.Supplier;
-import io.tidemark.groups.GroupEvent.Sync;
-import io.tidemark.core.runtime.TaskFailureHandler;
-import io.tidemark.groups.Topics;
-import io.tidemark.groups.GroupEvent.TopicsChanged;
 import java.util.TreeMap;
 import java.util.TreeSet;
-
-import io.tidemark.groups.GroupEvent.Request;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The coordinator of one broker: runs a shard for each partition of the offsets topic that the broker leads, all on one loop. */
 public final class ShardLoop implements GroupCoordinator {
@@ -55,13 +54,20 @@ public final class ShardLoop implements GroupCoordinator {
     private boolean isCounting;
 
     /** What the coordinator runs on. */
-    public record Host(Clock clock, EventLoops loops, Randomness randomness, TaskFailureHandler failures, MeterRegistry registry, SafetyRules rules) {}
+    public record Host(
+            Clock clock,
+            EventLoops loops,
+            Randomness randomness,
+            TaskFailureHandler failures,
+            MeterRegistry registry,
+            SafetyRules rules) {}
 
     /**
      * @param commitTimeout how long a response waits for a write
      * @param finder implements {@link #find}
      */
-    public ShardLoop(Host host, GroupSettings settings, Duration commitTimeout, BiConsumer<String, Consumer<Response>> finder) {
+    public ShardLoop(
+            Host host, GroupSettings settings, Duration commitTimeout, BiConsumer<String, Consumer<Response>> finder) {
         this.context = new ShellContext(host, settings, commitTimeout);
         this.finder = finder;
     }
@@ -103,7 +109,8 @@ public final class ShardLoop implements GroupCoordinator {
         }
         if (!isCounting) {
             isCounting = true;
-            context.loop.scheduleEvery(CENSUS_INTERVAL, () -> context.metrics.census(terms.values(), context.heapBytes));
+            context.loop.scheduleEvery(
+                    CENSUS_INTERVAL, () -> context.metrics.census(terms.values(), context.heapBytes));
         }
     }
 
@@ -134,21 +141,37 @@ public final class ShardLoop implements GroupCoordinator {
 
     @Override
     public void delete(String group, Consumer<Response> callback) {
-        route(group, new DeleteGroups(newToken(), new TreeSet<>(List.of(group))),
-                response -> callback.accept(response instanceof Deleted deleted ? Objects.requireNonNull(deleted.results().get(group)) : response));
+        route(
+                group,
+                new DeleteGroups(newToken(), new TreeSet<>(List.of(group))),
+                response -> callback.accept(
+                        response instanceof Deleted deleted
+                                ? Objects.requireNonNull(deleted.results().get(group))
+                                : response));
     }
 
     private void route(String group, Request request, Consumer<Response> callback) {
-        enqueue(request.token(), callback, () -> termOf(group).ifPresentOrElse(term -> term.submit(request), () -> context.respond(request.token(), ShardTerm.NOT_COORDINATOR)));
+        enqueue(
+                request.token(),
+                callback,
+                () -> termOf(group)
+                        .ifPresentOrElse(
+                                term -> term.submit(request),
+                                () -> context.respond(request.token(), ShardTerm.NOT_COORDINATOR)));
     }
 
     @Override
     public void list(Consumer<Response> callback) {
         long token = newToken();
         enqueue(token, callback, () -> {
-            List<CompletableFuture<Response>> parts = terms.values().stream().filter(term -> term.log.isLeader()).map(this::list).toList();
+            List<CompletableFuture<Response>> parts = terms.values().stream()
+                    .filter(term -> term.log.isLeader())
+                    .map(this::list)
+                    .toList();
             var unused = CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-                    .thenRun(() -> context.respond(token, merge(parts.stream().map(CompletableFuture::join).toList())));
+                    .thenRun(() -> context.respond(
+                            token,
+                            merge(parts.stream().map(CompletableFuture::join).toList())));
         });
     }
 
@@ -174,7 +197,13 @@ public final class ShardLoop implements GroupCoordinator {
 
     @Override
     public void pattern(String group, String memberId, Consumer<ResolvedPattern> callback) {
-        query(ResolvedPattern.NONE, callback, () -> termOf(group).flatMap(ShardTerm::shard).map(shard -> shard.pattern(group, memberId)).orElse(ResolvedPattern.NONE));
+        query(
+                ResolvedPattern.NONE,
+                callback,
+                () -> termOf(group)
+                        .flatMap(ShardTerm::shard)
+                        .map(shard -> shard.pattern(group, memberId))
+                        .orElse(ResolvedPattern.NONE));
     }
 
     @Override
@@ -203,7 +232,9 @@ public final class ShardLoop implements GroupCoordinator {
     }
 
     private Optional<ShardTerm> termOf(String group) {
-        return partitionCount == 0 ? Optional.empty() : Optional.ofNullable(terms.get(partitionOf(group, partitionCount)));
+        return partitionCount == 0
+                ? Optional.empty()
+                : Optional.ofNullable(terms.get(partitionOf(group, partitionCount)));
     }
 
     /** Stops the loops, and fails open and later requests with NOT_COORDINATOR. */

@@ -1,46 +1,48 @@
 package io.tidemark.groups.shell;
 
-import io.tidemark.groups.assign.Assignor;
-import io.tidemark.runtime.Cancellable;
-import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
 import io.tidemark.groups.Decision;
-import java.time.Duration;
-import io.tidemark.groups.Response.Failed;
-import io.tidemark.groups.GroupEvent.FetchOffsets;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
+import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
+import io.tidemark.groups.GroupEvent.FetchOffsets;
+import io.tidemark.groups.GroupEvent.Heartbeat;
+import io.tidemark.groups.GroupEvent.Request;
+import io.tidemark.groups.GroupEvent.Tick;
+import io.tidemark.groups.GroupEvent.TopicsChanged;
 import io.tidemark.groups.GroupSettings;
 import io.tidemark.groups.GroupShard;
-import io.tidemark.groups.GroupEvent.Heartbeat;
-import java.io.IOException;
-import java.util.List;
-import org.slf4j.LoggerFactory;
 import io.tidemark.groups.Now;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.tidemark.groups.assign.RangeAssignor;
-import io.tidemark.groups.GroupEvent.Tick;
+import io.tidemark.groups.Response.Failed;
 import io.tidemark.groups.Topics;
-import io.tidemark.groups.GroupEvent.TopicsChanged;
+import io.tidemark.groups.assign.Assignor;
+import io.tidemark.groups.assign.RangeAssignor;
 import io.tidemark.groups.assign.UniformAssignor;
-
-import io.tidemark.groups.GroupEvent.Request;
+import io.tidemark.runtime.Cancellable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One partition of the offsets topic during one leader epoch: loads its shard, and then runs it. Nothing is ever undone in memory: when a
  * write fails, the shard is dropped and loaded again. Confined to the loop.
  */
 final class ShardTerm {
-    static final Failed NOT_COORDINATOR = new Failed(GroupError.NOT_COORDINATOR, "this broker does not coordinate the group");
+    static final Failed NOT_COORDINATOR =
+            new Failed(GroupError.NOT_COORDINATOR, "this broker does not coordinate the group");
     static final Duration WRITE_RETRY = Duration.ofMillis(100);
     static final Duration READ_RETRY = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardTerm.class);
     private static final List<Assignor> ASSIGNORS = List.of(new UniformAssignor(), new RangeAssignor());
-    private static final Failed LOADING = new Failed(GroupError.COORDINATOR_LOAD_IN_PROGRESS, "the coordinator is loading the group");
-    private static final Failed BACKLOG = new Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "too many writes to the offsets topic are waiting for its replicas");
+    private static final Failed LOADING =
+            new Failed(GroupError.COORDINATOR_LOAD_IN_PROGRESS, "the coordinator is loading the group");
+    private static final Failed BACKLOG = new Failed(
+            GroupError.COORDINATOR_NOT_AVAILABLE, "too many writes to the offsets topic are waiting for its replicas");
 
     final GroupLog log;
     private final ShellContext context;
@@ -70,13 +72,15 @@ final class ShardTerm {
     void load() {
         int started = attempt;
         loadStartNs = context.clock.monotonicNs();
-        log.append(ShardWriter.barrier(context.clock.wallMs()), outcome -> resume(started, () -> {
-            if (outcome instanceof GroupLog.Committed barrier) {
-                read(new ShardLoader(log, barrier.offset()));
-            } else {
-                unavailable(((GroupLog.NotCommitted) outcome).reason(), WRITE_RETRY);
-            }
-        }));
+        log.append(
+                ShardWriter.barrier(context.clock.wallMs()),
+                outcome -> resume(started, () -> {
+                    if (outcome instanceof GroupLog.Committed barrier) {
+                        read(new ShardLoader(log, barrier.offset()));
+                    } else {
+                        unavailable(((GroupLog.NotCommitted) outcome).reason(), WRITE_RETRY);
+                    }
+                }));
     }
 
     private void resume(int started, Runnable next) {
@@ -94,7 +98,9 @@ final class ShardTerm {
         context.loaderLoop.execute(() -> {
             try {
                 loader.step();
-                GroupShard shard = loader.isDone() ? GroupShard.load(settings, ASSIGNORS, loader.values(), topics, context.now()) : null;
+                GroupShard shard = loader.isDone()
+                        ? GroupShard.load(settings, ASSIGNORS, loader.values(), topics, context.now())
+                        : null;
                 resume(started, () -> afterStep(loader, shard, settings));
             } catch (IOException | IllegalArgumentException e) {
                 resume(started, () -> unavailable(String.valueOf(e.getMessage()), READ_RETRY));
@@ -115,7 +121,11 @@ final class ShardTerm {
         } else {
             Duration took = Duration.ofNanos(context.clock.monotonicNs() - loadStartNs);
             context.metrics.loaded(took);
-            LOG.info("{}: loaded {} records of groups in {} ms", name, loader.values().size(), took.toMillis());
+            LOG.info(
+                    "{}: loaded {} records of groups in {} ms",
+                    name,
+                    loader.values().size(),
+                    took.toMillis());
             loaded = new Loaded(shard, new ShardWriter(context, log, settings.maxBatchBytes(), this::reload));
             decide(new TopicsChanged(context.topics));
         }
@@ -159,7 +169,13 @@ final class ShardTerm {
     /** Such a heartbeat adds little to the backlog, and refusing it would evict a healthy member. */
     private static boolean renewsSession(Request request) {
         return request instanceof Heartbeat
-                || (request instanceof ConsumerHeartbeat heartbeat && heartbeat.epoch() > 0 && heartbeat.topics() == null && heartbeat.pattern() == null && heartbeat.owned() == null && heartbeat.rackId() == null && heartbeat.assignor() == null);
+                || (request instanceof ConsumerHeartbeat heartbeat
+                        && heartbeat.epoch() > 0
+                        && heartbeat.topics() == null
+                        && heartbeat.pattern() == null
+                        && heartbeat.owned() == null
+                        && heartbeat.rackId() == null
+                        && heartbeat.assignor() == null);
     }
 
     /** Does nothing while no shard is loaded. */
@@ -179,7 +195,9 @@ final class ShardTerm {
             decision.nextDeadlineMs().ifPresent(atMs -> scheduleTick(atMs, now));
         } catch (RuntimeException e) {
             if (event instanceof Request request) {
-                context.respond(request.token(), new Failed(GroupError.UNKNOWN_SERVER_ERROR, "the coordinator failed; see the broker's log"));
+                context.respond(
+                        request.token(),
+                        new Failed(GroupError.UNKNOWN_SERVER_ERROR, "the coordinator failed; see the broker's log"));
             }
             reload("a decision failed");
             throw e;

@@ -1,34 +1,33 @@
 package io.tidemark.groups.shell;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import io.tidemark.groups.Response.Assigned;
-import java.nio.ByteBuffer;
-import io.tidemark.runtime.Cancellable;
-import io.tidemark.groups.Response.ClassicDescription;
-import io.tidemark.record.Codec;
-import java.util.function.Consumer;
-import io.tidemark.groups.Response.ConsumerDescription;
 import io.tidemark.groups.Decision;
-import java.util.Deque;
-import io.tidemark.groups.Response.Failed;
-import io.tidemark.groups.Response.Fetched;
+import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupRecord;
-import java.util.HashMap;
-import java.util.List;
-import io.tidemark.groups.Response.Listed;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.Value;
+import io.tidemark.groups.Response;
+import io.tidemark.groups.Response.Assigned;
+import io.tidemark.groups.Response.ClassicDescription;
+import io.tidemark.groups.Response.ConsumerDescription;
+import io.tidemark.groups.Response.Failed;
+import io.tidemark.groups.Response.Fetched;
+import io.tidemark.groups.Response.Listed;
+import io.tidemark.groups.store.RecordCodec;
+import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatchBuilder;
-import io.tidemark.groups.store.RecordCodec;
-import io.tidemark.groups.Response;
-import io.tidemark.groups.GroupRecord.Value;
-
-import io.tidemark.groups.Decision.Reply;
+import io.tidemark.runtime.Cancellable;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the decisions of a loaded shard, and holds each response until what it reveals is committed. One batch is in flight at a time, so
@@ -39,7 +38,8 @@ final class ShardWriter {
     /** A shard with less than this waiting is not refused because of what other shards have waiting. */
     private static final int SMALL_BACKLOG_BYTES = 256 << 10;
 
-    private static final Failed TIMED_OUT = new Failed(GroupError.COORDINATOR_NOT_AVAILABLE,
+    private static final Failed TIMED_OUT = new Failed(
+            GroupError.COORDINATOR_NOT_AVAILABLE,
             "the write to the offsets topic was not committed in time; it may still take effect");
 
     private final ShellContext context;
@@ -56,7 +56,8 @@ final class ShardWriter {
         final List<Reply> held = new ArrayList<>();
         final List<String> groups = new ArrayList<>();
         /** Null once the write is in flight. */
-        @Nullable RecordBatchBuilder batch = newBatch();
+        @Nullable
+        RecordBatchBuilder batch = newBatch();
 
         Cancellable timeout = () -> {};
         boolean isOverdue;
@@ -81,7 +82,8 @@ final class ShardWriter {
 
     /** Its size is limited by {@link #openWrite}, because a decision must never be split. */
     private static RecordBatchBuilder newBatch() {
-        return new RecordBatchBuilder(Codec.NONE, RecordBatchBuilder.MAX_BATCH_BYTES, RecordBatchBuilder.MAX_BATCH_BYTES);
+        return new RecordBatchBuilder(
+                Codec.NONE, RecordBatchBuilder.MAX_BATCH_BYTES, RecordBatchBuilder.MAX_BATCH_BYTES);
     }
 
     boolean isFull() {
@@ -105,7 +107,11 @@ final class ShardWriter {
         int before = batch.sizeBytes();
         for (GroupRecord record : records) {
             Value value = record.value();
-            batch.tryAppend(wallMs, RecordCodec.encode(record.key()), value == null ? null : RecordCodec.encode(value), List.of());
+            batch.tryAppend(
+                    wallMs,
+                    RecordCodec.encode(record.key()),
+                    value == null ? null : RecordCodec.encode(value),
+                    List.of());
             write.offsets += value instanceof Offset ? 1 : 0;
             if (!write.equals(lastWriteByGroup.put(record.key().group(), write))) {
                 write.groups.add(record.key().group());
@@ -117,7 +123,10 @@ final class ShardWriter {
     /** The last write if it is not in flight and has room, or else a new one. */
     private Write openWrite(long bytes) {
         Write last = writes.peekLast();
-        if (last != null && last.batch != null && !last.isOverdue && last.batch.sizeBytes() + bytes <= Math.min(SHARED_BATCH_BYTES, maxBatchBytes)) {
+        if (last != null
+                && last.batch != null
+                && !last.isOverdue
+                && last.batch.sizeBytes() + bytes <= Math.min(SHARED_BATCH_BYTES, maxBatchBytes)) {
             return last;
         }
         Write write = new Write();
@@ -133,7 +142,9 @@ final class ShardWriter {
         if (reply.awaitsAllGroups() || reply.groups().size() > 1) {
             return writes.peekLast();
         }
-        return reply.groups().isEmpty() ? null : lastWriteByGroup.get(reply.groups().get(0));
+        return reply.groups().isEmpty()
+                ? null
+                : lastWriteByGroup.get(reply.groups().get(0));
     }
 
     private void hold(Reply reply, @Nullable Write write) {

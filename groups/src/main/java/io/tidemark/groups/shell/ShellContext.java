@@ -1,23 +1,23 @@
 package io.tidemark.groups.shell;
 
-import io.tidemark.runtime.Clock;
-import java.util.Collections;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.tidemark.runtime.EventLoops;
-import io.tidemark.groups.Response.Failed;
+import io.tidemark.core.runtime.TaskFailureHandler;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupSettings;
-import java.util.Map;
 import io.tidemark.groups.Now;
 import io.tidemark.groups.Response;
-import io.tidemark.model.SafetyRules;
-import java.util.function.Supplier;
-import io.tidemark.core.runtime.TaskFailureHandler;
+import io.tidemark.groups.Response.Failed;
 import io.tidemark.groups.Topics;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.EventLoops;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** What the shards of a broker share. The mutable fields are confined to the loop; the rest is thread-safe. */
 final class ShellContext {
@@ -53,7 +53,8 @@ final class ShellContext {
         this.metrics = new GroupMetrics(host.registry(), settings.maxHeapBytes());
         this.settings = settings;
         this.commitTimeout = commitTimeout;
-        this.memberIds = () -> new UUID(host.randomness().nextLong(), host.randomness().nextLong()).toString();
+        this.memberIds =
+                () -> new UUID(host.randomness().nextLong(), host.randomness().nextLong()).toString();
     }
 
     Now now() {
@@ -70,7 +71,11 @@ final class ShellContext {
         if (isClosed) {
             respond(token, ShardTerm.NOT_COORDINATOR);
         } else if (open.size() > MAX_OPEN_REQUESTS) {
-            respond(token, new Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "the coordinator has reached the limit of " + MAX_OPEN_REQUESTS + " open requests"));
+            respond(
+                    token,
+                    new Failed(
+                            GroupError.COORDINATOR_NOT_AVAILABLE,
+                            "the coordinator has reached the limit of " + MAX_OPEN_REQUESTS + " open requests"));
         } else {
             return true;
         }

@@ -1,17 +1,16 @@
 package io.tidemark.groups.store;
 
-import java.nio.ByteBuffer;
 import io.tidemark.groups.GroupRecord;
 import io.tidemark.groups.GroupRecord.Head;
-import org.jspecify.annotations.Nullable;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.RecordKey;
-import java.nio.charset.StandardCharsets;
+import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
-import io.tidemark.groups.GroupRecord.Value;
-
 import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Keys and values of the offsets topic, as docs/storage-format.md describes them. Offsets have Kafka's format, for lag monitors. */
 public final class RecordCodec {
@@ -38,7 +37,8 @@ public final class RecordCodec {
         switch (key.kind()) {
             case HEAD -> putString(out.putShort(HEAD_KEY), group);
             case MEMBER -> putString(putString(out.putShort(MEMBER_KEY), group), name);
-            case OFFSET -> putString(putString(out.putShort(OFFSET_KEY), group), name).putInt(key.partition());
+            case OFFSET ->
+                putString(putString(out.putShort(OFFSET_KEY), group), name).putInt(key.partition());
         }
         return out.flip();
     }
@@ -46,7 +46,10 @@ public final class RecordCodec {
     public static ByteBuffer encode(Value value) {
         if (!(value instanceof Offset offset)) {
             byte[] message = ValueMapper.encode(value);
-            return ByteBuffer.allocate(2 + message.length).putShort(PROTOBUF_VALUE).put(message).flip();
+            return ByteBuffer.allocate(2 + message.length)
+                    .putShort(PROTOBUF_VALUE)
+                    .put(message)
+                    .flip();
         }
         byte[] metadata = offset.metadata().getBytes(StandardCharsets.UTF_8);
         ByteBuffer out = ByteBuffer.allocate(46 + metadata.length);
@@ -54,7 +57,9 @@ public final class RecordCodec {
         putVarint(out, metadata.length + 1);
         out.put(metadata).putLong(offset.commitTimeMs());
         out.put((byte) 1).put((byte) TOPIC_ID_TAG).put((byte) TOPIC_ID_BYTES);
-        return out.putLong(offset.topicId().high()).putLong(offset.topicId().low()).flip();
+        return out.putLong(offset.topicId().high())
+                .putLong(offset.topicId().low())
+                .flip();
     }
 
     /**
@@ -66,7 +71,9 @@ public final class RecordCodec {
     public static @Nullable GroupRecord decode(ByteBuffer keyBytes, @Nullable ByteBuffer valueBytes) {
         try {
             RecordKey key = decodeKey(keyBytes.duplicate());
-            return key == null ? null : new GroupRecord(key, valueBytes == null ? null : decodeValue(key.kind(), valueBytes.duplicate()));
+            return key == null
+                    ? null
+                    : new GroupRecord(key, valueBytes == null ? null : decodeValue(key.kind(), valueBytes.duplicate()));
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("a key or value is too short", e);
         }
@@ -76,7 +83,8 @@ public final class RecordCodec {
         return switch (in.getShort()) {
             case HEAD_KEY -> RecordKey.head(string(in, in.getShort()));
             case MEMBER_KEY -> RecordKey.member(string(in, in.getShort()), string(in, in.getShort()));
-            case OFFSET_KEY -> RecordKey.offset(string(in, in.getShort()), new TopicPartition(string(in, in.getShort()), in.getInt()));
+            case OFFSET_KEY ->
+                RecordKey.offset(string(in, in.getShort()), new TopicPartition(string(in, in.getShort()), in.getInt()));
             default -> null;
         };
     }

@@ -1,27 +1,20 @@
 package io.tidemark.groups.store;
 
-import java.nio.ByteBuffer;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.groups.Bytes;
 import io.tidemark.groups.GroupRecord.ClassicHead;
 import io.tidemark.groups.GroupRecord.ClassicMember;
 import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import io.tidemark.groups.GroupRecord.Ownership;
-import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.GroupRecord.Protocol;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
-import java.util.SortedMap;
 import io.tidemark.groups.GroupRecord.Subscription;
-import io.tidemark.model.TopicId;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import io.tidemark.groups.GroupRecord.Value;
-
-import com.google.protobuf.ByteString;
+import io.tidemark.groups.PartitionId;
+import io.tidemark.model.TopicId;
 import io.tidemark.wire.store.v1.GroupValue;
 import io.tidemark.wire.store.v1.StoredClassicHead;
 import io.tidemark.wire.store.v1.StoredClassicMember;
@@ -29,7 +22,13 @@ import io.tidemark.wire.store.v1.StoredConsumerHead;
 import io.tidemark.wire.store.v1.StoredConsumerMember;
 import io.tidemark.wire.store.v1.StoredGroupProtocol;
 import io.tidemark.wire.store.v1.StoredMemberPartition;
-import com.google.protobuf.InvalidProtocolBufferException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Heads and members as protobuf messages. */
 final class ValueMapper {
@@ -38,11 +37,19 @@ final class ValueMapper {
     static byte[] encode(Value value) {
         GroupValue.Builder stored = GroupValue.newBuilder();
         if (value instanceof ClassicHead head) {
-            stored.setClassicHead(StoredClassicHead.newBuilder().setGeneration(head.epoch()).setProtocolType(head.protocolType())
-                    .setProtocol(head.protocol()).setLeader(head.leader()).setEmptySinceMs(head.emptySinceMs()));
+            stored.setClassicHead(StoredClassicHead.newBuilder()
+                    .setGeneration(head.epoch())
+                    .setProtocolType(head.protocolType())
+                    .setProtocol(head.protocol())
+                    .setLeader(head.leader())
+                    .setEmptySinceMs(head.emptySinceMs()));
         } else if (value instanceof ConsumerHead head) {
-            stored.setConsumerHead(StoredConsumerHead.newBuilder().setEpoch(head.epoch()).setTargetEpoch(head.targetEpoch())
-                    .setAssignor(head.assignor()).setTopicsHash(head.topicsHash()).setEmptySinceMs(head.emptySinceMs()));
+            stored.setConsumerHead(StoredConsumerHead.newBuilder()
+                    .setEpoch(head.epoch())
+                    .setTargetEpoch(head.targetEpoch())
+                    .setAssignor(head.assignor())
+                    .setTopicsHash(head.topicsHash())
+                    .setEmptySinceMs(head.emptySinceMs()));
         } else if (value instanceof ClassicMember member) {
             stored.setClassicMember(toStored(member));
         } else {
@@ -108,38 +115,63 @@ final class ValueMapper {
     }
 
     private static StoredMemberPartition.Builder toStored(PartitionId partition, int sinceEpoch) {
-        return StoredMemberPartition.newBuilder().setTopicIdHigh(partition.topic().high()).setTopicIdLow(partition.topic().low())
-                .setPartition(partition.partition()).setSinceEpoch(sinceEpoch);
+        return StoredMemberPartition.newBuilder()
+                .setTopicIdHigh(partition.topic().high())
+                .setTopicIdLow(partition.topic().low())
+                .setPartition(partition.partition())
+                .setSinceEpoch(sinceEpoch);
     }
 
     private static ClassicHead fromStored(StoredClassicHead head) {
-        return new ClassicHead(head.getGeneration(), head.getProtocolType(), head.getProtocol(), head.getLeader(), head.getEmptySinceMs());
+        return new ClassicHead(
+                head.getGeneration(),
+                head.getProtocolType(),
+                head.getProtocol(),
+                head.getLeader(),
+                head.getEmptySinceMs());
     }
 
     private static ConsumerHead fromStored(StoredConsumerHead head) {
-        return new ConsumerHead(head.getEpoch(), head.getTargetEpoch(), head.getAssignor(), head.getTopicsHash(), head.getEmptySinceMs());
+        return new ConsumerHead(
+                head.getEpoch(),
+                head.getTargetEpoch(),
+                head.getAssignor(),
+                head.getTopicsHash(),
+                head.getEmptySinceMs());
     }
 
     private static ClassicMember fromStored(StoredClassicMember member) {
         List<Protocol> protocols = member.getProtocolsList().stream()
-                .map(protocol -> new Protocol(protocol.getName(), new Bytes(protocol.getMetadata().toByteArray()),
+                .map(protocol -> new Protocol(
+                        protocol.getName(),
+                        new Bytes(protocol.getMetadata().toByteArray()),
                         protocol.getTopicsKnown() ? new TreeSet<>(protocol.getTopicsList()) : null))
                 .toList();
-        return new ClassicMember(new Client(member.getClientId(), member.getClientHost()),
-                member.hasInstanceId() ? member.getInstanceId() : null, member.getSessionTimeoutMs(), member.getRebalanceTimeoutMs(),
-                protocols, new Bytes(member.getAssignment().toByteArray()));
+        return new ClassicMember(
+                new Client(member.getClientId(), member.getClientHost()),
+                member.hasInstanceId() ? member.getInstanceId() : null,
+                member.getSessionTimeoutMs(),
+                member.getRebalanceTimeoutMs(),
+                protocols,
+                new Bytes(member.getAssignment().toByteArray()));
     }
 
     private static ConsumerMember fromStored(StoredConsumerMember member) {
-        return new ConsumerMember(new Client(member.getClientId(), member.getClientHost()),
+        return new ConsumerMember(
+                new Client(member.getClientId(), member.getClientHost()),
                 member.hasInstanceId() ? member.getInstanceId() : null,
                 member.hasRackId() ? member.getRackId() : null,
                 member.getRebalanceTimeoutMs(),
-                new Subscription(new TreeSet<>(member.getTopicsList()),
+                new Subscription(
+                        new TreeSet<>(member.getTopicsList()),
                         new ResolvedPattern(member.getPattern(), new TreeSet<>(member.getPatternTopicsList())),
                         member.hasAssignor() ? member.getAssignor() : null),
                 new TreeSet<>(fromStored(member.getTargetList()).keySet()),
-                new Ownership(member.getEpoch(), member.getPreviousEpoch(), fromStored(member.getAssignedList()), fromStored(member.getRevokingList())));
+                new Ownership(
+                        member.getEpoch(),
+                        member.getPreviousEpoch(),
+                        fromStored(member.getAssignedList()),
+                        fromStored(member.getRevokingList())));
     }
 
     private static SortedMap<PartitionId, Integer> fromStored(List<StoredMemberPartition> partitions) {

@@ -67,12 +67,12 @@ public final class ControllerCalls {
                     .build());
 
     public static final ControllerCall<CreateTopicRequest, CreateTopicResponse> CREATE_TOPIC = ControllerCall.of(
-                    AdminRequest.CREATE_TOPIC,
-                    ControllerCalls::createTopic,
-                    Answer.TopicCreated.class,
-                    created -> CreateTopicResponse.newBuilder()
-                            .setTopicId(created.topicId().toString())
-                            .build());
+            AdminRequest.CREATE_TOPIC,
+            ControllerCalls::createTopic,
+            Answer.TopicCreated.class,
+            created -> CreateTopicResponse.newBuilder()
+                    .setTopicId(created.topicId().toString())
+                    .build());
 
     public static final List<ControllerCall<?, ?>> ALL = List.of(
             CREATE_TOPIC,

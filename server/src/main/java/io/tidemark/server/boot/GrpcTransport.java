@@ -1,17 +1,15 @@
 package io.tidemark.server.boot;
 
-import java.util.function.BiConsumer;
-import io.tidemark.model.ErrorCode;
-import io.tidemark.coordination.cluster.TopicSpec;
-
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
+import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
@@ -44,6 +42,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,22 +1,20 @@
 package io.tidemark.server.broker;
 
-import io.tidemark.groups.GroupCoordinator;
-import io.tidemark.groups.shell.GroupLog;
-import io.tidemark.groups.GroupSettings;
-import io.tidemark.server.metadata.MetadataCache;
-import java.util.Optional;
-import io.tidemark.model.PartitionState;
-import io.tidemark.replication.ReplicationAssembly;
-import io.tidemark.groups.shell.ShardLoop;
-import java.util.SortedMap;
-import io.tidemark.server.metadata.TopicSettings;
-import io.tidemark.model.TopicState;
-import io.tidemark.groups.Topics;
-import java.util.TreeMap;
-
 import io.tidemark.core.config.GroupsConfig;
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupSettings;
+import io.tidemark.groups.Topics;
+import io.tidemark.groups.shell.GroupLog;
+import io.tidemark.groups.shell.ShardLoop;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicState;
+import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.server.metadata.ClusterView;
-import io.tidemark.replication.partition.Partition;
+import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.metadata.TopicSettings;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The group coordinator, bound to this broker's configuration, metadata and replicas. */
 final class Groups {
@@ -31,19 +29,36 @@ final class Groups {
         GroupsConfig config = context.config().groups();
         metadata = context.metadata();
         replication = replicas.replication();
-        settings = new TopicSettings(context.config().brokerId(), context.config().log(), metadata);
+        settings =
+                new TopicSettings(context.config().brokerId(), context.config().log(), metadata);
         offsetsTopic = new OffsetsTopic(config, metadata, settings, environment.clock(), peers::createTopic);
         coordinator = new ShardLoop(
-                new ShardLoop.Host(environment.clock(), environment.loops(), environment.randomness("groups"), environment.taskFailures(), environment.registry(), environment.rules()),
+                new ShardLoop.Host(
+                        environment.clock(),
+                        environment.loops(),
+                        environment.randomness("groups"),
+                        environment.taskFailures(),
+                        environment.registry(),
+                        environment.rules()),
                 settings(config, environment.budget().heapBytes()),
                 config.commitTimeout(),
                 (group, callback) -> callback.accept(offsetsTopic.find(group)));
     }
 
     private static GroupSettings settings(GroupsConfig config, long heapBytes) {
-        return new GroupSettings(config.minSessionTimeoutMs(), config.maxSessionTimeoutMs(), config.initialRebalanceDelayMs(), config.consumerSessionTimeoutMs(),
-                config.consumerHeartbeatIntervalMs(), config.retention().toMillis(), config.retentionCheckInterval().toMillis(), GroupSettings.DEFAULTS.maxGroups(),
-                config.maxGroupSize(), GroupSettings.DEFAULTS.maxMemberBytes(), config.maxOffsetMetadataBytes(), GroupSettings.DEFAULTS.maxBatchBytes(),
+        return new GroupSettings(
+                config.minSessionTimeoutMs(),
+                config.maxSessionTimeoutMs(),
+                config.initialRebalanceDelayMs(),
+                config.consumerSessionTimeoutMs(),
+                config.consumerHeartbeatIntervalMs(),
+                config.retention().toMillis(),
+                config.retentionCheckInterval().toMillis(),
+                GroupSettings.DEFAULTS.maxGroups(),
+                config.maxGroupSize(),
+                GroupSettings.DEFAULTS.maxMemberBytes(),
+                config.maxOffsetMetadataBytes(),
+                GroupSettings.DEFAULTS.maxBatchBytes(),
                 config.maxMemoryBytes() > 0 ? config.maxMemoryBytes() : heapBytes / 8);
     }
 
@@ -61,13 +76,18 @@ final class Groups {
             topic.partitions().forEach((index, state) -> leadership(state).ifPresent(log -> led.put(index, log)));
         }
         SortedMap<String, Topics.Topic> topics = new TreeMap<>();
-        view.topics().forEach((name, each) -> topics.put(name, new Topics.Topic(each.id(), each.partitions().size())));
+        view.topics()
+                .forEach((name, each) -> topics.put(
+                        name, new Topics.Topic(each.id(), each.partitions().size())));
         coordinator.update(new Topics(topics), partitions, led);
     }
 
     private Optional<GroupLog> leadership(PartitionState state) {
-        return replication.local().partition(state.partition())
-                .filter(replica -> replica.topicId().equals(state.topicId()) && replica.view().leadsIn(state.leaderEpoch()))
+        return replication
+                .local()
+                .partition(state.partition())
+                .filter(replica -> replica.topicId().equals(state.topicId())
+                        && replica.view().leadsIn(state.leaderEpoch()))
                 .map(replica -> new ReplicatedGroupLog(replication, settings, replica, state.leaderEpoch()));
     }
 

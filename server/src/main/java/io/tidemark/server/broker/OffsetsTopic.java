@@ -1,29 +1,28 @@
 package io.tidemark.server.broker;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
+import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.core.config.CleanupPolicy;
-import io.tidemark.runtime.Clock;
-import java.time.Duration;
-import io.tidemark.model.ErrorCode;
+import io.tidemark.core.config.GroupsConfig;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupSettings;
-import org.slf4j.LoggerFactory;
-import java.util.Objects;
-import io.tidemark.model.PartitionState;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.shell.ShardLoop;
-import java.util.SortedMap;
-import io.tidemark.server.metadata.TopicSettings;
-import io.tidemark.coordination.cluster.TopicSpec;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicState;
-import java.util.TreeMap;
-
-import io.tidemark.core.config.GroupsConfig;
+import io.tidemark.runtime.Clock;
 import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.metadata.TopicSettings;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the coordinator of a group, and has the offsets topic created when it is first needed. Thread-safe. */
 final class OffsetsTopic {
@@ -42,7 +41,12 @@ final class OffsetsTopic {
     private volatile long nextAttemptNs;
 
     /** @param controller as {@link Transport.Peers#createTopic} */
-    OffsetsTopic(GroupsConfig config, MetadataCache metadata, TopicSettings settings, Clock clock, BiConsumer<TopicSpec, BiConsumer<ErrorCode, String>> controller) {
+    OffsetsTopic(
+            GroupsConfig config,
+            MetadataCache metadata,
+            TopicSettings settings,
+            Clock clock,
+            BiConsumer<TopicSpec, BiConsumer<ErrorCode, String>> controller) {
         this.config = config;
         this.metadata = metadata;
         this.settings = settings;

@@ -1,23 +1,23 @@
 package io.tidemark.server.broker;
 
-import io.tidemark.model.Acks;
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
-import io.tidemark.replication.partition.ConsumerRead;
-import io.tidemark.model.ErrorCode;
-import io.tidemark.groups.shell.GroupLog;
-import java.io.IOException;
-import java.util.List;
 import io.tidemark.core.log.ReadRequest;
+import io.tidemark.groups.shell.GroupLog;
+import io.tidemark.model.Acks;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.ReplicationAssembly;
-import io.tidemark.server.metadata.TopicSettings;
-
+import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.replication.partition.ConsumerRead;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.produce.Produce;
-import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.server.metadata.TopicSettings;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** A replica of the offsets topic in one leader epoch. Every append and read names that epoch, so none succeeds in another. */
-record ReplicatedGroupLog(ReplicationAssembly replication, TopicSettings settings, Partition replica, int leaderEpoch) implements GroupLog {
+record ReplicatedGroupLog(ReplicationAssembly replication, TopicSettings settings, Partition replica, int leaderEpoch)
+        implements GroupLog {
     @Override
     public boolean isLeader() {
         return replica.view().leadsIn(leaderEpoch);
@@ -31,10 +31,15 @@ record ReplicatedGroupLog(ReplicationAssembly replication, TopicSettings setting
     @Override
     public void append(ByteBuffer batch, Consumer<GroupLog.Outcome> callback) {
         Produce.Part part = new Produce.Part(replica.partition(), leaderEpoch, batch, replica.topicId());
-        var unused = replication.produces().produce(new Produce.Request(Acks.ALL, Integer.MAX_VALUE, List.of(part)), results -> {
-            Produce.Result result = results.get(0);
-            callback.accept(result.error() == ErrorCode.NONE ? new GroupLog.Committed(result.baseOffset()) : new GroupLog.NotCommitted(result.message()));
-        });
+        var unused = replication
+                .produces()
+                .produce(new Produce.Request(Acks.ALL, Integer.MAX_VALUE, List.of(part)), results -> {
+                    Produce.Result result = results.get(0);
+                    callback.accept(
+                            result.error() == ErrorCode.NONE
+                                    ? new GroupLog.Committed(result.baseOffset())
+                                    : new GroupLog.NotCommitted(result.message()));
+                });
     }
 
     @Override

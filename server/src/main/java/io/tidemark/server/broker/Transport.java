@@ -1,21 +1,20 @@
 package io.tidemark.server.broker;
 
-import java.util.function.BiConsumer;
-import io.tidemark.model.ErrorCode;
-import io.tidemark.coordination.cluster.TopicSpec;
-
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
+import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** How a broker reaches others and is reached: gRPC in the process, messages in the simulator. Opened and closed on the lifecycle thread. */

@@ -1,15 +1,11 @@
 package io.tidemark.server.peer;
 
-import io.tidemark.mapping.AdminMapper;
-import io.tidemark.server.api.ControllerCalls;
-import io.tidemark.wire.v1.CreateTopicRequest;
-import io.tidemark.wire.v1.CreateTopicResponse;
-import io.tidemark.coordination.cluster.TopicSpec;
-
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.tidemark.coordination.broker.ControllerChannel;
+import io.tidemark.coordination.cluster.TopicSpec;
+import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.DamageChannel;
@@ -20,6 +16,7 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.AdminRoute;
 import io.tidemark.server.api.ControllerCall;
+import io.tidemark.server.api.ControllerCalls;
 import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.mapping.ControllerMapper;
@@ -34,6 +31,8 @@ import io.tidemark.wire.internal.v1.ProposeIsrRequest;
 import io.tidemark.wire.internal.v1.ProposeIsrResponse;
 import io.tidemark.wire.internal.v1.ReportDamageRequest;
 import io.tidemark.wire.internal.v1.ReportDamageResponse;
+import io.tidemark.wire.v1.CreateTopicRequest;
+import io.tidemark.wire.v1.CreateTopicResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -154,8 +153,12 @@ public final class GrpcControllerChannel implements IsrChannel, DamageChannel, C
 
     /** Asks once, in this broker's own name. The callback gets the error and its message. */
     public void createTopic(TopicSpec topic, BiConsumer<ErrorCode, String> callback) {
-        CreateTopicRequest request = CreateTopicRequest.newBuilder().setName(topic.name()).setPartitions(topic.partitions())
-                .setReplicationFactor(topic.replicationFactor()).putAllConfigs(topic.configs()).build();
+        CreateTopicRequest request = CreateTopicRequest.newBuilder()
+                .setName(topic.name())
+                .setPartitions(topic.partitions())
+                .setReplicationFactor(topic.replicationFactor())
+                .putAllConfigs(topic.configs())
+                .build();
         forward(ControllerCalls.CREATE_TOPIC, request, Duration.ofSeconds(10), outcome -> {
             if (outcome instanceof Forwarded.Answered<CreateTopicResponse> response) {
                 callback.accept(AdminMapper.error(response.message()), AdminMapper.errorMessage(response.message()));
