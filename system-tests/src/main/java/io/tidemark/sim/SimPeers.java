@@ -7,11 +7,13 @@ import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.IsrProposal.ProposedMember;
+import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannel;
@@ -19,6 +21,7 @@ import io.tidemark.replication.LeaderChannels;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.DamageReport;
 import io.tidemark.replication.partition.IsrProposal;
+import io.tidemark.runtime.Randomness;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerEpoch;
 import io.tidemark.server.broker.LocalControllerHandle;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,7 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
     private final BrokerEpoch brokerEpoch;
     private final LocalControllerHandle localController;
     private final boolean reportsBreaks;
+    private final Randomness topicIds;
     private final SortedMap<Integer, PushStream> pushes = new TreeMap<>();
     private int controller = -1;
 
@@ -61,6 +66,7 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
         this.process = process;
         this.brokerEpoch = brokerEpoch;
         this.localController = localController;
+        this.topicIds = threads.randomness().fork("internal topics");
         this.reportsBreaks = around.settings().detection() == Detection.FAST;
     }
 
@@ -222,6 +228,18 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
                         result instanceof Answer.ProducerIdBlock block
                                 ? new ProducerIdsAnswer(ErrorCode.NONE, block.firstId(), block.count())
                                 : new ProducerIdsAnswer(error(result), -1, 0)));
+    }
+
+    @Override
+    public void createTopic(TopicSpec topic, BiConsumer<ErrorCode, String> callback) {
+        TopicId id = TopicId.random(topicIds);
+        long start = topicIds.nextLong();
+        askController(
+                MessageKind.ADMIN,
+                token -> new ClusterEvent.TopicCreationRequested(token, topic, id, start, ClusterEvent.Effect.APPLIED),
+                result -> callback.accept(
+                        result instanceof Answer.TopicCreated ? ErrorCode.NONE : error(result),
+                        result instanceof Answer.Refused refused ? refused.message() : "no controller responded"));
     }
 
     private static ErrorCode error(@Nullable Answer answer) {
