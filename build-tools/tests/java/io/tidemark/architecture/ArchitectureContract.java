@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class ArchitectureContract {
     /** The values, formats and ports of {@code proto}, which every module sees; its generated messages are a case apart. */
-    private static final String[] SHARED = {"io.tidemark.model..", "io.tidemark.record..", "io.tidemark.runtime.."};
+    private static final String[] SHARED = {
+        "io.tidemark.model..", "io.tidemark.record..", "io.tidemark.runtime..", "io.tidemark.text.."
+    };
 
     private static final DescribedPredicate<JavaClass> GENERATED = resideInAPackage("io.tidemark.wire..");
 
