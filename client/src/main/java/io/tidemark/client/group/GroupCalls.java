@@ -9,6 +9,8 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -80,6 +82,7 @@ public final class GroupCalls {
         private final int brokerId;
         private final AdminRequest<?, ?, T> request;
         private final Consumer<Reply<T>> callback;
+        private final Deque<Endpoint> round = new ArrayDeque<>();
         private Reply.Failure<T> lastFailure = new Reply.Failure<>(ErrorCode.REQUEST_TIMED_OUT, "no response", false);
         private Cancellable deadline = () -> {};
         private Cancellable timer = () -> {};
@@ -150,10 +153,13 @@ public final class GroupCalls {
             }
         }
 
+        /** Each call has its own round: the cluster's also advances with each refresh, and could skip a broker every time. */
         private BrokerConnection anyBroker() {
-            List<Endpoint> brokers = cluster.inTurn();
-            BrokerConnection first = cluster.at(brokers.get(0));
-            return first.equals(suspect) && unsupported == 0 ? cluster.at(brokers.get(1 % brokers.size())) : first;
+            if (round.isEmpty()) {
+                round.addAll(cluster.inTurn());
+            }
+            BrokerConnection next = cluster.at(round.remove());
+            return next.equals(suspect) && !round.isEmpty() ? cluster.at(round.remove()) : next;
         }
 
         private <R> void send(
@@ -184,8 +190,8 @@ public final class GroupCalls {
                         ErrorCode.INVALID_REQUEST,
                         "the broker's version has no consumer groups; upgrade all brokers (" + failure.message() + ")",
                         false);
-                // During an upgrade another broker may have them.
-                if (++unsupported > cluster.metadata().brokers().size()) {
+                // During an upgrade another broker may have them. The first attempts can precede the list of brokers.
+                if (++unsupported > cluster.metadata().brokers().size() + 2) {
                     finish(lastFailure);
                     return;
                 }

@@ -41,6 +41,7 @@ final class FakeLeaders implements ClientTransport {
     }
 
     final List<Asked> asked = new ArrayList<>();
+    final FakeCoordinator coordinator = new FakeCoordinator(this);
     boolean exists = true;
     String topicId = "id";
     /** Whether fetches go by name alone, as with brokers of the first release. */
@@ -264,6 +265,11 @@ final class FakeLeaders implements ClientTransport {
         @Override
         public <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
             throw notAsked();
+        }
+
+        @Override
+        public <Q, A extends Message, T> void group(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
+            coordinator.call(broker, request, answer);
         }
 
         private AssertionError notAsked() {
