@@ -138,7 +138,8 @@ final class ConsumerGroupTest implements RebalanceListener {
         run(1);
         poll();
 
-        assertThat(brokers.asked.get(0).call().parts().get(0).lastFetchedEpoch()).isEqualTo(1);
+        assertThat(brokers.asked.get(0).call().parts().get(0).lastFetchedEpoch())
+                .isEqualTo(1);
         run(1);
         assertThat(poll()).containsExactly("0@1");
     }
