@@ -4,10 +4,12 @@ import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
+import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
@@ -40,6 +42,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -187,6 +190,11 @@ final class GrpcTransport implements Transport.Peers {
     @Override
     public Pinger pinger() {
         return pinger;
+    }
+
+    @Override
+    public void createTopic(TopicSpec topic, BiConsumer<ErrorCode, String> callback) {
+        channel.createTopic(topic, callback);
     }
 
     @Override
