@@ -30,6 +30,7 @@ public final class GroupCalls {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(6);
 
     private static final Duration FIND_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration MOVE_CHECK_INTERVAL = Duration.ofMillis(500);
     private static final int MAX_CACHED_GROUPS = 10_000;
 
     private final ClusterClient cluster;
@@ -86,6 +87,7 @@ public final class GroupCalls {
         private Reply.Failure<T> lastFailure = new Reply.Failure<>(ErrorCode.REQUEST_TIMED_OUT, "no response", false);
         private Cancellable deadline = () -> {};
         private Cancellable timer = () -> {};
+        private Cancellable moveCheck = () -> {};
         private int failures;
         private int unsupported;
         private long step;
@@ -113,9 +115,8 @@ public final class GroupCalls {
         @Override
         public void cancel() {
             open.remove(this);
-            step++;
             deadline.cancel();
-            timer.cancel();
+            endStep();
         }
 
         private void finish(Reply<T> reply) {
@@ -139,6 +140,9 @@ public final class GroupCalls {
             if (connection != null) {
                 maybeApplied = true;
                 send(connection, request, ATTEMPT_TIMEOUT, value -> finish(Reply.of(value)));
+                if (name != null) {
+                    watchForMove(name, target, step);
+                }
             } else if (name != null && target < 0) {
                 send(anyBroker(), GroupMapper.findCoordinator(name), FIND_TIMEOUT, found -> {
                     if (coordinators.size() >= MAX_CACHED_GROUPS) {
@@ -151,6 +155,32 @@ public final class GroupCalls {
                 onFailure(new Reply.Failure<>(
                         ErrorCode.BROKER_NOT_AVAILABLE, "broker " + target + " is not known to be up", false));
             }
+        }
+
+        /** A frozen or unreachable coordinator reports no error, so other brokers are asked while the response is late. */
+        private void watchForMove(String name, int target, long sent) {
+            moveCheck = cluster.loop().schedule(MOVE_CHECK_INTERVAL, () -> {
+                watchForMove(name, target, sent);
+                suspect = cluster.broker(target);
+                anyBroker()
+                        .group(
+                                GroupMapper.findCoordinator(name),
+                                reply -> cluster.loop().execute(() -> {
+                                    Integer found = reply.orNull();
+                                    if (sent == step && found != null && found != target) {
+                                        endStep();
+                                        coordinators.put(name, found);
+                                        attempt();
+                                    }
+                                }));
+            });
+        }
+
+        /** Responses to what was sent so far are ignored from now on. */
+        private void endStep() {
+            step++;
+            timer.cancel();
+            moveCheck.cancel();
         }
 
         /** Each call has its own round: the cluster's also advances with each refresh, and could skip a broker every time. */
@@ -169,8 +199,7 @@ public final class GroupCalls {
                 if (sent != step) {
                     return;
                 }
-                step++;
-                timer.cancel();
+                endStep();
                 if (reply instanceof Reply.Value<R> response) {
                     onValue.accept(response.value());
                 } else if (reply instanceof Reply.Failure<R> failure) {

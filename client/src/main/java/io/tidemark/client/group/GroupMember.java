@@ -141,8 +141,7 @@ public final class GroupMember {
 
     private void subscribe(Subscription next) {
         if (subscription == null) {
-            // Fresh metadata closes the connection to a coordinator that is gone, which ends the calls that wait for
-            // it.
+            // Keeps brokers and topic ids current for the owner, whose topics may be created again.
             metadataWatch = cluster.watch(() -> {});
         }
         subscription = next;

@@ -280,6 +280,21 @@ final class ConsumerGroupTest implements RebalanceListener {
     }
 
     @Test
+    void shouldNotWaitForASilentCoordinatorOnceAnotherHasTakenOver() {
+        join(BY_HAND);
+        coordinator.losesResponse = request -> request instanceof CommitOffsetsRequest;
+        CompletableFuture<Void> commit = commit(FIRST, 1);
+        run(1);
+        assertThat(coordinator.commits).hasSize(1);
+
+        coordinator.broker = 2;
+        coordinator.losesResponse = request -> false;
+        loop.advance(Duration.ofMillis(500));
+
+        assertThat(commit).isCompleted();
+    }
+
+    @Test
     void shouldLoseItsPartitionsWhenNoHeartbeatSucceedsForASession() {
         appendToEach();
         join(BY_HAND);

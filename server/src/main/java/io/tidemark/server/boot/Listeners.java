@@ -6,7 +6,6 @@ import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.groups.GroupCoordinator;
-import io.tidemark.groups.GroupSettings;
 import io.tidemark.model.Endpoint;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.runtime.EventLoops;
@@ -81,6 +80,7 @@ final class Listeners {
     private final PlainService plain;
     private final ClientBudgets budgets;
     private final BrokerApi api;
+    private final GroupMethods groupMethods;
     private final Health health;
     private final GrpcListeners listeners;
     private final KafkaEndpoint kafka;
@@ -140,6 +140,8 @@ final class Listeners {
         publishes = new StoppablePublishes(plainAccess.publishes(), plainAccess::stopPublishing);
         plain = plainService(runtime, clients);
         api = api(config, runtime, components);
+        groupMethods =
+                new GroupMethods(api.groups(), api.metadata(), config.groups().consumerSessionTimeoutMs());
         listeners = GrpcListeners.start(
                 ListenerSettings.of(
                         config.clientListener().bind(), config.peerListener().bind(), messageLimits(config)),
@@ -205,7 +207,7 @@ final class Listeners {
                 new ProduceService(api.produce(), clients),
                 new FetchService(api.fetch(), api.offsets(), clients),
                 new MetadataService(api.metadata(), clients),
-                new GroupService(new GroupMethods(api.groups(), api.metadata(), GroupSettings.DEFAULTS), clients));
+                new GroupService(groupMethods, clients));
     }
 
     private GrpcListeners.Services forClients(BrokerRuntime runtime, Components components, StreamContext clients) {

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
-import io.tidemark.groups.GroupSettings;
 import io.tidemark.groups.Response;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.BrokerRegistration;
@@ -39,12 +38,13 @@ import org.jspecify.annotations.Nullable;
 public final class GroupMethods {
     private final GroupApi api;
     private final MetadataApi metadata;
-    private final GroupSettings settings;
+    private final int sessionTimeoutMs;
 
-    public GroupMethods(GroupApi api, MetadataApi metadata, GroupSettings settings) {
+    /** @param sessionTimeoutMs that this broker's coordinator gives to members of KIP-848 */
+    public GroupMethods(GroupApi api, MetadataApi metadata, int sessionTimeoutMs) {
         this.api = api;
         this.metadata = metadata;
-        this.settings = settings;
+        this.sessionTimeoutMs = sessionTimeoutMs;
     }
 
     /**
@@ -111,7 +111,7 @@ public final class GroupMethods {
         if (response instanceof Response.Located located) {
             return coordinator(caller, located.brokerId());
         } else if (response instanceof Response.Assigned assigned) {
-            return GroupResponseMapper.assigned(assigned, settings.consumerSessionTimeoutMs(), names);
+            return GroupResponseMapper.assigned(assigned, sessionTimeoutMs, names);
         } else if (response instanceof Response.PartitionResults results) {
             return request instanceof CommitOffsetsRequest
                     ? CommitOffsetsResponse.newBuilder()

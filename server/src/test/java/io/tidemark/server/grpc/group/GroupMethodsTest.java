@@ -11,7 +11,6 @@ import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.GroupRecord;
-import io.tidemark.groups.GroupSettings;
 import io.tidemark.groups.GroupState;
 import io.tidemark.groups.Response;
 import io.tidemark.mapping.AdminMapper;
@@ -47,7 +46,7 @@ final class GroupMethodsTest {
     private final GroupMethods methods = new GroupMethods(
             new GroupApi(coordinator(), () -> view, Runnable::run, new ManualScheduler(new ManualClock())),
             new MetadataApi(() -> view, "cluster", 1, Map.of(), null),
-            GroupSettings.DEFAULTS);
+            45_000);
     private Response next = new Response.PartitionResults(new TreeMap<>());
 
     @SuppressWarnings("unchecked") // the last argument is the callback
