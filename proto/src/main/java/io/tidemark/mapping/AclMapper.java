@@ -1,5 +1,6 @@
 package io.tidemark.mapping;
 
+import java.util.stream.Stream;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
@@ -31,7 +32,8 @@ public final class AclMapper {
     /** The description of a policy. */
     public static DescribeAclsResponse toWire(AclPolicy policy) {
         return DescribeAclsResponse.newBuilder()
-                .addAllAcls(toWire(policy.acls()))
+                .addAllAcls(toWire(policy.acls().stream().filter(acl -> !acl.isOnGroup()).toList()))
+                .addAllGroupAcls(toWire(policy.acls().stream().filter(Acl::isOnGroup).toList()))
                 .setEnforced(policy.isEnforced())
                 .addAllSuperUsers(
                         policy.superUsers().stream().map(Principal::name).toList())
@@ -43,7 +45,7 @@ public final class AclMapper {
         return new AclPolicy(
                 wire.getEnforced(),
                 wire.getSuperUsersList().stream().map(Principal::new).toList(),
-                acls(wire.getAclsList()));
+                acls(Stream.concat(wire.getAclsList().stream(), wire.getGroupAclsList().stream()).toList()));
     }
 
     /** The change that a request asks for, or that a response reports. */

@@ -1,11 +1,19 @@
 package io.tidemark.model;
 
+import java.util.regex.Pattern;
+import java.util.Locale;
+
 /**
  * An operation on a resource: what a request needs, or what an {@link Acl} is about.
  *
  * @param name of the topic or group; empty for the cluster
  */
 public record Access(Operation operation, ResourceType type, String name) {
+    /** A group cannot have a longer name. */
+    static final int MAX_GROUP_LENGTH = 1024;
+
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
     /** docs/security.md lists the calls that need each. */
     public enum Operation {
         READ,
@@ -39,13 +47,20 @@ public record Access(Operation operation, ResourceType type, String name) {
         return new Access(operation, ResourceType.CLUSTER, "");
     }
 
-    /** The resource in words. */
+    /** The resource in words. A group's name is arbitrary text, so it is escaped and shortened. */
     public String resource() {
         return switch (type) {
             case CLUSTER -> "cluster";
             case TOPIC -> "topic " + name;
-            case GROUP -> "group " + name;
+            case GROUP -> "group " + printable(name);
         };
+    }
+
+    private static String printable(String text) {
+        String shown = text.length() <= MAX_GROUP_LENGTH ? text : text.substring(0, MAX_GROUP_LENGTH) + "...";
+        return UNPRINTABLE
+                .matcher(shown)
+                .replaceAll(found -> String.format(Locale.ROOT, "\\\\u%04x", found.group().codePointAt(0)));
     }
 
     @Override

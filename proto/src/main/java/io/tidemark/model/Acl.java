@@ -9,14 +9,16 @@ import java.util.regex.Pattern;
  * One entry of the access control list.
  *
  * @param principal a name, or {@link #ANY}
- * @param access a topic's name that ends in {@link #ANY} is a prefix
+ * @param access the name of a topic or group that ends in {@link #ANY} is a prefix
  */
 public record Acl(Permission permission, String principal, Access access) {
-    /** Stands for every principal, and for the rest of a topic's name. */
+    /** Stands for every principal, and for the rest of a name. */
     public static final String ANY = "*";
 
     private static final Pattern TOPICS = Pattern.compile("\\*|[A-Za-z0-9._-]{1,249}\\*?");
     private static final List<Operation> ON_CLUSTER = List.of(Operation.DESCRIBE, Operation.ALTER, Operation.ALL);
+    private static final List<Operation> ON_GROUP =
+            List.of(Operation.READ, Operation.DESCRIBE, Operation.DELETE, Operation.ALL);
 
     /** A denial prevails. */
     public enum Permission {
@@ -37,6 +39,24 @@ public record Acl(Permission permission, String principal, Access access) {
                 && !(access.name().isEmpty() && ON_CLUSTER.contains(access.operation()))) {
             throw new IllegalArgumentException("the cluster has no name, and its operations are " + ON_CLUSTER);
         }
+        if (access.type() == ResourceType.GROUP) {
+            checkGroup(access);
+        }
+    }
+
+    private static void checkGroup(Access access) {
+        if (access.name().isEmpty() || access.name().length() > Access.MAX_GROUP_LENGTH) {
+            throw new IllegalArgumentException("expected a group's name, a prefix followed by *, or * alone, in at most "
+                    + Access.MAX_GROUP_LENGTH + " characters");
+        }
+        if (!ON_GROUP.contains(access.operation())) {
+            throw new IllegalArgumentException("the operations of a group are " + ON_GROUP);
+        }
+    }
+
+    /** Whether it is about groups. The first release cannot read such an entry, so it is stored and listed in a field of its own. */
+    public boolean isOnGroup() {
+        return access.type() == ResourceType.GROUP;
     }
 
     /** Whether it decides about {@code needed} for its principal. */

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /** Entries to add and entries to remove, all or none. To apply it twice changes nothing more. */
 public record AclChange(List<Acl> create, List<Acl> delete) {
-    /** Of a cluster: so many of the longest entries fit one ZooKeeper node. */
+    /** Of a cluster: so many of the longest entries on topics fit one ZooKeeper node. */
     public static final int MAX_ACLS = 2_000;
 
     /** Throws {@link IllegalArgumentException} if it is too large or contradicts itself. */

@@ -31,7 +31,7 @@ public final class AclPolicy {
         return superUsers;
     }
 
-    /** All entries, oldest first. */
+    /** All entries, oldest first; a cluster lists those on groups last. */
     public List<Acl> acls() {
         return acls;
     }

@@ -3,7 +3,10 @@ package io.tidemark.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.mapping.AclMapper;
+import io.tidemark.wire.v1.DescribeAclsResponse;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,10 +15,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class AclPolicyTest {
     private static Access access(String operation, String resource) {
         Access.Operation parsed = Access.Operation.valueOf(operation);
+        if (resource.startsWith("#")) {
+            return Access.toGroup(parsed, resource.substring(1));
+        }
         return resource.equals("@") ? Access.toCluster(parsed) : Access.toTopic(parsed, resource);
     }
 
-    /** Permission, principal, operation, and a topic or @ for the cluster. */
+    /** Permission, principal, operation, and a topic, # and a group, or @ for the cluster. */
     private static Acl acl(String text) {
         String[] words = text.strip().split(" ", -1);
         return new Acl(Acl.Permission.valueOf(words[0]), words[1], access(words[2], words[3]));
@@ -41,7 +47,14 @@ final class AclPolicyTest {
         "ALLOW app ALL a; DENY * WRITE *, WRITE, a, false",
         "ALLOW app ALL a; DENY * WRITE *, DESCRIBE, a, true",
         "ALLOW app ALL *; DENY app ALL a, DESCRIBE, a, false",
-        "DENY app WRITE a, DESCRIBE, a, false"
+        "DENY app WRITE a, DESCRIBE, a, false",
+        "ALLOW app READ #a, DESCRIBE, #a, true",
+        "ALLOW app READ #a, DELETE, #a, false",
+        "ALLOW app READ #ä/*, READ, #ä/b, true",
+        "ALLOW app READ #a*b, READ, #axb, false",
+        "ALLOW app ALL #*, DESCRIBE, a, false",
+        "ALLOW app ALL *; ALLOW app ALL @, DESCRIBE, #a, false",
+        "ALLOW app ALL #*; DENY app READ #a, READ, #a, false"
     })
     void shouldAllowWhatOneAllowsAndNoneDenies(String acls, String operation, String resource, boolean allowed) {
         AclPolicy policy = new AclPolicy(
@@ -62,8 +75,25 @@ final class AclPolicyTest {
         assertThat(policy.isExempt(new Principal(name))).isEqualTo(exempt);
     }
 
+    @Test
+    void shouldPrintAGroupsNameOnOneShortLine() {
+        assertThat(access("READ", "#ä\n$1").resource()).isEqualTo("group ä\\u000a$1");
+        assertThat(access("READ", "#" + "g".repeat(9999)).resource()).hasSizeLessThan(1100);
+    }
+
+    @Test
+    void shouldListEntriesOnGroupsWhereTheFirstReleaseDoesNotLook() {
+        Acl onGroup = acl("ALLOW app READ #g");
+        Acl onTopic = acl("ALLOW app READ t");
+
+        DescribeAclsResponse wire = AclMapper.toWire(new AclPolicy(true, List.of(), List.of(onGroup, onTopic)));
+
+        assertThat(wire.getAclsList()).isEqualTo(AclMapper.toWire(List.of(onTopic)));
+        assertThat(AclMapper.policy(wire).acls()).containsExactly(onTopic, onGroup);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"DENY broker-1 ALL *", "DENY a* ALL *", "DENY app READ @", "DENY app READ a*b"})
+    @ValueSource(strings = {"DENY broker-1 ALL *", "DENY a* ALL *", "DENY app READ @", "DENY app READ a*b", "DENY app WRITE #a", "DENY app READ #"})
     void shouldRefuseAnEntryThatCouldNeverApply(String text) {
         assertThatThrownBy(() -> acl(text)).isInstanceOf(IllegalArgumentException.class);
     }

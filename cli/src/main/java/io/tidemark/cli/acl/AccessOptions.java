@@ -1,5 +1,6 @@
 package io.tidemark.cli.acl;
 
+import java.util.Collections;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.model.Access;
@@ -26,7 +27,7 @@ final class AccessOptions {
             required = true,
             split = ",",
             paramLabel = "OP",
-            description = "describe, alter or all; for topics also read, write, create, delete")
+            description = "describe or all; for topics also read, write, create, alter, delete; for groups read, delete; for the cluster alter")
     private List<String> operations = new ArrayList<>();
 
     @Option(
@@ -35,7 +36,13 @@ final class AccessOptions {
             description = "topic name; in an ACL, a trailing * makes it a prefix; no default")
     private @Nullable String topic;
 
-    @Option(names = "--cluster", description = "use the cluster as the resource instead of a topic; no default")
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "consumer group; in an ACL, a trailing * makes it a prefix; no default")
+    private @Nullable String group;
+
+    @Option(names = "--cluster", description = "use the cluster as the resource instead of a topic or group; no default")
     private boolean cluster;
 
     Principal principal() {
@@ -43,14 +50,13 @@ final class AccessOptions {
     }
 
     List<Access> accesses() {
-        String name = topic;
-        if (cluster == (name != null)) {
-            throw new CommandFailure(ExitCode.USAGE, "give either --topic or --cluster");
+        if (Collections.frequency(List.of(topic != null, group != null, cluster), true) != 1) {
+            throw new CommandFailure(ExitCode.USAGE, "give exactly one of --topic, --group and --cluster");
         }
         return operations.stream()
                 .map(AccessOptions::operation)
                 .distinct()
-                .map(operation -> name == null ? Access.toCluster(operation) : Access.toTopic(operation, name))
+                .map(this::access)
                 .toList();
     }
 
@@ -58,6 +64,13 @@ final class AccessOptions {
         return checked(() -> accesses().stream()
                 .map(access -> new Acl(permission, principal, access))
                 .toList());
+    }
+
+    private Access access(Access.Operation operation) {
+        if (topic != null) {
+            return Access.toTopic(operation, topic);
+        }
+        return group == null ? Access.toCluster(operation) : Access.toGroup(operation, group);
     }
 
     private static Access.Operation operation(String name) {

@@ -106,6 +106,7 @@ public final class AclCommand {
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark acl create --principal app --operation read,write --topic 'eu.*'",
+                "  tidemark acl create --principal app --operation read --group billing",
                 "  tidemark acl create --principal ops --operation alter --cluster"
             })
     static final class Create implements Callable<Integer> {

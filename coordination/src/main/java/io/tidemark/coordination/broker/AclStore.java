@@ -1,5 +1,6 @@
 package io.tidemark.coordination.broker;
 
+import java.nio.charset.StandardCharsets;
 import io.tidemark.coordination.zookeeper.Decoded;
 import io.tidemark.coordination.zookeeper.StoredAcls;
 import io.tidemark.coordination.zookeeper.ZkCodec;
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class AclStore {
     private static final Logger LOG = LoggerFactory.getLogger(AclStore.class);
+    /** Below ZooKeeper's default limit of a request. Only long names of groups reach it before {@link AclChange#MAX_ACLS}. */
+    private static final int MAX_NODE_BYTES = 1_000_000;
 
     private final ZkSession session;
     private final EventLoop loop;
@@ -96,6 +99,7 @@ public final class AclStore {
         StoredAcls before = stored.toOptional().orElse(StoredAcls.NONE);
         StoredAcls after = new StoredAcls(change.applyTo(before.readable()), before.unreadable());
         Outcome done = new Outcome.Done(change.effectOn(before.readable()));
+        String text = after.encode(stored.carry());
         if (!NodeWatch.isConclusive(found)) {
             answer.accept(new Outcome.Refused(
                     ErrorCode.BROKER_NOT_AVAILABLE, "cannot read the ACLs in ZooKeeper: " + found.kind()));
@@ -106,11 +110,15 @@ public final class AclStore {
                     ErrorCode.POLICY_VIOLATION,
                     "a cluster can have at most " + AclChange.MAX_ACLS + " ACLs, and this change would result in "
                             + after.size() + "; use prefixes"));
+        } else if (text.getBytes(StandardCharsets.UTF_8).length > MAX_NODE_BYTES) {
+            answer.accept(new Outcome.Refused(
+                    ErrorCode.POLICY_VIOLATION,
+                    "the ACLs would take more than " + MAX_NODE_BYTES + " bytes; use prefixes"));
         } else if (validateOnly) {
             answer.accept(done);
         } else {
             // Also if nothing changes: the server that was read may lag, and only a write shows that.
-            write(found.value(), after.encode(stored.carry()), written -> {
+            write(found.value(), text, written -> {
                 if (written.isOk()) {
                     listener.accept(after.inForce());
                 }

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.zookeeper;
 
+import java.util.Comparator;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * <p>An entry is unreadable if it has an unknown value, or an unknown field that is set: that may be a condition. An unreadable
  * ALLOW grants nothing. Any other unreadable entry denies everything that its known parts leave possible. Both survive a rewrite.
  *
- * @param readable the entries that are understood
+ * @param readable the entries that are understood, in the order of the node: those on groups last
  * @param unreadable the JSON text of the others
  */
 public record StoredAcls(List<Acl> readable, List<String> unreadable) {
@@ -31,12 +32,13 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     public static final StoredAcls NONE = new StoredAcls(List.of(), List.of());
 
     private static final String ENTRIES = "acls";
+    private static final String GROUPS = "groups";
     private static final List<String> FIELDS = List.of("permission", "principal", "operation", "resource", "name");
     /** Nodes print fields that are not set. */
     private static final List<String> UNSET = List.of("\"\"", "0", "\"0\"", "false", "null", "[]", "{}");
 
     public StoredAcls {
-        readable = List.copyOf(readable);
+        readable = readable.stream().sorted(Comparator.comparing(Acl::isOnGroup)).toList();
         unreadable = List.copyOf(unreadable);
     }
 
@@ -54,8 +56,21 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     public String encode(String carry) {
         JsonObject node =
                 JsonParser.parseString(ZkCodec.encodeAcls(readable, carry)).getAsJsonObject();
-        unreadable.forEach(entry -> node.getAsJsonArray(ENTRIES).add(JsonParser.parseString(entry)));
+        for (String text : unreadable) {
+            JsonElement entry = JsonParser.parseString(text);
+            JsonObject holder = field(entry, "resource").equals(ResourceType.GROUP.name()) ? groupsOf(node) : node;
+            holder.getAsJsonArray(ENTRIES).add(entry);
+        }
         return node.toString();
+    }
+
+    private static JsonObject groupsOf(JsonObject node) {
+        if (!node.has(GROUPS)) {
+            JsonObject groups = new JsonObject();
+            groups.add(ENTRIES, new JsonArray());
+            node.add(GROUPS, groups);
+        }
+        return node.getAsJsonObject(GROUPS);
     }
 
     /** The number of entries, readable or not. */
@@ -74,22 +89,31 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
 
     private static String withoutUnreadable(String text, List<String> unreadable) {
         try {
-            if (JsonParser.parseString(text) instanceof JsonObject node && node.get(ENTRIES) instanceof JsonArray all) {
-                JsonArray kept = new JsonArray();
-                for (JsonElement entry : all) {
-                    if (isReadable(entry)) {
-                        kept.add(entry);
-                    } else {
-                        unreadable.add(entry.toString());
-                    }
+            if (JsonParser.parseString(text) instanceof JsonObject node) {
+                moveUnreadable(node, unreadable);
+                if (node.get(GROUPS) instanceof JsonObject groups) {
+                    moveUnreadable(groups, unreadable);
                 }
-                node.add(ENTRIES, kept);
                 return node.toString();
             }
             return text;
         } catch (JsonParseException e) {
             // The codec reports what is wrong with it.
             return text;
+        }
+    }
+
+    private static void moveUnreadable(JsonObject holder, List<String> unreadable) {
+        if (holder.get(ENTRIES) instanceof JsonArray all) {
+            JsonArray kept = new JsonArray();
+            for (JsonElement entry : all) {
+                if (isReadable(entry)) {
+                    kept.add(entry);
+                } else {
+                    unreadable.add(entry.toString());
+                }
+            }
+            holder.add(ENTRIES, kept);
         }
     }
 
@@ -118,12 +142,14 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
                 .orElseGet(() -> new Acl(Permission.DENY, Acl.ANY, allTopics));
         String principal = onAllTopics.principal();
         Optional<Acl> onCluster = denial(principal, Access.toCluster(operation));
+        Optional<Acl> onAllGroups = denial(principal, Access.toGroup(operation, Acl.ANY));
         return switch (field(entry, "resource")) {
             case "TOPIC" ->
                 Stream.of(denial(principal, Access.toTopic(operation, field(entry, "name")))
                         .orElse(onAllTopics));
             case "CLUSTER" -> Stream.of(onCluster.orElse(onAllTopics));
-            default -> Stream.concat(Stream.of(onAllTopics), onCluster.stream());
+            case "GROUP" -> denial(principal, Access.toGroup(operation, field(entry, "name"))).or(() -> onAllGroups).stream();
+            default -> Stream.of(Optional.of(onAllTopics), onCluster, onAllGroups).flatMap(Optional::stream);
         };
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.coordination.zookeeper;
 
+import java.util.stream.Stream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
@@ -303,12 +304,14 @@ public final class ZkCodec {
     /** Text of {@link ZkPaths#ACLS}. */
     public static String encodeAcls(List<Acl> acls, String carry) {
         AclsNode.Builder node = AclsNode.newBuilder().setVersion(ZkMessages.VERSION);
-        acls.forEach(acl -> node.addAcls(StoredAcl.newBuilder()
+        for (Acl acl : acls) {
+            (acl.isOnGroup() ? node.getGroupsBuilder().addAclsBuilder() : node.addAclsBuilder())
                 .setPermission(acl.permission().name())
                 .setPrincipal(acl.principal())
                 .setOperation(acl.access().operation().name())
                 .setResource(acl.access().type().name())
-                .setName(acl.access().name())));
+                .setName(acl.access().name());
+        }
         return ZkJson.print(node.build(), carry);
     }
 
@@ -318,7 +321,7 @@ public final class ZkCodec {
                 ZkPaths.ACLS,
                 text,
                 AclsNode.newBuilder(),
-                node -> node.getAclsList().stream().map(ZkCodec::acl).toList());
+                node -> Stream.concat(node.getAclsList().stream(), node.getGroups().getAclsList().stream()).map(ZkCodec::acl).toList());
     }
 
     private static Acl acl(StoredAcl stored) {

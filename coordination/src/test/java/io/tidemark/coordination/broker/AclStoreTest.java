@@ -113,6 +113,53 @@ final class AclStoreTest {
         assertThat(ZkCodec.encodeAcls(longest, "").length()).isLessThan(1_000_000);
     }
 
+    @Test
+    void shouldRefuseNamesOfGroupsThatOverflowTheNode() {
+        List<Acl> longest = IntStream.range(0, 1_000)
+                .mapToObj(n -> onGroup(Acl.Permission.ALLOW, "%01024d".formatted(n)))
+                .toList();
+
+        assertThat(one.alter(longest, List.of())).isEqualTo(ErrorCode.POLICY_VIOLATION);
+        assertThat(two.known).isEmpty();
+    }
+
+    // Fails if: an entry on a group is stored in the list that the first release parses
+    @Test
+    void shouldStoreEntriesOnGroupsInAFieldOfTheirOwn() {
+        Acl group = onGroup(Acl.Permission.ALLOW, "a b/ä");
+        String first = "{\"version\":1,\"acls\":[" + entry("ALLOW", "DESCRIBE", "TOPIC", "a", "") + "]";
+
+        one.alter(List.of(group, A), List.of());
+        assertThat(two.known).containsExactly(A, group);
+        assertThat(ensemble.tree().contents().get(ZkPaths.ACLS))
+                .isEqualTo(first + groups(entry("ALLOW", "READ", "GROUP", "a b/ä", "")));
+
+        one.alter(List.of(), List.of(group));
+        assertThat(ensemble.tree().contents().get(ZkPaths.ACLS)).isEqualTo(first + "}");
+    }
+
+    @Test
+    void shouldKeepAnUnreadableEntryOnAGroupInThatFieldAndDenyNoTopic() {
+        String groups = groups(entry("DENY", "READ", "GROUP", "g", ",\"host\":\"h\""));
+        one.alter(List.of(), List.of());
+        ensemble.tree()
+                .set(one.session.sessionId(), ZkPaths.ACLS, "{\"version\":1,\"acls\":[]" + groups, ZkSession.ANY_VERSION);
+
+        one.alter(List.of(A), List.of());
+
+        assertThat(two.known).containsExactly(A, onGroup(Acl.Permission.DENY, "g"));
+        assertThat(ensemble.tree().contents().get(ZkPaths.ACLS)).endsWith(groups);
+    }
+
+    private static Acl onGroup(Acl.Permission permission, String group) {
+        return new Acl(permission, "app", Access.toGroup(Access.Operation.READ, group));
+    }
+
+    /** The end of a node. */
+    private static String groups(String entry) {
+        return ",\"groups\":{\"acls\":[" + entry + "]}}";
+    }
+
     private static String entry(String permission, String operation, String resource, String name, String more) {
         return "{\"permission\":\"%s\",\"principal\":\"app\",\"operation\":\"%s\",\"resource\":\"%s\",\"name\":\"%s\"%s}"
                 .formatted(permission, operation, resource, name, more);
@@ -137,10 +184,10 @@ final class AclStoreTest {
                 entry("ALLOW", "READ", "TOPIC", "plain", ""),
                 entry("ALLOW", "READ", "TOPIC", "unset", ",\"host\":\"\""),
                 entry("ALLOW", "READ", "TOPIC", "conditional", ",\"host\":\"10.0.0.1\""),
-                entry("ALLOW", "READ", "GROUP", "group", ""),
+                entry("ALLOW", "READ", "NAMESPACE", "space", ""),
                 entry("ALLOW", "PEEK", "TOPIC", "peek", ""));
 
-        assertThat(List.of("plain", "unset", "conditional", "group", "peek"))
+        assertThat(List.of("plain", "unset", "conditional", "space", "peek"))
                 .filteredOn(this::mayRead)
                 .containsExactly("plain", "unset");
         assertThat(two.store.unreadable()).isEqualTo(3);

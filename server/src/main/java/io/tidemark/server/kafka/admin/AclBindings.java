@@ -20,6 +20,7 @@ final class AclBindings {
     // Kafka's ids. Those of UNKNOWN and ANY are the same in all four enums.
     private static final int ANY = 1;
     private static final int TOPIC = 2;
+    private static final int GROUP = 3;
     private static final int CLUSTER = 4;
     private static final int MATCH = 2;
     private static final int LITERAL = 3;
@@ -59,7 +60,7 @@ final class AclBindings {
         String name = isCluster ? CLUSTER_NAME : acl.access().name();
         boolean isPrefix = name.length() > 1 && name.endsWith(Acl.ANY);
         return new Creation(
-                isCluster ? CLUSTER : TOPIC,
+                RESOURCES.indexOf(acl.access().type().name()),
                 isPrefix ? name.substring(0, name.length() - 1) : name,
                 isPrefix ? PREFIXED : LITERAL,
                 USER + acl.principal(),
@@ -91,9 +92,9 @@ final class AclBindings {
     private static Access access(Creation binding) {
         String name = binding.resourceName();
         int pattern = binding.resourcePatternType();
-        if (binding.resourceType() != TOPIC && binding.resourceType() != CLUSTER) {
+        if (!List.of(TOPIC, GROUP, CLUSTER).contains(binding.resourceType())) {
             throw invalid("ACLs on " + name(RESOURCES, binding.resourceType())
-                    + " resources are not supported: rights on topics and the cluster are all that a client needs");
+                    + " resources are not supported: rights on topics, groups and the cluster are all that a client needs");
         }
         Operation operation = operation(binding.operation());
         if (binding.resourceType() == CLUSTER) {
@@ -105,11 +106,18 @@ final class AclBindings {
         if (pattern != LITERAL && pattern != PREFIXED) {
             throw invalid("the pattern type must be LITERAL or PREFIXED");
         }
-        // Tidemark would read a trailing * as a prefix, and an empty prefix as all topics.
+        // Tidemark would read a trailing * as a prefix, and an empty prefix as all names.
+        String ours = pattern == PREFIXED ? name + Acl.ANY : name;
+        if (binding.resourceType() == GROUP) {
+            if (name.isEmpty() || (pattern == LITERAL && name.length() > 1 && name.endsWith(Acl.ANY))) {
+                throw invalid("expected a group's name that does not end in *, a prefix, or the LITERAL name * for all groups");
+            }
+            return Access.toGroup(operation, ours);
+        }
         if (name.isEmpty() || (name.contains(Acl.ANY) && !(pattern == LITERAL && name.equals(Acl.ANY)))) {
             throw invalid("expected a topic's name, a prefix without *, or the LITERAL name * for all topics");
         }
-        return Access.toTopic(operation, pattern == PREFIXED ? name + Acl.ANY : name);
+        return Access.toTopic(operation, ours);
     }
 
     private static Operation operation(int id) {

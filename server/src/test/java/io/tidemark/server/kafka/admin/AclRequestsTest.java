@@ -31,6 +31,9 @@ final class AclRequestsTest {
         "2, orders,        3, User:ann, *, 3, 3, ALLOW ann READ on topic orders",
         "2, orders,        4, User:*,   *, 4, 2, DENY * WRITE on topic orders*",
         "2, *,             3, User:ann, *, 2, 3, ALLOW ann ALL on topic *",
+        "3, a*b c,         3, User:ann, *, 3, 3, ALLOW ann READ on group a*b c",
+        "3, *,             4, User:ann, *, 6, 2, DENY ann DELETE on group **",
+        "3, *,             3, User:ann, *, 8, 3, ALLOW ann DESCRIBE on group *",
         "4, kafka-cluster, 3, User:ann, *, 7, 3, ALLOW ann ALTER on cluster"
     })
     void shouldStoreABindingAndDescribeItAsItWas(ArgumentsAccessor row) {
@@ -60,7 +63,10 @@ final class AclRequestsTest {
         "2, a,             3, User:ann,      *,   10, 3, DESCRIBE includes it",
         "2, a,             3, User:ann,      *,   3,  1, ALLOW or DENY",
         "2, a,             3, User:ann,      *,   3,  9, ALLOW or DENY",
-        "3, a,             3, User:ann,      *,   3,  3, GROUP resources",
+        "3, a*,            3, User:ann,      *,   3,  3, does not end in *",
+        "3, '',            4, User:ann,      *,   3,  3, a group's name",
+        "3, a,             3, User:ann,      *,   4,  3, operations of a group",
+        "5, a,             3, User:ann,      *,   4,  3, TRANSACTIONAL_ID resources",
         "4, kafka,         4, User:ann,      *,   7,  3, kafka-cluster",
         "4, kafka-cluster, 3, User:ann,      *,   5,  3, its operations are",
         "4, kafka-cluster, 3, User:ann,      *,   12, 3, WRITE on a topic"
