@@ -97,15 +97,17 @@ final class KafkaAclToolIT {
     }
 
     @Test
-    void shouldExplainWhatItCannotStore() throws Exception {
+    void shouldStoreAConsumersRightsAndExplainWhatItCannotStore() throws Exception {
         try (KafkaTools tools = new KafkaTools(Clients.NEWEST, cluster.bootstrap())) {
             String add = asAdmin + "--add --allow-principal User:ann --topic t ";
 
             Program consumer = tools.run("AclCommand", add + "--consumer --group g");
             Program producer = tools.run("AclCommand", add + "--producer --idempotent");
 
-            assertThat(List.of(consumer.status(), producer.status())).containsOnly(1);
-            assertThat(consumer.out() + consumer.err()).contains("ACLs on GROUP resources are not supported");
+            consumer.succeeded();
+            assertThat(tools.run("AclCommand", asAdmin + "--list --group g").succeeded())
+                    .contains("resourceType=GROUP, name=g", "principal=User:ann, host=*, operation=READ");
+            assertThat(producer.status()).isEqualTo(1);
             assertThat(producer.out() + producer.err())
                     .contains("WRITE on a topic is all that an idempotent producer needs");
         }
