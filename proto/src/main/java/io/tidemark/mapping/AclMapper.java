@@ -1,6 +1,5 @@
 package io.tidemark.mapping;
 
-import java.util.stream.Stream;
 import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
@@ -9,6 +8,7 @@ import io.tidemark.model.Principal;
 import io.tidemark.wire.v1.AclEntry;
 import io.tidemark.wire.v1.DescribeAclsResponse;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** ACLs between values and messages; what is malformed throws {@link IllegalArgumentException}. */
 public final class AclMapper {
@@ -32,8 +32,10 @@ public final class AclMapper {
     /** The description of a policy. */
     public static DescribeAclsResponse toWire(AclPolicy policy) {
         return DescribeAclsResponse.newBuilder()
-                .addAllAcls(toWire(policy.acls().stream().filter(acl -> !acl.isOnGroup()).toList()))
-                .addAllGroupAcls(toWire(policy.acls().stream().filter(Acl::isOnGroup).toList()))
+                .addAllAcls(toWire(
+                        policy.acls().stream().filter(acl -> !acl.isOnGroup()).toList()))
+                .addAllGroupAcls(
+                        toWire(policy.acls().stream().filter(Acl::isOnGroup).toList()))
                 .setEnforced(policy.isEnforced())
                 .addAllSuperUsers(
                         policy.superUsers().stream().map(Principal::name).toList())
@@ -45,7 +47,8 @@ public final class AclMapper {
         return new AclPolicy(
                 wire.getEnforced(),
                 wire.getSuperUsersList().stream().map(Principal::new).toList(),
-                acls(Stream.concat(wire.getAclsList().stream(), wire.getGroupAclsList().stream()).toList()));
+                acls(Stream.concat(wire.getAclsList().stream(), wire.getGroupAclsList().stream())
+                        .toList()));
     }
 
     /** The change that a request asks for, or that a response reports. */

@@ -1,7 +1,7 @@
 package io.tidemark.model;
 
-import java.util.regex.Pattern;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * An operation on a resource: what a request needs, or what an {@link Acl} is about.
@@ -60,7 +60,8 @@ public record Access(Operation operation, ResourceType type, String name) {
         String shown = text.length() <= MAX_GROUP_LENGTH ? text : text.substring(0, MAX_GROUP_LENGTH) + "...";
         return UNPRINTABLE
                 .matcher(shown)
-                .replaceAll(found -> String.format(Locale.ROOT, "\\\\u%04x", found.group().codePointAt(0)));
+                .replaceAll(found ->
+                        String.format(Locale.ROOT, "\\\\u%04x", found.group().codePointAt(0)));
     }
 
     @Override

@@ -46,8 +46,9 @@ public record Acl(Permission permission, String principal, Access access) {
 
     private static void checkGroup(Access access) {
         if (access.name().isEmpty() || access.name().length() > Access.MAX_GROUP_LENGTH) {
-            throw new IllegalArgumentException("expected a group's name, a prefix followed by *, or * alone, in at most "
-                    + Access.MAX_GROUP_LENGTH + " characters");
+            throw new IllegalArgumentException(
+                    "expected a group's name, a prefix followed by *, or * alone, in at most " + Access.MAX_GROUP_LENGTH
+                            + " characters");
         }
         if (!ON_GROUP.contains(access.operation())) {
             throw new IllegalArgumentException("the operations of a group are " + ON_GROUP);

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.mapping.AclMapper;
 import io.tidemark.wire.v1.DescribeAclsResponse;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,7 +93,15 @@ final class AclPolicyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"DENY broker-1 ALL *", "DENY a* ALL *", "DENY app READ @", "DENY app READ a*b", "DENY app WRITE #a", "DENY app READ #"})
+    @ValueSource(
+            strings = {
+                "DENY broker-1 ALL *",
+                "DENY a* ALL *",
+                "DENY app READ @",
+                "DENY app READ a*b",
+                "DENY app WRITE #a",
+                "DENY app READ #"
+            })
     void shouldRefuseAnEntryThatCouldNeverApply(String text) {
         assertThatThrownBy(() -> acl(text)).isInstanceOf(IllegalArgumentException.class);
     }

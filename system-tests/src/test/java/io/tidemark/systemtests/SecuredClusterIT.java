@@ -204,6 +204,8 @@ final class SecuredClusterIT {
         assertThat(run("zk get /acls -z " + connect + tls(root) + " --digest-file " + digest))
                 .contains("WRITE");
 
+        String onGroups = " --principal app --operation read --group billing*";
+        assertThat(as(root, "acl create -o name" + onGroups)).contains("ALLOW app READ on group billing*");
         assertThat(as(root, "acl delete" + right)).startsWith("4 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("0 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("2 ");

@@ -1,6 +1,5 @@
 package io.tidemark.cli.acl;
 
-import java.util.Collections;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.model.Access;
@@ -8,6 +7,7 @@ import io.tidemark.model.Acl;
 import io.tidemark.model.Principal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,8 @@ final class AccessOptions {
             required = true,
             split = ",",
             paramLabel = "OP",
-            description = "describe or all; for topics also read, write, create, alter, delete; for groups read, delete; for the cluster alter")
+            description =
+                    "describe or all; for topics also read, write, create, alter, delete; for groups read, delete; for the cluster alter")
     private List<String> operations = new ArrayList<>();
 
     @Option(
@@ -42,7 +43,9 @@ final class AccessOptions {
             description = "consumer group; in an ACL, a trailing * makes it a prefix; no default")
     private @Nullable String group;
 
-    @Option(names = "--cluster", description = "use the cluster as the resource instead of a topic or group; no default")
+    @Option(
+            names = "--cluster",
+            description = "use the cluster as the resource instead of a topic or group; no default")
     private boolean cluster;
 
     Principal principal() {

@@ -9,9 +9,11 @@ import io.tidemark.cli.support.Listing;
 import io.tidemark.cli.support.OutputOption;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.model.TopicNames;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark topic}. */
@@ -38,7 +40,7 @@ public final class TopicCommand {
     /** Lists topics. */
     @Command(
             name = "list",
-            description = "List all topics.",
+            description = "List the topics.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  tidemark topic list",
@@ -58,10 +60,18 @@ public final class TopicCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
+        @Option(names = "--internal", description = "include " + TopicNames.OFFSETS + "; default: omit it")
+        private boolean internal;
+
         @Override
         public Integer call() {
             Metadata metadata = cluster.ask("cannot list topics", admin -> admin.describeCluster());
-            output.output().list(LISTING, metadata.topics().values());
+            output.output()
+                    .list(
+                            LISTING,
+                            metadata.topics().values().stream()
+                                    .filter(topic -> internal || !TopicNames.isInternal(topic.name()))
+                                    .toList());
             return ExitCode.OK;
         }
 

@@ -1,6 +1,5 @@
 package io.tidemark.coordination.broker;
 
-import java.nio.charset.StandardCharsets;
 import io.tidemark.coordination.zookeeper.Decoded;
 import io.tidemark.coordination.zookeeper.StoredAcls;
 import io.tidemark.coordination.zookeeper.ZkCodec;
@@ -13,6 +12,7 @@ import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.EventLoop;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

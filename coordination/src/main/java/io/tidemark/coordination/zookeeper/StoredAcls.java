@@ -1,6 +1,5 @@
 package io.tidemark.coordination.zookeeper;
 
-import java.util.Comparator;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -13,6 +12,7 @@ import io.tidemark.model.Access.ResourceType;
 import io.tidemark.model.Acl;
 import io.tidemark.model.Acl.Permission;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -38,7 +38,8 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     private static final List<String> UNSET = List.of("\"\"", "0", "\"0\"", "false", "null", "[]", "{}");
 
     public StoredAcls {
-        readable = readable.stream().sorted(Comparator.comparing(Acl::isOnGroup)).toList();
+        readable =
+                readable.stream().sorted(Comparator.comparing(Acl::isOnGroup)).toList();
         unreadable = List.copyOf(unreadable);
     }
 
@@ -148,8 +149,10 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
                 Stream.of(denial(principal, Access.toTopic(operation, field(entry, "name")))
                         .orElse(onAllTopics));
             case "CLUSTER" -> Stream.of(onCluster.orElse(onAllTopics));
-            case "GROUP" -> denial(principal, Access.toGroup(operation, field(entry, "name"))).or(() -> onAllGroups).stream();
-            default -> Stream.of(Optional.of(onAllTopics), onCluster, onAllGroups).flatMap(Optional::stream);
+            case "GROUP" ->
+                denial(principal, Access.toGroup(operation, field(entry, "name"))).or(() -> onAllGroups).stream();
+            default ->
+                Stream.of(Optional.of(onAllTopics), onCluster, onAllGroups).flatMap(Optional::stream);
         };
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.coordination.zookeeper;
 
-import java.util.stream.Stream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
@@ -40,6 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Between records and the text of nodes: one line of JSON as {@code store.proto} describes it, with defaults printed, so
@@ -306,11 +306,11 @@ public final class ZkCodec {
         AclsNode.Builder node = AclsNode.newBuilder().setVersion(ZkMessages.VERSION);
         for (Acl acl : acls) {
             (acl.isOnGroup() ? node.getGroupsBuilder().addAclsBuilder() : node.addAclsBuilder())
-                .setPermission(acl.permission().name())
-                .setPrincipal(acl.principal())
-                .setOperation(acl.access().operation().name())
-                .setResource(acl.access().type().name())
-                .setName(acl.access().name());
+                    .setPermission(acl.permission().name())
+                    .setPrincipal(acl.principal())
+                    .setOperation(acl.access().operation().name())
+                    .setResource(acl.access().type().name())
+                    .setName(acl.access().name());
         }
         return ZkJson.print(node.build(), carry);
     }
@@ -321,7 +321,9 @@ public final class ZkCodec {
                 ZkPaths.ACLS,
                 text,
                 AclsNode.newBuilder(),
-                node -> Stream.concat(node.getAclsList().stream(), node.getGroups().getAclsList().stream()).map(ZkCodec::acl).toList());
+                node -> Stream.concat(node.getAclsList().stream(), node.getGroups().getAclsList().stream())
+                        .map(ZkCodec::acl)
+                        .toList());
     }
 
     private static Acl acl(StoredAcl stored) {

@@ -143,7 +143,11 @@ final class AclStoreTest {
         String groups = groups(entry("DENY", "READ", "GROUP", "g", ",\"host\":\"h\""));
         one.alter(List.of(), List.of());
         ensemble.tree()
-                .set(one.session.sessionId(), ZkPaths.ACLS, "{\"version\":1,\"acls\":[]" + groups, ZkSession.ANY_VERSION);
+                .set(
+                        one.session.sessionId(),
+                        ZkPaths.ACLS,
+                        "{\"version\":1,\"acls\":[]" + groups,
+                        ZkSession.ANY_VERSION);
 
         one.alter(List.of(A), List.of());
 

@@ -1,12 +1,12 @@
 package io.tidemark.server.api;
 
-import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.Response.Failed;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicNames;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.metadata.ClusterView;
@@ -117,7 +117,7 @@ final class PatternResolver {
 
     private static Outcome match(Caller caller, String regex, Collection<String> topics) {
         List<String> visible = topics.stream()
-                .filter(topic -> !topic.equals(GroupCoordinator.OFFSETS_TOPIC) && caller.sees(topic))
+                .filter(topic -> !TopicNames.isInternal(topic) && caller.sees(topic))
                 .toList();
         try {
             return new Outcome(new ResolvedPattern(regex, TopicPattern.select(regex, visible)), null);

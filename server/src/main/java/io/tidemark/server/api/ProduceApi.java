@@ -2,6 +2,8 @@ package io.tidemark.server.api;
 
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.model.Access;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicNames;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ public final class ProduceApi {
     }
 
     /**
-     * Needs WRITE on each topic. A refused part harms no other.
+     * Needs WRITE on each topic, which must not be internal. A refused part harms no other.
      *
      * @param callback given one result for each part, in order, exactly once, on any thread
      * @return for a caller that is gone: {@code callback} is then not called
@@ -67,6 +69,11 @@ public final class ProduceApi {
                 caller, Access.Operation.WRITE, part.partition().topic());
         if (denied != null) {
             return denied;
+        }
+        if (TopicNames.isInternal(part.partition().topic())) {
+            return new PartError(
+                    ErrorCode.INVALID_TOPIC,
+                    "topic " + part.partition().topic() + " is internal: only brokers write to it");
         }
         if (part.leaderEpoch() < -1) {
             return PartError.invalid("leader_epoch must not be below -1");

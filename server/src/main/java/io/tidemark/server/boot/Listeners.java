@@ -6,6 +6,7 @@ import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupSettings;
 import io.tidemark.model.Endpoint;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.runtime.EventLoops;
@@ -25,6 +26,7 @@ import io.tidemark.server.api.LocalLeader;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.OffsetsPort;
+import io.tidemark.server.api.OffsetsTopicGuard;
 import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.api.StrayCalls;
@@ -47,7 +49,6 @@ import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
 import io.tidemark.server.grpc.data.ProduceService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
-import io.tidemark.groups.GroupSettings;
 import io.tidemark.server.grpc.group.GroupMethods;
 import io.tidemark.server.grpc.group.GroupService;
 import io.tidemark.server.grpc.plain.LimitedSubscriptions;
@@ -184,7 +185,7 @@ final class Listeners {
                         config.texts(),
                         fileComparisons),
                 new AdminApi(
-                        components.route(),
+                        new OffsetsTopicGuard(components.route(), components.metadata()::view),
                         components.leaders(),
                         () -> replicas.inventory().take(runtime.files()),
                         describer,

@@ -177,6 +177,19 @@ final class AuthorizationTest {
         assertThat(errors).containsExactly(ErrorCode.AUTHORIZATION_FAILED, ErrorCode.NONE);
     }
 
+    @Test
+    void shouldLetNobodyWriteToTheOffsetsTopic() {
+        api.produce()
+                .produce(
+                        Caller.ANONYMOUS,
+                        new Produce.Request(
+                                Acks.ALL, 0, List.of(part(new TopicPartition(GroupCoordinator.OFFSETS_TOPIC, 0)))),
+                        results -> errors.add(results.get(0).error()));
+
+        assertThat(errors).containsExactly(ErrorCode.INVALID_TOPIC);
+        assertThat(reached).isEmpty();
+    }
+
     // Fails if: a topic's id reveals its name or its state
     @Test
     void shouldHideATopicThatIsAskedForById() throws NotAuthorizedException {

@@ -27,6 +27,7 @@ import io.tidemark.model.AclChange;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TlsFiles;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.grpc.MessageLimits;
 import io.tidemark.server.peer.GrpcBrokerCommands;
@@ -387,6 +388,14 @@ final class SecurityIT {
         cluster.authority.run(1, "broker", "3", "127.0.0.1", "localhost");
 
         await().until(byName, outcome -> outcome.startsWith("OK"));
+    }
+
+    @Test
+    void shouldProtectTheOffsetsTopicFromSuperUsersToo() {
+        assertThatThrownBy(
+                        cluster.admin.createTopic(new Wire.TopicCreation(TopicNames.OFFSETS, 1, 2, new TreeMap<>()))
+                                ::join)
+                .hasMessageContainingAll("POLICY_VIOLATION", "is internal");
     }
 
     private static long send(Producer producer, String topic) {

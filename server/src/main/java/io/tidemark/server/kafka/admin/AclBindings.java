@@ -93,8 +93,9 @@ final class AclBindings {
         String name = binding.resourceName();
         int pattern = binding.resourcePatternType();
         if (!List.of(TOPIC, GROUP, CLUSTER).contains(binding.resourceType())) {
-            throw invalid("ACLs on " + name(RESOURCES, binding.resourceType())
-                    + " resources are not supported: rights on topics, groups and the cluster are all that a client needs");
+            throw invalid(
+                    "ACLs on " + name(RESOURCES, binding.resourceType())
+                            + " resources are not supported: rights on topics, groups and the cluster are all that a client needs");
         }
         Operation operation = operation(binding.operation());
         if (binding.resourceType() == CLUSTER) {
@@ -110,7 +111,8 @@ final class AclBindings {
         String ours = pattern == PREFIXED ? name + Acl.ANY : name;
         if (binding.resourceType() == GROUP) {
             if (name.isEmpty() || (pattern == LITERAL && name.length() > 1 && name.endsWith(Acl.ANY))) {
-                throw invalid("expected a group's name that does not end in *, a prefix, or the LITERAL name * for all groups");
+                throw invalid(
+                        "expected a group's name that does not end in *, a prefix, or the LITERAL name * for all groups");
             }
             return Access.toGroup(operation, ours);
         }

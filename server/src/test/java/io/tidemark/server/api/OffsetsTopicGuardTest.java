@@ -1,0 +1,96 @@
+package io.tidemark.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.grpc.MethodDescriptor;
+import io.tidemark.mapping.AdminMapper;
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicNames;
+import io.tidemark.model.TopicState;
+import io.tidemark.server.grpc.control.AdminMethods;
+import io.tidemark.server.metadata.ClusterView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class OffsetsTopicGuardTest {
+    private final List<ErrorCode> outcomes = new ArrayList<>();
+    private final SortedMap<String, TopicState> topics = new TreeMap<>();
+    private final AdminRoute guard = new OffsetsTopicGuard(
+            new AdminRoute() {
+                @Override
+                public <Q, A extends Message> void forward(
+                        ControllerCall<Q, A> call, Q request, Duration timeout, Consumer<Forwarded<A>> answer) {
+                    outcomes.add(ErrorCode.NONE);
+                }
+            },
+            () -> new ClusterView(1, 1, new TreeMap<>(), topics, BrokerPolicy.NONE));
+
+    /** In a request, $ names the offsets topic and @ the key cleanup.policy. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    # policy of the topic, if it exists | call | request | is refused
+                            | CreateTopic      | $                                       | true
+                            | CreateTopic      | name: "__other"                         | false
+                            | DeleteTopic      | $                                       | true
+                            | AdoptTopic       | $                                       | true
+                            | AdoptTopic       | $ configs {@ value: "compact"}          | false
+                    compact | AdoptTopic       | $                                       | false
+                    compact | DeleteTopic      | $                                       | true
+                    delete  | DeleteTopic      | $                                       | false
+                    compact | DeleteTopic      | name: "other"                           | false
+                    compact | AddPartitions    | $                                       | true
+                    compact | AlterTopic       | $ set {@ value: "compact,delete"}       | true
+                    compact | AlterTopic       | $ unset: "cleanup.policy"               | true
+                    compact | AlterTopic       | $ set {key: "segment.ms" value: "9"}    | false
+                    compact | AlterTopic       | name: "other" unset: "cleanup.policy"   | false
+                    compact | ReconfigureTopic | $ replace_all: true                     | true
+                    compact | ReconfigureTopic | $ replace_all: true set {@ value: "compact"} | false
+                    compact | ReconfigureTopic | $ append {@ value: "delete"}            | true
+                    compact | ReconfigureTopic | $ subtract {@ value: "compact"}         | true
+                    compact | TransferLeader   | partition {topic: "__consumer_offsets"} | false
+                    compact | MovePartitions   | targets {partition {topic: "__consumer_offsets"}} | false
+                    """)
+    void shouldRefuseOnlyWhatWouldDamageTheOffsets(String policy, String call, String request, boolean isRefused)
+            throws TextFormat.ParseException {
+        if (policy != null) {
+            SortedMap<String, String> configs = new TreeMap<>(Map.of("cleanup.policy", policy));
+            topics.put(
+                    TopicNames.OFFSETS,
+                    new TopicState(TopicNames.OFFSETS, new TopicId(1, 2), configs, new TreeMap<>()));
+        }
+
+        forward(
+                ControllerCalls.ALL.stream()
+                        .filter(each -> each.kind().name().equals(call))
+                        .findFirst()
+                        .orElseThrow(),
+                request.replace("$", "name: '__consumer_offsets'").replace("@", "key: 'cleanup.policy'"));
+
+        assertThat(outcomes).containsExactly(isRefused ? ErrorCode.POLICY_VIOLATION : ErrorCode.NONE);
+    }
+
+    @SuppressWarnings("unchecked") // The rpc's marshaller knows the type of its request.
+    private <Q, A extends Message> void forward(ControllerCall<Q, A> call, String text)
+            throws TextFormat.ParseException {
+        Message.Builder request = ((MethodDescriptor.PrototypeMarshaller<Message>)
+                        AdminMethods.of(call.kind()).getRequestMarshaller())
+                .getMessagePrototype().toBuilder();
+        TextFormat.merge(text, request);
+        guard.forward(
+                call,
+                (Q) request.build(),
+                Duration.ZERO,
+                refused -> outcomes.add(AdminMapper.error(((Forwarded.Answered<A>) refused).message())));
+    }
+}
