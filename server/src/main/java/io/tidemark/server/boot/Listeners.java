@@ -43,6 +43,7 @@ import io.tidemark.server.grpc.control.AclService;
 import io.tidemark.server.grpc.control.AdminService;
 import io.tidemark.server.grpc.control.BrokerCommandService;
 import io.tidemark.server.grpc.control.ControllerService;
+import io.tidemark.server.grpc.control.LagService;
 import io.tidemark.server.grpc.control.LeaderService;
 import io.tidemark.server.grpc.control.UserService;
 import io.tidemark.server.grpc.data.FetchService;
@@ -89,6 +90,7 @@ final class Listeners {
     private final TimeSearches timeSearches;
     private final FileComparisons fileComparisons;
     private final EventLoops.Loop describer;
+    private final GroupLags lags;
     private final EventLoops.Loop patternWorker;
 
     /** The parts of the broker that the services use. */
@@ -104,6 +106,7 @@ final class Listeners {
             AdminRoute route,
             LeaderRoute leaders,
             LocalLeader leader,
+            GroupLags lags,
             LocalController controller,
             BrokerCommandService commands,
             StrayCalls strays,
@@ -126,6 +129,7 @@ final class Listeners {
         timeSearches = timeSearches(runtime, components);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = runtime.loops().open("describe-replicas");
+        lags = components.lags();
         patternWorker = runtime.loops().open("group-patterns");
         health = components.health();
         plainAccess = new PlainAccess(
@@ -193,7 +197,8 @@ final class Listeners {
                         runtime.scheduler()),
                 new AclApi(components.acls()::alter, components.security()::policy),
                 components.users().api(components.security()::policy),
-                new GroupApi(components.groups(), components.metadata()::view, patternWorker, runtime.scheduler()));
+                new GroupApi(components.groups(), components.metadata()::view, patternWorker, runtime.scheduler()),
+                components.lags().api());
     }
 
     private List<BindableService> dataPath(StreamContext clients) {
@@ -208,6 +213,7 @@ final class Listeners {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(
                 new AdminService(api.admin(), clients),
+                new LagService(api.lag(), clients),
                 new AclService(api.acls(), clients),
                 new UserService(api.users(), clients),
                 plain));
@@ -232,7 +238,7 @@ final class Listeners {
                 components.commands(),
                 controller,
                 controller.adminCalls(),
-                new LeaderService(components.leader(), peers)));
+                new LeaderService(components.leader(), components.lags().leader(), peers)));
         return new GrpcListeners.Services(services, peers, components.security().peerGuard());
     }
 
@@ -310,6 +316,7 @@ final class Listeners {
         timeSearches.close();
         fileComparisons.close();
         describer.close();
+        lags.close();
         patternWorker.close();
         http.close();
         jvmMeters.close();
