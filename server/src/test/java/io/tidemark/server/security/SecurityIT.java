@@ -59,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SecurityIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Pattern RIGHT = Pattern.compile("^\\| (\\w+) on (a topic|the cluster) \\|(.*)");
+    private static final Pattern RIGHT = Pattern.compile("^\\| (\\w+) on (?:a|the) (topic|group|cluster) \\|(.*)");
 
     private SecuredBrokers cluster;
     private TestAuthority foreign;
@@ -115,6 +115,8 @@ final class SecurityIT {
         List<String> page = Files.readAllLines(Path.of("..", "docs", "security.md"));
         List<MethodDescriptor<?, ?>> all = EveryRpc.of(root);
         all.removeIf(method -> method.getFullMethodName().startsWith("grpc."));
+        // It filters instead of refusing, which GroupApiTest checks.
+        all.removeIf(method -> method.getBareMethodName().equals("ListGroups"));
         assertThat(all).hasSizeGreaterThanOrEqualTo(27);
 
         for (MethodDescriptor<?, ?> method : all) {
@@ -123,7 +125,8 @@ final class SecurityIT {
                     .map(RIGHT::matcher)
                     .filter(row -> row.matches() && row.group(3).contains("`" + name + "`"))
                     .findFirst()
-                    .map(row -> row.group(1) + (row.group(2).equals("a topic") ? " on topic secret" : " on cluster"))
+                    .map(row ->
+                            row.group(1) + " on " + row.group(2) + (row.group(2).equals("cluster") ? "" : " secret"))
                     .orElse("anything");
             assertThat(EveryRpc.outcome(channel, method, requestAboutSecret(name)))
                     .as(name)
@@ -141,6 +144,14 @@ final class SecurityIT {
             case "Subscribe" -> "start { topic: 'secret' from { offset: 0 } }";
             case "CreateTopic", "AddPartitions", "AlterTopic", "ReconfigureTopic", "DeleteTopic" -> "name: 'secret'";
             case "DeleteRecords" -> "partition { topic: 'secret' }";
+            case "FindCoordinator",
+                    "CommitOffsets",
+                    "FetchOffsets",
+                    "DeleteOffsets",
+                    "DescribeGroup",
+                    "DeleteGroup",
+                    "DescribeLag" -> "group: 'secret'";
+            case "Heartbeat" -> "group: 'secret' member_id: 'm'";
             default -> "";
         };
     }
@@ -340,7 +351,16 @@ final class SecurityIT {
                         "Fetch",
                         "ListOffsets",
                         "Metadata",
-                        "DescribeConfigs");
+                        "DescribeConfigs",
+                        "MeasureLag",
+                        "FindCoordinator",
+                        "Heartbeat",
+                        "CommitOffsets",
+                        "FetchOffsets",
+                        "DeleteOffsets",
+                        "ListGroups",
+                        "DescribeGroup",
+                        "DeleteGroup");
     }
 
     @Test
