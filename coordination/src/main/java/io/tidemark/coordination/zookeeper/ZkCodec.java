@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Between records and the text of nodes: one line of JSON as {@code store.proto} describes it, with defaults printed, so
@@ -303,12 +304,14 @@ public final class ZkCodec {
     /** Text of {@link ZkPaths#ACLS}. */
     public static String encodeAcls(List<Acl> acls, String carry) {
         AclsNode.Builder node = AclsNode.newBuilder().setVersion(ZkMessages.VERSION);
-        acls.forEach(acl -> node.addAcls(StoredAcl.newBuilder()
-                .setPermission(acl.permission().name())
-                .setPrincipal(acl.principal())
-                .setOperation(acl.access().operation().name())
-                .setResource(acl.access().type().name())
-                .setName(acl.access().name())));
+        for (Acl acl : acls) {
+            (acl.isOnGroup() ? node.getGroupsBuilder().addAclsBuilder() : node.addAclsBuilder())
+                    .setPermission(acl.permission().name())
+                    .setPrincipal(acl.principal())
+                    .setOperation(acl.access().operation().name())
+                    .setResource(acl.access().type().name())
+                    .setName(acl.access().name());
+        }
         return ZkJson.print(node.build(), carry);
     }
 
@@ -318,7 +321,9 @@ public final class ZkCodec {
                 ZkPaths.ACLS,
                 text,
                 AclsNode.newBuilder(),
-                node -> node.getAclsList().stream().map(ZkCodec::acl).toList());
+                node -> Stream.concat(node.getAclsList().stream(), node.getGroups().getAclsList().stream())
+                        .map(ZkCodec::acl)
+                        .toList());
     }
 
     private static Acl acl(StoredAcl stored) {

@@ -25,6 +25,7 @@ import io.tidemark.server.api.LocalLeader;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.OffsetsPort;
+import io.tidemark.server.api.OffsetsTopicGuard;
 import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.api.StrayCalls;
@@ -190,7 +191,7 @@ final class Listeners {
                         config.texts(),
                         fileComparisons),
                 new AdminApi(
-                        components.route(),
+                        new OffsetsTopicGuard(components.route(), components.metadata()::view),
                         components.leaders(),
                         () -> replicas.inventory().take(runtime.files()),
                         describer,
