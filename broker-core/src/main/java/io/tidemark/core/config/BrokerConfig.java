@@ -159,6 +159,11 @@ public final class BrokerConfig {
         return config.value(BrokerKeys.BROKER_UNRESPONSIVE_TIMEOUT);
     }
 
+    /** The time between samples of consumer lag; zero for none ({@code group.lag.sample.interval.ms}). */
+    public Duration groupLagInterval() {
+        return config.value(BrokerKeys.GROUP_LAG_INTERVAL);
+    }
+
     /** How often leadership goes back to first replicas; empty for never ({@code auto.leader.rebalance.enable}). */
     public Optional<Duration> leaderRebalanceInterval() {
         return config.value(BrokerKeys.AUTO_LEADER_REBALANCE)

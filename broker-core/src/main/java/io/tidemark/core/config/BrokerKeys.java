@@ -51,6 +51,11 @@ final class BrokerKeys {
             .doc(
                     "How long a registered broker may be unreachable or stalled before it is reported; its leaderships move within twice this time. 0 turns this off; otherwise at least 600.");
 
+    static final ConfigKey<Duration> GROUP_LAG_INTERVAL = ConfigKey.millis("group.lag.sample.interval.ms", 0)
+            .withDefault("15000")
+            .doc(
+                    "Time between two measurements of consumer lag for the metrics and the status page. 0 turns them off.");
+
     static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE = ConfigKey.bool("auto.leader.rebalance.enable")
             .withDefault("true")
             .doc("Whether leadership periodically returns to preferred replicas; the controller's setting applies.");
@@ -291,6 +296,7 @@ final class BrokerKeys {
             SecurityKeys.SUPER_USERS,
             CONTROLLER_FAST_DETECTION,
             BROKER_UNRESPONSIVE_TIMEOUT,
+            GROUP_LAG_INTERVAL,
             AUTO_LEADER_REBALANCE,
             LEADER_IMBALANCE_CHECK_INTERVAL,
             LISTENERS,

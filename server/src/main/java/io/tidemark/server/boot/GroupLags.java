@@ -4,6 +4,8 @@ import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.api.LagApi;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.lag.ClusterLags;
+import io.tidemark.server.lag.LagSample;
+import io.tidemark.server.lag.LagSampler;
 import io.tidemark.server.lag.LeaderLags;
 import io.tidemark.server.peer.GrpcLagRoute;
 import io.tidemark.server.peer.PeerConnections;
@@ -14,6 +16,7 @@ final class GroupLags implements AutoCloseable {
     private final EventLoops.Loop loop;
     private final LeaderLags leader;
     private final LagApi api;
+    private final LagSampler sampler;
 
     GroupLags(GrpcTransport.Host host, BrokerAssembly broker, PeerConnections connections) {
         BrokerRuntime runtime = host.runtime();
@@ -23,6 +26,8 @@ final class GroupLags implements AutoCloseable {
         ClusterLags cluster = new ClusterLags(
                 host.metadata()::view, new GrpcLagRoute(host.config().brokerId(), leader, connections), loop);
         api = new LagApi(broker.groups(), cluster);
+        sampler = new LagSampler(broker.groups(), cluster, loop, runtime.clock());
+        sampler.start(host.config().groupLagInterval());
     }
 
     LeaderLags leader() {
@@ -31,6 +36,10 @@ final class GroupLags implements AutoCloseable {
 
     LagApi api() {
         return api;
+    }
+
+    LagSample sample() {
+        return sampler.latest();
     }
 
     @Override

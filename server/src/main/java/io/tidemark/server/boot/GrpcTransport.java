@@ -154,7 +154,7 @@ final class GrpcTransport implements Transport.Peers {
                 peerContext,
                 host.telemetry().health(),
                 host.telemetry().topics(),
-                host.telemetry().pages(broker, host.zooKeeper()::state));
+                host.telemetry().pages(broker, host.zooKeeper()::state, lags::sample));
     }
 
     @Override

@@ -18,12 +18,14 @@ import io.tidemark.server.broker.BrokerObserver;
 import io.tidemark.server.grpc.Health;
 import io.tidemark.server.http.PageSource;
 import io.tidemark.server.http.Pages;
+import io.tidemark.server.lag.LagSample;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metrics.BrokerMeters;
 import io.tidemark.server.metrics.BytesLeftMeter;
 import io.tidemark.server.metrics.ControllerMeters;
 import io.tidemark.server.metrics.IsrMeters;
+import io.tidemark.server.metrics.LagSeries;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.metrics.PartitionDetail;
 import io.tidemark.server.metrics.ReassignmentMeters;
@@ -125,9 +127,10 @@ final class Telemetry implements BrokerObserver {
         return isr.metered(channel);
     }
 
-    SortedMap<String, PageSource> pages(BrokerAssembly broker, Supplier<ZkSession.State> zooKeeper) {
+    SortedMap<String, PageSource> pages(
+            BrokerAssembly broker, Supplier<ZkSession.State> zooKeeper, Supplier<LagSample> lag) {
         ReplicaManager replicas = broker.replication().replicas();
-        StatusSource status = status(broker, zooKeeper);
+        StatusSource status = status(broker, zooKeeper, lag);
         BrokerMeters meters = meters(broker, zooKeeper);
         Gauge.builder("tidemark.replica.strays", replicas::strayCount)
                 .description("logs on this broker's disks that the cluster does not assign to it")
@@ -144,7 +147,7 @@ final class Telemetry implements BrokerObserver {
         LoadMeters.sampleThreads(runtime.registry(), runtime.scheduler(), runtime.clock());
         return Pages.of(new Pages.Sources(
                 status::report,
-                () -> scrape(meters),
+                () -> scrape(meters) + LagSeries.of(lag.get()),
                 topic -> PartitionDetail.of(topic, replicas.partitions()),
                 broker.readiness(),
                 broker.readiness()::state));
@@ -156,7 +159,7 @@ final class Telemetry implements BrokerObserver {
         return runtime.prometheus().scrape();
     }
 
-    private StatusSource status(BrokerAssembly broker, Supplier<ZkSession.State> zooKeeper) {
+    private StatusSource status(BrokerAssembly broker, Supplier<ZkSession.State> zooKeeper, Supplier<LagSample> lag) {
         ReplicaManager replicas = broker.replication().replicas();
         return new StatusSource(
                 new StatusSource.Fixed(config.brokerId(), broker.identity().clusterId(), version()),
@@ -166,7 +169,8 @@ final class Telemetry implements BrokerObserver {
                         () -> zooKeeper.get().name(),
                         broker.readiness()::missing,
                         replicas::partitions,
-                        () -> replicas.strays().size()),
+                        () -> replicas.strays().size(),
+                        lag),
                 metadata,
                 elections,
                 broker.controller()::state,

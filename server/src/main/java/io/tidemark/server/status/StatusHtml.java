@@ -2,11 +2,14 @@ package io.tidemark.server.status;
 
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.PartitionState;
+import io.tidemark.server.lag.Lag;
+import io.tidemark.server.lag.LagSample;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The status as one page of HTML: no script, nothing that is loaded from elsewhere. */
 public final class StatusHtml {
@@ -40,6 +43,7 @@ public final class StatusHtml {
         office(page, report);
         brokers(page, report);
         troubles(page, report.troubles());
+        groups(page, report);
         elections(page, report);
         page.markup("<footer><p>");
         page.text("This broker's view at " + time(report.atMs()) + ". Read-only; ");
@@ -149,6 +153,42 @@ public final class StatusHtml {
         page.table(List.of("Partition", "Problem", "Leader", "Epoch", "Replicas", "In sync", "Min ISR"), rows);
         if (rows.size() < troubles.total()) {
             page.paragraph("The first " + rows.size() + " of " + troubles.total() + " are shown.");
+        }
+    }
+
+    private static void groups(HtmlText page, StatusReport report) {
+        LagSample lag = report.lag();
+        page.heading("Consumer groups");
+        if (lag.atMs() < 0) {
+            page.paragraph("Lag has not been sampled (group.lag.sample.interval.ms).");
+            return;
+        }
+        page.paragraph("This broker coordinated " + lag.groups() + " at " + time(lag.atMs()) + ".");
+        List<List<String>> rows = new ArrayList<>();
+        for (LagSample.Row row : report.worstLags()) {
+            rows.add(List.of(
+                    row.group(),
+                    row.state().name(),
+                    String.valueOf(row.members()),
+                    Objects.requireNonNullElse(row.topic(), "(no offsets)"),
+                    row.records() == Lag.UNKNOWN ? "unknown" : String.valueOf(row.records()),
+                    row.ageMs() == Lag.UNKNOWN ? "unknown" : age(row.ageMs()),
+                    String.valueOf(row.unknownPartitions())));
+        }
+        if (!rows.isEmpty()) {
+            page.table(
+                    List.of(
+                            "Group",
+                            "State",
+                            "Members",
+                            "Topic",
+                            "Lag in records",
+                            "Lag in time",
+                            "Unknown partitions"),
+                    rows);
+        }
+        if (report.omittedLags() > 0) {
+            page.paragraph(report.omittedLags() + " rows with less lag are not shown.");
         }
     }
 

@@ -4,9 +4,12 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.PartitionState;
+import io.tidemark.server.lag.Lag;
+import io.tidemark.server.lag.LagSample;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The status as JSON: stable names in lower camel case, times in milliseconds, {@code office} only on the controller. */
 public final class StatusJson {
@@ -27,6 +30,7 @@ public final class StatusJson {
         json.put(
                 "elections",
                 report.elections().stream().map(StatusJson::election).toList());
+        json.put("groups", groups(report));
         StatusReport.Office office = report.office();
         if (office != null) {
             json.put("office", office(office));
@@ -103,6 +107,27 @@ public final class StatusJson {
         json.put("to", election.to());
         json.put("leaderEpoch", election.leaderEpoch());
         json.put("reason", election.reason());
+        return json;
+    }
+
+    private static Map<String, Object> groups(StatusReport report) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("sampledAtMs", report.lag().atMs());
+        json.put("total", report.lag().groups());
+        json.put("lags", report.worstLags().stream().map(StatusJson::lag).toList());
+        json.put("omittedLags", report.omittedLags());
+        return json;
+    }
+
+    private static Map<String, @Nullable Object> lag(LagSample.Row row) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("group", row.group());
+        json.put("state", row.state().name());
+        json.put("members", row.members());
+        json.put("topic", row.topic());
+        json.put("lagRecords", row.records() == Lag.UNKNOWN ? null : row.records());
+        json.put("lagMs", row.ageMs() == Lag.UNKNOWN ? null : row.ageMs());
+        json.put("unknownPartitions", row.unknownPartitions());
         return json;
     }
 

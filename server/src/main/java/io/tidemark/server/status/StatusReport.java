@@ -1,6 +1,7 @@
 package io.tidemark.server.status;
 
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.server.lag.LagSample;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param told what controllers have told this broker
  * @param brokers those that the controller lists, by id
  * @param elections the latest first
+ * @param lag of the groups that this broker coordinates
  * @param office what only the controller knows; null on another broker
  */
 public record StatusReport(
@@ -21,7 +23,20 @@ public record StatusReport(
         SortedMap<Integer, BrokerRegistration> brokers,
         Troubles troubles,
         List<Election> elections,
+        LagSample lag,
         @Nullable Office office) {
+    private static final int MAX_LAG_ROWS = 100;
+
+    /** The rows that the page lists. */
+    List<LagSample.Row> worstLags() {
+        return lag.rows().subList(0, Math.min(lag.rows().size(), MAX_LAG_ROWS));
+    }
+
+    /** The number of rows that it does not list. */
+    int omittedLags() {
+        return lag.rows().size() + lag.omitted() - worstLags().size();
+    }
+
     /**
      * This broker.
      *

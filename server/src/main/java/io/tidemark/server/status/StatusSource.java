@@ -4,6 +4,7 @@ import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.runtime.Clock;
+import io.tidemark.server.lag.LagSample;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import java.util.ArrayList;
@@ -37,7 +38,8 @@ public final class StatusSource {
             Supplier<String> zooKeeper,
             Supplier<List<String>> missing,
             Supplier<List<Partition>> replicas,
-            IntSupplier strays) {}
+            IntSupplier strays,
+            Supplier<LagSample> lag) {}
 
     /** @param controller what this broker knows as the controller; empty when it is not in office */
     public StatusSource(
@@ -64,6 +66,7 @@ public final class StatusSource {
                 view.brokers(),
                 Troubles.of(view),
                 elections.recent(),
+                own.lag().get(),
                 controller.get().map(StatusSource::office).orElse(null));
     }
 

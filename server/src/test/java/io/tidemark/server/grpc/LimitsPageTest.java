@@ -16,6 +16,8 @@ import io.tidemark.server.api.ClientBudgets;
 import io.tidemark.server.api.StreamBounds;
 import io.tidemark.server.api.TimeSearches;
 import io.tidemark.server.grpc.plain.Subscriber;
+import io.tidemark.server.lag.LagSample;
+import io.tidemark.server.lag.LeaderLags;
 import io.tidemark.server.metrics.LimitMeters;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,6 +88,8 @@ final class LimitsPageTest {
                 Map.entry("Open fetches", count(StreamBounds.FETCH.maxOpenRequests())),
                 Map.entry("Reads of old records", count(ColdReads.MAX_READS)),
                 Map.entry("Searches by time", count(TimeSearches.MAX_REQUESTS)),
+                Map.entry("Lag measurements", count(LeaderLags.MAX_REQUESTS)),
+                Map.entry("Lag series", count(LagSample.MAX_ROWS)),
                 Map.entry("Subscribers", count(Subscriber.MAX_READING)));
 
         for (Map.Entry<String, String> limit : limits.entrySet()) {

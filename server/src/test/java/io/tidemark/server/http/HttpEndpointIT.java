@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tidemark.model.Endpoint;
+import io.tidemark.server.lag.LagSample;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.status.BrokerState;
 import io.tidemark.server.status.StatusReport;
@@ -69,6 +70,7 @@ final class HttpEndpointIT {
                 new TreeMap<>(),
                 Troubles.of(ClusterView.EMPTY),
                 List.of(),
+                LagSample.NONE,
                 null);
     }
 

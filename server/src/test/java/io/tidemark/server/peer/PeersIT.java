@@ -31,6 +31,8 @@ import io.tidemark.server.FakeBroker;
 import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.grpc.MessageLimits;
 import io.tidemark.server.grpc.control.AdminMethods;
+import io.tidemark.server.lag.Lag;
+import io.tidemark.server.lag.Position;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AdoptTopicRequest;
 import io.tidemark.wire.v1.AdoptTopicResponse;
@@ -69,6 +71,17 @@ final class PeersIT extends TwoBrokers {
         ReplicaFetch.Result result =
                 new ReplicaFetch.Result(PARTITION, ErrorCode.NONE, 5, 0, ByteBuffer.wrap(new byte[sizeBytes]), null);
         return new ReplicaFetch.Answer(ErrorCode.NONE, 9, List.of(result));
+    }
+
+    // Fails if: a leader without the rpc, as one of the first release is, counts as no lag
+    @Test
+    void shouldReportUnknownLagIfTheLeaderLacksTheRpc() throws InterruptedException {
+        BlockingQueue<List<Lag>> lags = new LinkedBlockingQueue<>();
+
+        new GrpcLagRoute(1, null, one.connections)
+                .measure(two.registration(), List.of(new Position(PARTITION, ID, 0)), Duration.ZERO, lags::add);
+
+        assertThat(next(lags)).containsExactly(Lag.unknown(ErrorCode.BROKER_NOT_AVAILABLE));
     }
 
     @Test

@@ -6,8 +6,11 @@ import static io.tidemark.server.status.States.topic;
 import static io.tidemark.server.status.States.update;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.groups.GroupState;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.server.lag.Lag;
+import io.tidemark.server.lag.LagSample;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import java.util.Arrays;
@@ -32,7 +35,30 @@ final class StatusPagesTest {
                 Troubles.of(view),
                 List.of(new Election(
                         1_700_000_000_000L, new TopicPartition("or'ders", 4), 1, -1, 9, "<script>alert(1)</script>")),
+                new LagSample(
+                        1_700_000_000_000L,
+                        9,
+                        List.of(
+                                new LagSample.Row("<b>illing", GroupState.STABLE, 2, "orders", 40, 61_000, 0),
+                                new LagSample.Row("audit", GroupState.EMPTY, 0, "orders", Lag.UNKNOWN, Lag.UNKNOWN, 3)),
+                        7),
                 office);
+    }
+
+    @Test
+    void shouldShowGroupsWithTheirLagAndTheirNamesAsText() {
+        StatusReport report = report(view(), List.of(), null);
+
+        assertThat(StatusHtml.of(report))
+                .contains(
+                        "<td>&lt;b&gt;illing</td><td>STABLE</td><td>2</td><td>orders</td><td>40</td><td>1 min</td>",
+                        "<td>unknown</td><td>unknown</td><td>3</td>",
+                        "7 rows with less lag");
+        assertThat(StatusJson.of(report))
+                .contains(
+                        "\"groups\":{\"sampledAtMs\":1700000000000,\"total\":9,\"lags\":[{\"group\":\"\\u003cb",
+                        "\"lagRecords\":40,\"lagMs\":61000,",
+                        "\"lagRecords\":null,\"lagMs\":null,\"unknownPartitions\":3}],\"omittedLags\":7}");
     }
 
     @Test

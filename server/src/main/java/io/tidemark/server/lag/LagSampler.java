@@ -1,0 +1,46 @@
+package io.tidemark.server.lag;
+
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.EventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+
+/** Keeps a recent {@link LagSample}, so that scrapes and the status page wait for no leader. Samples never overlap. Thread-safe. */
+public final class LagSampler {
+    private final GroupCoordinator coordinator;
+    private final ClusterLags lags;
+    private final EventLoop loop;
+    private final Clock clock;
+    private volatile LagSample latest = LagSample.NONE;
+
+    /** @param loop whose end ends the sampling */
+    public LagSampler(GroupCoordinator coordinator, ClusterLags lags, EventLoop loop, Clock clock) {
+        this.coordinator = coordinator;
+        this.lags = lags;
+        this.loop = loop;
+        this.clock = clock;
+    }
+
+    /** @param interval from the end of one sample to the start of the next; zero to take none */
+    public void start(Duration interval) {
+        if (!interval.isZero()) {
+            loop.schedule(interval, () -> coordinator.survey(groups -> loop.execute(() -> sample(groups, interval))));
+        }
+    }
+
+    public LagSample latest() {
+        return latest;
+    }
+
+    private void sample(SortedMap<String, GroupCoordinator.Summary> groups, Duration interval) {
+        List<Position> positions = groups.values().stream()
+                .flatMap(group -> Position.of(group.offsets()).stream())
+                .toList();
+        lags.measure(positions, found -> {
+            latest = LagSample.of(clock.wallMs(), groups, found);
+            start(interval);
+        });
+    }
+}

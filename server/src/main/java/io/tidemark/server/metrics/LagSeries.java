@@ -1,0 +1,55 @@
+package io.tidemark.server.metrics;
+
+import io.tidemark.server.lag.Lag;
+import io.tidemark.server.lag.LagSample;
+import io.tidemark.server.lag.LagSample.Row;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * A {@link LagSample} in Prometheus' text format. It bypasses the registry, so that a scrape sees one whole sample and no series outlives
+ * its group. Pure.
+ */
+public final class LagSeries {
+    private final StringBuilder text = new StringBuilder();
+
+    private LagSeries() {}
+
+    public static String of(LagSample sample) {
+        Map<String, Number> records = new LinkedHashMap<>();
+        Map<String, Number> seconds = new LinkedHashMap<>();
+        Map<String, Number> unknown = new LinkedHashMap<>();
+        Map<String, Number> members = new LinkedHashMap<>();
+        for (Row row : sample.rows()) {
+            String group = "{group=\"" + escaped(row.group()) + "\"";
+            members.put(group + "}", row.members());
+            if (row.topic() != null) {
+                String labels = group + ",topic=\"" + row.topic() + "\"}";
+                unknown.put(labels, row.unknownPartitions());
+                if (row.records() != Lag.UNKNOWN) {
+                    records.put(labels, row.records());
+                }
+                if (row.ageMs() != Lag.UNKNOWN) {
+                    seconds.put(labels, row.ageMs() / 1000.0);
+                }
+            }
+        }
+        LagSeries series = new LagSeries();
+        series.gauge("lag_records", "offsets from the committed ones to the high watermarks", records);
+        series.gauge("lag_seconds", "age of the oldest of the partitions' first unread records", seconds);
+        series.gauge("lag_unknown_partitions", "partitions whose lag is unknown", unknown);
+        series.gauge("members", "members of the group", members);
+        series.gauge("lag_omitted", "pairs of group and topic that have no series", Map.of("", sample.omitted()));
+        return series.text.toString();
+    }
+
+    private void gauge(String suffix, String help, Map<String, Number> values) {
+        String name = "tidemark_group_" + suffix;
+        text.append("# HELP " + name + " " + help + "\n# TYPE " + name + " gauge\n");
+        values.forEach((labels, value) -> text.append(name + labels + " " + value + "\n"));
+    }
+
+    private static String escaped(String label) {
+        return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    }
+}

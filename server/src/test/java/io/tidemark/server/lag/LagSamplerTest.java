@@ -1,0 +1,161 @@
+package io.tidemark.server.lag;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.core.testkit.ManualClock;
+import io.tidemark.core.testkit.ManualEventLoops;
+import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupCoordinator.Summary;
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupState;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.runtime.EventLoop;
+import io.tidemark.server.lag.LagSample.Row;
+import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.metrics.LagSeries;
+import io.tidemark.server.status.States;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** From committed offsets to series. Broker 1 leads partitions 0 and 1, broker 2 partition 2, and nobody partition 3. */
+final class LagSamplerTest {
+    private static final Duration INTERVAL = Duration.ofSeconds(15);
+    private static final long END = 10_000;
+
+    private final ManualClock clock = new ManualClock();
+    private final ManualEventLoops loops = new ManualEventLoops(new ManualScheduler(clock));
+    private final EventLoop loop = loops.open("lag");
+    private final MetadataCache metadata = new MetadataCache();
+    private final SortedMap<String, Summary> groups = new TreeMap<>();
+    private final List<String> requests = new ArrayList<>();
+    private final List<Runnable> lateResponses = new ArrayList<>();
+    private boolean secondHangs;
+    private final LagSampler sampler =
+            new LagSampler(coordinator(), new ClusterLags(metadata::view, this::measure, loop), loop, clock);
+
+    @BeforeEach
+    void start() {
+        metadata.apply(
+                States.update(
+                        States.brokers(1, 2),
+                        States.topic(
+                                States.partition(0, 1, 1, 1),
+                                States.partition(1, 1, 1, 1),
+                                States.partition(2, 2, 1, 2),
+                                States.partition(3, -1, 1, 3))),
+                1);
+    }
+
+    @Test
+    void shouldSumRecordsAndTakeTheLargestAgeUntilTheGroupIsGone() {
+        sampler.start(INTERVAL);
+        group("a\"\\\nb", 1, 5, 2);
+        group("same", 1, 5, 2);
+        group("new");
+
+        assertThat(nextSeries())
+                .contains(
+                        "tidemark_group_lag_records{group=\"a\\\"\\\\\\nb\",topic=\"orders\"} 8",
+                        "tidemark_group_lag_seconds{group=\"same\",topic=\"orders\"} 0.5",
+                        "tidemark_group_lag_unknown_partitions{group=\"same\",topic=\"orders\"} 0",
+                        "tidemark_group_members{group=\"new\"} 2")
+                .hasSize(10);
+        assertThat(requests).containsExactly("2 positions to 1", "1 positions to 2");
+
+        groups.clear();
+        assertThat(nextSeries()).containsExactly("tidemark_group_lag_omitted 0");
+        assertThat(requests).hasSize(2);
+    }
+
+    // Fails if: a leader that is absent or silent counts as no lag, or holds up the others' figures
+    @Test
+    void shouldNeverShowAnUnknownLagAsZero() {
+        sampler.start(INTERVAL);
+        group("behind", 3, 0, 9);
+        group("unknown", 0, 0, 9, 9);
+        secondHangs = true;
+
+        assertThat(nextSeries()).hasSize(1);
+        loops.advance(ClusterLags.TIMEOUT);
+
+        LagSample sample = sampler.latest();
+        assertThat(sample.rows())
+                .containsExactly(
+                        new Row("behind", GroupState.STABLE, 2, "orders", 3, 300, 1),
+                        new Row("unknown", GroupState.STABLE, 2, "orders", Lag.UNKNOWN, Lag.UNKNOWN, 2));
+        assertThat(LagSeries.of(sample)).doesNotContain("records{group=\"unknown", "seconds{group=\"unknown");
+        lateResponses.forEach(Runnable::run);
+        loops.runAll();
+        assertThat(sampler.latest()).isSameAs(sample);
+    }
+
+    @Test
+    void shouldSplitRequestsAndKeepTheWorstRows() {
+        sampler.start(INTERVAL);
+        for (int lag = 1; lag <= 2_500; lag++) {
+            group("g" + lag, lag);
+        }
+
+        assertThat(nextSeries()).hasSize(4 * LagSample.MAX_ROWS + 1).contains("tidemark_group_lag_omitted 1500");
+        assertThat(requests).containsExactly("2000 positions to 1", "500 positions to 1");
+        assertThat(sampler.latest().rows())
+                .allMatch(row -> row.records() > 1_500 && row.group().equals("g" + row.records()));
+    }
+
+    @Test
+    void shouldScheduleNothingIfTheIntervalIsZero() {
+        sampler.start(Duration.ZERO);
+
+        assertThat(loops.scheduler().size()).isZero();
+    }
+
+    private List<String> nextSeries() {
+        loops.advance(INTERVAL);
+        return LagSeries.of(sampler.latest())
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+    }
+
+    private void group(String name, long... lagByPartition) {
+        SortedMap<TopicPartition, Offset> offsets = new TreeMap<>();
+        for (int i = 0; i < lagByPartition.length; i++) {
+            offsets.put(
+                    new TopicPartition("orders", i), new Offset(END - lagByPartition[i], -1, "", 0, States.TOPIC_ID));
+        }
+        groups.put(name, new Summary(GroupState.STABLE, 2, offsets));
+    }
+
+    /** A record was written every 100 ms. */
+    private void measure(
+            BrokerRegistration leader, List<Position> positions, Duration readTime, Consumer<List<Lag>> callback) {
+        requests.add(positions.size() + " positions to " + leader.id());
+        Runnable respond = () -> callback.accept(positions.stream()
+                .map(each -> new Lag(ErrorCode.NONE, 0, END, END - each.offset(), 100 * (END - each.offset())))
+                .toList());
+        if (secondHangs && leader.id() == 2) {
+            lateResponses.add(respond);
+        } else {
+            respond.run();
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The sampler calls only survey.
+    private GroupCoordinator coordinator() {
+        return (GroupCoordinator) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {GroupCoordinator.class}, (self, method, arguments) -> {
+                    ((Consumer<SortedMap<String, Summary>>) arguments[0]).accept(new TreeMap<>(groups));
+                    return null;
+                });
+    }
+}
