@@ -129,6 +129,26 @@ tests:
       - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkReassignmentBlocked",alertstate="firing"})', exp_samples: []}
       - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkReassignmentBlocked",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: TidemarkCoordinatorUnavailable
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_group_shards{state="active"}', values: 17x59 16x99}
+      - {series: 'tidemark_group_shards{state="loading"}', values: 0x59 1 0x98}
+      - {series: 'tidemark_group_shards{state="unavailable"}', values: 0x60 1x98}
+    promql_expr_test:
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkCoordinatorUnavailable",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 62m, expr: 'count(ALERTS{alertname="TidemarkCoordinatorUnavailable",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkConsumerLag, while the coordinator moves
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_group_lag_seconds{instance="b1",group="billing",topic="orders"}', values: 5x59 601x5 stale}
+      - {series: 'tidemark_group_lag_seconds{instance="b2",group="billing",topic="orders"}', values: _x65 900x30}
+      - {series: 'tidemark_group_lag_seconds{instance="b2",group="audit",topic="orders"}', values: 600x99}
+    promql_expr_test:
+      - {eval_time: 69m, expr: 'count(ALERTS{alertname="TidemarkConsumerLag",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 70m, expr: 'count(ALERTS{alertname="TidemarkConsumerLag",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkDiskFilling
     interval: 1m
     input_series:

@@ -128,6 +128,25 @@ groups:
           summary: "{{ $value }} partition moves are blocked."
           runbook_url: docs/runbooks.md#tidemarkreassignmentblocked
 
+  - name: tidemark-groups
+    rules:
+      - alert: TidemarkCoordinatorUnavailable
+        expr: >-
+          sum by (cluster) (tidemark_group_shards{state="unavailable"} or tidemark_group_shards{state="loading"}) > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "The groups of {{ $value }} partitions of the offsets topic are not served."
+          runbook_url: docs/runbooks.md#tidemarkcoordinatorunavailable
+
+      - alert: TidemarkConsumerLag
+        expr: max by (cluster, group, topic) (tidemark_group_lag_seconds) > 600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in topic {{ $labels.topic }}."
+          runbook_url: docs/runbooks.md#tidemarkconsumerlag
+
   - name: tidemark-storage
     rules:
       - alert: TidemarkDiskFilling

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.consumer.ConsumerConfig;
+import io.tidemark.client.consumer.GroupConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.model.TopicPartition;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -15,9 +19,12 @@ import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -64,6 +71,22 @@ abstract class CommandsIT {
             }
         }
         return offset;
+    }
+
+    /** Joins the group, commits an offset for each partition of the topic, and leaves. */
+    final void commit(String group, String topic, long... offsets) {
+        SortedMap<TopicPartition, Long> all = new TreeMap<>();
+        for (int i = 0; i < offsets.length; i++) {
+            all.put(new TopicPartition(topic, i), offsets[i]);
+        }
+        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(List.of(brokers.listenerOf(1))))) {
+            consumer.subscribe(GroupConfig.of(group).withoutAutoCommit(), List.of(topic));
+            patiently().pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(10));
+                return consumer.assignment().equals(all.keySet());
+            });
+            consumer.commit(all);
+        }
     }
 
     final void awaitLive(Integer... ids) {

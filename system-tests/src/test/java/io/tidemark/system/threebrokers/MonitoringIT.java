@@ -35,15 +35,27 @@ final class MonitoringIT extends CommandsIT {
     /** An equality on a label that the target serves itself. */
     private static final String OWN_LABEL = "\\b((?!job=)\\w+=\"[^$\"]+\")";
 
+    @Override
+    ThreeBrokers newCluster(Path directory) throws Exception {
+        return new ThreeBrokers(
+                directory, Map.of("group.lag.sample.interval.ms", "100", "offsets.topic.num.partitions", "1"));
+    }
+
     @Test
     void shouldQueryOnlySeriesThatAreServed(@TempDir Path directory) throws Exception {
         ok("topic create written --replica-assignment 1:2");
         write("written", 0, 1);
+        commit("readers", "written", 0);
+        String lag = patiently()
+                .until(
+                        () -> brokers.metrics(1) + brokers.metrics(2) + brokers.metrics(3),
+                        text -> text.contains("lag_seconds{group="));
         // The collector's series begin with its first pause.
         System.gc();
         String page = patiently().until(() -> brokers.metrics(1), text -> text.contains("jvm_gc_pause"));
-        List<String> served =
-                (page + zooKeeperAndTlsMetrics(directory) + "up 1").lines().toList();
+        List<String> served = (page + lag + zooKeeperAndTlsMetrics(directory) + "up 1")
+                .lines()
+                .toList();
 
         List<MatchResult> selectors = queries().stream()
                 .flatMap(query ->
@@ -115,7 +127,7 @@ final class MonitoringIT extends CommandsIT {
     private static List<String> queries() throws IOException {
         List<String> queries = new ArrayList<>(
                 all("(?s)expr: (.*?)\n +(?:for|labels):", Files.readString(MONITORING.resolve("alerts.yml"))));
-        for (String name : List.of("cluster", "broker", "topic")) {
+        for (String name : List.of("cluster", "broker", "topic", "group")) {
             String json = JsonParser.parseString(Files.readString(MONITORING.resolve("dashboards/" + name + ".json")))
                     .toString();
             all("\"(?:expr|query)\":(?!\"prometheus\")(\".*?[^\\\\]\")", json)

@@ -181,7 +181,11 @@ final class ThreeBrokers implements AutoCloseable {
     }
 
     static String scrape(int port) throws IOException {
-        try (InputStream page = URI.create("http://" + LOCALHOST + ":" + port + "/metrics")
+        return get(port, "/metrics");
+    }
+
+    static String get(int port, String path) throws IOException {
+        try (InputStream page = URI.create("http://" + LOCALHOST + ":" + port + path)
                 .toURL()
                 .openConnection(Proxy.NO_PROXY)
                 .getInputStream()) {
