@@ -6,6 +6,7 @@ import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupSettings;
 import io.tidemark.model.Endpoint;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.runtime.EventLoops;
@@ -47,6 +48,8 @@ import io.tidemark.server.grpc.data.FetchService;
 import io.tidemark.server.grpc.data.MetadataService;
 import io.tidemark.server.grpc.data.ProduceService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
+import io.tidemark.server.grpc.group.GroupMethods;
+import io.tidemark.server.grpc.group.GroupService;
 import io.tidemark.server.grpc.plain.LimitedSubscriptions;
 import io.tidemark.server.grpc.plain.PlainService;
 import io.tidemark.server.grpc.plain.StoppablePublishes;
@@ -85,6 +88,7 @@ final class Listeners {
     private final TimeSearches timeSearches;
     private final FileComparisons fileComparisons;
     private final EventLoops.Loop describer;
+    private final EventLoops.Loop patternWorker;
 
     /** The parts of the broker that the services use. */
     record Components(
@@ -121,6 +125,7 @@ final class Listeners {
         timeSearches = timeSearches(runtime, components);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = runtime.loops().open("describe-replicas");
+        patternWorker = runtime.loops().open("group-patterns");
         health = components.health();
         plainAccess = new PlainAccess(
                 plainLimits(config, runtime, components.metadata()),
@@ -187,14 +192,15 @@ final class Listeners {
                         runtime.scheduler()),
                 new AclApi(components.acls()::alter, components.security()::policy),
                 components.users().api(components.security()::policy),
-                new GroupApi(components.groups()));
+                new GroupApi(components.groups(), components.metadata()::view, patternWorker, runtime.scheduler()));
     }
 
     private List<BindableService> dataPath(StreamContext clients) {
         return List.of(
                 new ProduceService(api.produce(), clients),
                 new FetchService(api.fetch(), api.offsets(), clients),
-                new MetadataService(api.metadata(), clients));
+                new MetadataService(api.metadata(), clients),
+                new GroupService(new GroupMethods(api.groups(), api.metadata(), GroupSettings.DEFAULTS), clients));
     }
 
     private GrpcListeners.Services forClients(BrokerRuntime runtime, Components components, StreamContext clients) {
@@ -303,6 +309,7 @@ final class Listeners {
         timeSearches.close();
         fileComparisons.close();
         describer.close();
+        patternWorker.close();
         http.close();
         jvmMeters.close();
     }
