@@ -114,15 +114,18 @@ public final class GroupMapper {
         });
     }
 
-    private static SortedMap<TopicPartition, ErrorCode> results(List<GroupPartitionResult> results) {
+    /** The outcome for each partition. */
+    public static SortedMap<TopicPartition, ErrorCode> results(List<GroupPartitionResult> results) {
         SortedMap<TopicPartition, ErrorCode> errors = new TreeMap<>();
         for (GroupPartitionResult each : results) {
-            int code = each.getErrorValue();
-            errors.put(
-                    fromWire(each.getPartition()),
-                    code >= 0 && code < ERRORS.length ? ERRORS[code] : ErrorCode.UNKNOWN_SERVER_ERROR);
+            errors.put(fromWire(each.getPartition()), error(each.getErrorValue()));
         }
         return errors;
+    }
+
+    /** The error with this number on the wire. */
+    public static ErrorCode error(int code) {
+        return code >= 0 && code < ERRORS.length ? ERRORS[code] : ErrorCode.UNKNOWN_SERVER_ERROR;
     }
 
     private static GroupAssignment toWire(Collection<PartitionId> partitions) {
@@ -148,14 +151,16 @@ public final class GroupMapper {
         return assignment;
     }
 
-    private static io.tidemark.wire.v1.TopicPartition toWire(TopicPartition partition) {
+    /** The partition in a request. */
+    public static io.tidemark.wire.v1.TopicPartition toWire(TopicPartition partition) {
         return io.tidemark.wire.v1.TopicPartition.newBuilder()
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .build();
     }
 
-    private static TopicPartition fromWire(io.tidemark.wire.v1.TopicPartition partition) {
+    /** The partition of a response. */
+    public static TopicPartition fromWire(io.tidemark.wire.v1.TopicPartition partition) {
         return new TopicPartition(partition.getTopic(), partition.getPartition());
     }
 }
