@@ -57,6 +57,7 @@ public final class Admin implements AutoCloseable {
     private final ClusterClient cluster;
     private final KnownBrokers brokers;
     private final Duration timeout;
+    private final GroupAdmin groups;
 
     private final Runnable releaseRuntime;
 
@@ -76,7 +77,13 @@ public final class Admin implements AutoCloseable {
                 runtime,
                 transport);
         this.brokers = new KnownBrokers(cluster, settings.bootstrap());
+        this.groups = new GroupAdmin(cluster, timeout, this::describeTopic);
         runtime.loop().execute(brokers::start);
+    }
+
+    /** The consumer groups; closed with this admin. */
+    public GroupAdmin groups() {
+        return groups;
     }
 
     /** The cluster with all its topics. */
@@ -362,6 +369,7 @@ public final class Admin implements AutoCloseable {
     public void close() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         cluster.loop().execute(() -> {
+            groups.close();
             brokers.close();
             cluster.close();
             done.complete(null);
@@ -404,7 +412,7 @@ public final class Admin implements AutoCloseable {
                                         : reply)));
     }
 
-    private static <T> void complete(CompletableFuture<T> future, Reply<T> reply) {
+    static <T> void complete(CompletableFuture<T> future, Reply<T> reply) {
         if (reply instanceof Reply.Value<T> answered) {
             future.complete(answered.value());
         } else if (reply instanceof Reply.Failure<T> failure) {

@@ -1,0 +1,63 @@
+package io.tidemark.client.admin;
+
+import io.tidemark.model.TopicPartition;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/**
+ * A consumer group and its members. Group, member, instance and client ids are users' text, and may hold any character.
+ *
+ * @param epoch the group epoch, or the generation of a classic group
+ */
+public record GroupDescription(Summary summary, int epoch, String assignor, List<Member> members) {
+    /** How members join a group. */
+    public enum Protocol {
+        /** Of a newer broker. */
+        UNKNOWN,
+        /** Kafka's JoinGroup and SyncGroup; also a group that only stores offsets. */
+        CLASSIC,
+        /** KIP-848. */
+        CONSUMER
+    }
+
+    /** Kafka's states of both protocols. */
+    public enum State {
+        /** Of a newer broker. */
+        UNKNOWN,
+        EMPTY,
+        PREPARING_REBALANCE,
+        COMPLETING_REBALANCE,
+        ASSIGNING,
+        RECONCILING,
+        STABLE
+    }
+
+    /** @param protocolType such as "consumer" or "connect"; empty for a group that only stores offsets */
+    public record Summary(String group, Protocol protocol, String protocolType, State state) {}
+
+    /**
+     * A member. Strings that it has not set are empty.
+     *
+     * @param assignment the partitions that it owns; empty for a classic member that is not a consumer
+     * @param target what a KIP-848 member will own when the rebalance ends
+     */
+    public record Member(
+            String memberId,
+            String instanceId,
+            String clientId,
+            String host,
+            int epoch,
+            List<String> topics,
+            String pattern,
+            SortedSet<TopicPartition> assignment,
+            SortedSet<TopicPartition> target) {}
+
+    /** The member that owns each assigned partition. */
+    public SortedMap<TopicPartition, Member> owners() {
+        SortedMap<TopicPartition, Member> owners = new TreeMap<>();
+        members.forEach(member -> member.assignment().forEach(partition -> owners.put(partition, member)));
+        return owners;
+    }
+}

@@ -1,0 +1,20 @@
+package io.tidemark.client.admin;
+
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+
+/**
+ * How far a group is behind in a partition.
+ *
+ * @param error why the partition's leader gave no figures; then only {@code committedOffset} is set
+ * @param lagRecords offsets from the committed one, or from the log start if that is later, to the high watermark
+ * @param lagMs the age of the oldest unread record; 0 if there is none
+ */
+public record PartitionLag(
+        TopicPartition partition,
+        ErrorCode error,
+        long committedOffset,
+        long logStartOffset,
+        long highWatermark,
+        long lagRecords,
+        long lagMs) {}
