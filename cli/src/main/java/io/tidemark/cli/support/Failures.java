@@ -40,7 +40,8 @@ public final class Failures {
         return new CommandFailure(ExitCode.FAILED, failure instanceof IOException io ? words(io) : failure.toString());
     }
 
-    private static String words(IOException failure) {
+    /** Why a file operation failed. */
+    public static String words(IOException failure) {
         if (failure instanceof NoSuchFileException missing) {
             return "no such file: " + missing.getFile();
         }

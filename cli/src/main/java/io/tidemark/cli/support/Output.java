@@ -152,7 +152,7 @@ public final class Output {
     }
 
     private void json(JsonElement element) {
-        out.println(format == Format.yaml ? Yaml.text(element) : Json.text(element));
+        out.println(format == Format.yaml ? Yaml.text(element) : Printable.of(Json.text(element)));
     }
 
     /** Loaded when JSON is first written: who asks for a table does not wait for it. */

@@ -60,7 +60,7 @@ public final class Yaml {
             return value.getAsBigDecimal().toPlainString();
         }
         return UNPRINTABLE
-                .matcher(Output.Json.text(element))
+                .matcher(Printable.of(Output.Json.text(element)))
                 .replaceAll(found ->
                         "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0)));
     }
