@@ -7,6 +7,7 @@ import io.tidemark.cli.config.ConfigCommand;
 import io.tidemark.cli.demo.DemoCommand;
 import io.tidemark.cli.dev.DevCommand;
 import io.tidemark.cli.errors.ErrorCommand;
+import io.tidemark.cli.group.GroupCommand;
 import io.tidemark.cli.log.LogCommand;
 import io.tidemark.cli.partition.PartitionCommand;
 import io.tidemark.cli.perf.PerfCommand;
@@ -59,6 +60,7 @@ final class Commands {
             new Entry("user", "Manage the SASL users of Kafka clients.", () -> UserCommand.class),
             new Entry("produce", "Produce each input line as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Consume committed records from a topic.", () -> ConsumeCommand.class),
+            new Entry("group", "Inspect consumer groups and change their offsets.", () -> GroupCommand.class),
             new Entry("perf", "Measure producer and consumer performance.", () -> PerfCommand.class),
             new Entry("log", "Inspect log files offline.", () -> LogCommand.class),
             new Entry("zk", "Read ZooKeeper nodes, or announce a ZooKeeper restore.", () -> ZkCommand.class),

@@ -20,12 +20,12 @@ import picocli.CommandLine.Spec;
         },
         subcommands = {CompletionCommand.Bash.class})
 public final class CompletionCommand {
-    /** Commands and options from the same model as the help; names of topics from the cluster. */
+    /** Commands and options from the same model as the help; names of topics and groups from the cluster. */
     @Command(
             name = "bash",
             description = {
                 "Print the completion script for bash.",
-                "Topic names are fetched from TIDEMARK_BOOTSTRAP with a 1 second timeout, and cached for 30 seconds."
+                "Topic and group names are fetched from TIDEMARK_BOOTSTRAP with a 1 second timeout, and cached for 30 seconds."
             },
             footerHeading = "%nExamples:%n",
             footer = {

@@ -87,6 +87,13 @@ final class CompletionTest {
         assertThat(complete("consume ''")).containsExactly("orders", "payments");
     }
 
+    @ParameterizedTest
+    @CsvSource({"group lag, group", "consume t --group, group", "group seek g --topic, topic"})
+    void shouldCompleteGroupsAndTheirTopics(String typed, String kind) throws IOException {
+        assertThat(complete(typed + " pay")).containsExactly("payments");
+        assertThat(directory.resolve("calls")).hasContent(kind + " list -o name");
+    }
+
     @Test
     void shouldAskOnceWithinThirtySeconds() throws IOException {
         // when

@@ -22,6 +22,8 @@ public final class ArchiveTraining {
             "topic describe " + StubBroker.TOPIC + " -o json",
             "broker list",
             "cluster info",
+            "group list",
+            "group lag",
             "error NOT_CONTROLLER",
             "completion bash",
             "dev status --dir /nonexistent",
@@ -43,7 +45,7 @@ public final class ArchiveTraining {
     }
 
     private static String bootstrap(String command, StubBroker broker) {
-        boolean asks = command.startsWith("topic") || command.startsWith("broker") || command.startsWith("cluster");
+        boolean asks = command.matches("(topic|broker|cluster|group) .*");
         return asks ? " -b " + broker.address() : "";
     }
 }

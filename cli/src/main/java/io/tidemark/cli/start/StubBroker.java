@@ -5,6 +5,9 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.model.Endpoint;
 import io.tidemark.wire.v1.BrokerNode;
+import io.tidemark.wire.v1.GroupServiceGrpc;
+import io.tidemark.wire.v1.ListGroupsRequest;
+import io.tidemark.wire.v1.ListGroupsResponse;
 import io.tidemark.wire.v1.MetadataRequest;
 import io.tidemark.wire.v1.MetadataResponse;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
@@ -15,7 +18,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** Serves the metadata of a cluster with one broker and one topic on a loopback port. */
+/** Serves the metadata of a cluster with one broker, one topic and no groups on a loopback port. */
 final class StubBroker implements Closeable {
     static final String TOPIC = "orders";
 
@@ -29,6 +32,13 @@ final class StubBroker implements Closeable {
                     @Override
                     public void metadata(MetadataRequest request, StreamObserver<MetadataResponse> response) {
                         response.onNext(cluster(address()));
+                        response.onCompleted();
+                    }
+                })
+                .addService(new GroupServiceGrpc.GroupServiceImplBase() {
+                    @Override
+                    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> response) {
+                        response.onNext(ListGroupsResponse.getDefaultInstance());
                         response.onCompleted();
                     }
                 })

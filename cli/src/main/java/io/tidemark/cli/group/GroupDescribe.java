@@ -1,0 +1,120 @@
+package io.tidemark.cli.group;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.PropertyTable;
+import io.tidemark.cli.support.ReportOption;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupDescription;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark group describe}. */
+@Command(
+        name = "describe",
+        description = "Show a group's members, their partitions, and its committed offsets.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark group describe billing", "  tidemark group describe billing -o json"})
+final class GroupDescribe extends GroupSubcommand {
+    @Mixin
+    private ReportOption output = new ReportOption();
+
+    @Parameters(paramLabel = "GROUP", description = "group id")
+    private String group = "";
+
+    @Override
+    int run(Admin admin) {
+        String what = "cannot describe group " + group;
+        GroupDescription found = require(admin, what, group);
+        print(output.output(), found, offsets(admin, what, group).values());
+        return ExitCode.OK;
+    }
+
+    static void print(Output out, GroupDescription group, Collection<GroupOffset> offsets) {
+        GroupDescription.Summary summary = group.summary();
+        JsonObject json = GroupFormat.json(summary);
+        json.addProperty("epoch", group.epoch());
+        json.addProperty("assignor", group.assignor());
+        json.add("members", GroupFormat.array(group.members(), GroupDescribe::json));
+        json.add("offsets", GroupFormat.array(offsets, GroupDescribe::json));
+        out.facts(
+                json,
+                new PropertyTable(GroupFormat.text(summary.group()))
+                        .with("group", GroupFormat.text(summary.group()))
+                        .with("state", Output.word(summary.state()))
+                        .with("protocol", Output.word(summary.protocol()))
+                        .with("type", GroupFormat.text(summary.protocolType()))
+                        .with("assignor", GroupFormat.text(group.assignor()))
+                        .with(
+                                summary.protocol() == GroupDescription.Protocol.CLASSIC ? "generation" : "epoch",
+                                group.epoch())
+                        .with("members", group.members().size()));
+        section(out, members(group), group.members());
+        section(
+                out,
+                Listing.<GroupOffset>of(GroupDescribe::json, each -> PartitionName.of(each.partition()))
+                        .text("PARTITION", each -> PartitionName.of(each.partition()))
+                        .number("OFFSET", GroupOffset::offset)
+                        .text(
+                                "COMMITTED AT",
+                                each -> Instant.ofEpochMilli(each.commitTimeMs())
+                                        .truncatedTo(ChronoUnit.SECONDS)
+                                        .toString())
+                        .text("METADATA", each -> GroupFormat.text(each.metadata())),
+                offsets);
+    }
+
+    private static <T> void section(Output out, Listing<T> listing, Collection<T> items) {
+        if (!out.isForPrograms() && !items.isEmpty()) {
+            out.remark("");
+            out.list(listing, items);
+        }
+    }
+
+    private static Listing<GroupDescription.Member> members(GroupDescription group) {
+        Listing<GroupDescription.Member> listing = Listing.<GroupDescription.Member>of(
+                        GroupDescribe::json, each -> GroupFormat.text(each.memberId()))
+                .text("MEMBER", each -> GroupFormat.text(each.memberId()))
+                .text("INSTANCE", each -> GroupFormat.text(each.instanceId()))
+                .text("CLIENT", each -> GroupFormat.text(each.clientId()))
+                .text("HOST", each -> GroupFormat.text(each.host()))
+                .text(
+                        "SUBSCRIPTION",
+                        each -> GroupFormat.text(
+                                each.pattern().isEmpty()
+                                        ? String.join(",", each.topics())
+                                        : "/" + each.pattern() + "/"))
+                .text("ASSIGNMENT", each -> GroupFormat.partitions(each.assignment()));
+        return group.summary().state() == GroupDescription.State.RECONCILING
+                ? listing.text("TARGET", each -> GroupFormat.partitions(each.target()))
+                : listing;
+    }
+
+    private static JsonObject json(GroupDescription.Member member) {
+        JsonObject json = new JsonObject();
+        json.addProperty("memberId", member.memberId());
+        json.addProperty("instanceId", member.instanceId());
+        json.addProperty("clientId", member.clientId());
+        json.addProperty("host", member.host());
+        json.addProperty("epoch", member.epoch());
+        json.add("topics", GroupFormat.array(member.topics(), JsonPrimitive::new));
+        json.addProperty("pattern", member.pattern());
+        json.add("assignment", GroupFormat.array(member.assignment(), GroupFormat::json));
+        json.add("target", GroupFormat.array(member.target(), GroupFormat::json));
+        return json;
+    }
+
+    private static JsonObject json(GroupOffset offset) {
+        JsonObject json = GroupFormat.json(offset);
+        json.addProperty("commitTimeMs", offset.commitTimeMs());
+        return json;
+    }
+}

@@ -1,0 +1,11 @@
+package io.tidemark.cli.group;
+
+import io.tidemark.model.TopicPartition;
+
+/**
+ * A committed offset with its partition.
+ *
+ * @param topicId empty if a file names none
+ * @param commitTimeMs 0 until it is committed
+ */
+record GroupOffset(TopicPartition partition, String topicId, long offset, String metadata, long commitTimeMs) {}

@@ -1,0 +1,171 @@
+package io.tidemark.cli.group;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.PartitionName;
+import io.tidemark.cli.support.Printable;
+import io.tidemark.client.admin.GroupDescription;
+import io.tidemark.client.admin.PartitionLag;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The lag of one group, for each partition that has a committed offset or an owner. Pure. */
+record LagReport(String group, List<Row> rows) {
+    /**
+     * A partition. Unknown figures are null.
+     *
+     * @param error why the partition's leader gave no figures
+     */
+    record Row(
+            TopicPartition partition,
+            @Nullable Long committed,
+            @Nullable Long end,
+            @Nullable Long records,
+            @Nullable Long ms,
+            GroupDescription.@Nullable Member owner,
+            ErrorCode error) {}
+
+    private record Line(
+            String group,
+            String partition,
+            String committed,
+            String end,
+            String records,
+            String seconds,
+            String member,
+            String note) {}
+
+    static LagReport of(GroupDescription group, List<PartitionLag> lags) {
+        SortedMap<TopicPartition, GroupDescription.Member> owners = group.owners();
+        SortedMap<TopicPartition, Row> rows = new TreeMap<>();
+        // Without a commit the lag is unknown: only the member knows where it started.
+        owners.forEach((partition, owner) ->
+                rows.put(partition, new Row(partition, null, null, null, null, owner, ErrorCode.NONE)));
+        for (PartitionLag lag : lags) {
+            TopicPartition partition = lag.partition();
+            GroupDescription.Member owner = owners.get(partition);
+            rows.put(
+                    partition,
+                    lag.error() == ErrorCode.NONE
+                            ? new Row(
+                                    partition,
+                                    lag.committedOffset(),
+                                    lag.highWatermark(),
+                                    lag.lagRecords(),
+                                    lag.lagMs(),
+                                    owner,
+                                    lag.error())
+                            : new Row(partition, lag.committedOffset(), null, null, null, owner, lag.error()));
+        }
+        return new LagReport(group.summary().group(), List.copyOf(rows.values()));
+    }
+
+    static void print(Output out, List<LagReport> reports) {
+        if (out.isForPrograms()) {
+            out.list(Listing.of(LagReport::json, LagReport::group), reports);
+            return;
+        }
+        out.list(
+                Listing.<Line>of(line -> new JsonObject(), Line::partition)
+                        .text("GROUP", Line::group)
+                        .text("PARTITION", Line::partition)
+                        .amount("COMMITTED", Line::committed)
+                        .amount("END", Line::end)
+                        .amount("LAG", Line::records)
+                        .amount("SECONDS", Line::seconds)
+                        .text("MEMBER", Line::member)
+                        .text("NOTE", Line::note),
+                reports.stream().flatMap(report -> report.lines().stream()).toList());
+    }
+
+    /** The partitions whose leaders gave no figures. */
+    long failures() {
+        return rows.stream().filter(row -> row.error() != ErrorCode.NONE).count();
+    }
+
+    private long unknown() {
+        return rows.stream().filter(row -> row.records() == null).count();
+    }
+
+    private long totalRecords() {
+        return rows.stream()
+                .mapToLong(row -> Objects.requireNonNullElse(row.records(), 0L))
+                .sum();
+    }
+
+    private long maxMs() {
+        return rows.stream()
+                .mapToLong(row -> Objects.requireNonNullElse(row.ms(), 0L))
+                .max()
+                .orElse(0);
+    }
+
+    private List<Line> lines() {
+        String name = GroupFormat.text(group);
+        List<Line> lines = new ArrayList<>();
+        for (Row row : rows) {
+            String note = row.committed() == null ? "no commit" : "";
+            lines.add(new Line(
+                    name,
+                    Printable.of(PartitionName.of(row.partition())),
+                    GroupFormat.number(row.committed()),
+                    GroupFormat.number(row.end()),
+                    GroupFormat.number(row.records()),
+                    seconds(row.ms()),
+                    member(row.owner()),
+                    row.error() == ErrorCode.NONE ? note : row.error().name()));
+        }
+        String note = unknown() == 0 ? "" : "excludes " + unknown() + " of " + rows.size() + " partitions";
+        lines.add(new Line(
+                name,
+                "total",
+                GroupFormat.NONE,
+                GroupFormat.NONE,
+                Long.toString(totalRecords()),
+                seconds(maxMs()),
+                GroupFormat.NONE,
+                note));
+        return lines;
+    }
+
+    private static String seconds(@Nullable Long ms) {
+        return ms == null ? GroupFormat.NONE : String.format(Locale.ROOT, "%.1f", ms / 1e3);
+    }
+
+    private static String member(GroupDescription.@Nullable Member owner) {
+        return owner == null ? GroupFormat.NONE : GroupFormat.text(owner.memberId());
+    }
+
+    private JsonObject json() {
+        JsonObject json = new JsonObject();
+        json.addProperty("group", group);
+        json.addProperty("lagRecords", totalRecords());
+        json.addProperty("lagMs", maxMs());
+        json.addProperty("complete", unknown() == 0);
+        json.add("partitions", GroupFormat.array(rows, LagReport::rowJson));
+        return json;
+    }
+
+    private static JsonObject rowJson(Row row) {
+        GroupDescription.Member owner = row.owner();
+        JsonObject json = GroupFormat.json(row.partition());
+        json.addProperty("committedOffset", row.committed());
+        json.addProperty("highWatermark", row.end());
+        json.addProperty("lagRecords", row.records());
+        json.addProperty("lagMs", row.ms());
+        json.addProperty("memberId", owner == null ? null : owner.memberId());
+        json.addProperty("clientId", owner == null ? null : owner.clientId());
+        json.addProperty("host", owner == null ? null : owner.host());
+        json.addProperty(
+                "error", row.error() == ErrorCode.NONE ? null : row.error().name());
+        return json;
+    }
+}

@@ -1,0 +1,140 @@
+package io.tidemark.cli.group;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Listing;
+import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Printable;
+import io.tidemark.cli.support.ReportOption;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupDescription;
+import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.net.Wire.LogPosition;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** A command that sets the offsets of a group without members: it plans, asks for confirmation, commits and reports. */
+abstract class OffsetsCommand extends GroupSubcommand {
+    @Mixin
+    ReportOption output = new ReportOption();
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Parameters(paramLabel = "GROUP", description = "group id; the group is created if it does not exist")
+    String group = "";
+
+    final String what() {
+        return "cannot change the offsets of group " + group;
+    }
+
+    /** The committed offsets; fails the command if the group has members. */
+    final SortedMap<TopicPartition, GroupOffset> offsetsOfInactiveGroup(Admin admin) {
+        if (group.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "the group id must not be empty");
+        }
+        Optional<GroupDescription> found = find(admin, what(), group);
+        if (found.isEmpty()) {
+            return new TreeMap<>();
+        }
+        if (!found.get().members().isEmpty()) {
+            throw active(what());
+        }
+        return offsets(admin, what(), group);
+    }
+
+    final Map<TopicPartition, Long> listOffsets(
+            Admin admin, Collection<TopicPartition> partitions, LogPosition position) {
+        return askAll(partition -> what(), partitions, partition -> admin.listOffset(partition, position));
+    }
+
+    final int change(Admin admin, SortedMap<TopicPartition, GroupOffset> before, List<GroupOffset> wanted) {
+        Output out = output.output();
+        List<OffsetChange> plan = plan(admin, before, wanted);
+        plan.stream()
+                .map(OffsetChange::clamping)
+                .filter(text -> !text.isEmpty())
+                .forEach(out::note);
+        String name = Printable.of(group);
+        if (before.isEmpty()) {
+            out.progress("group " + name + " has no offsets yet");
+        }
+        if (dryRun.isAsked()) {
+            print(plan);
+            return ExitCode.OK;
+        }
+        String question = plan.stream()
+                .map(each -> each.name() + ": " + GroupFormat.number(each.before()) + " -> " + each.after() + "\n")
+                .collect(Collectors.joining("", "", "These offsets of group " + name + " will be changed."));
+        confirmation.require(name, question, "the offsets of group " + name + " were not changed");
+        SortedMap<TopicPartition, CommittedOffset> commits = new TreeMap<>();
+        plan.forEach(each -> commits.put(each.wanted().partition(), each.commit()));
+        SortedMap<TopicPartition, ErrorCode> results =
+                unlessActive(what(), admin.groups().alterOffsets(group, commits));
+        List<OffsetChange> done = plan.stream()
+                .filter(each -> results.get(each.wanted().partition()) == ErrorCode.NONE)
+                .toList();
+        if (!done.isEmpty()) {
+            print(done);
+        }
+        if (done.size() < plan.size()) {
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    "changed " + done.size() + " of " + plan.size() + " offsets; not changed: " + refusals(results),
+                    "tidemark error NAME explains an error");
+        }
+        return ExitCode.OK;
+    }
+
+    private List<OffsetChange> plan(
+            Admin admin, SortedMap<TopicPartition, GroupOffset> before, List<GroupOffset> wanted) {
+        List<TopicPartition> partitions =
+                wanted.stream().map(GroupOffset::partition).sorted().toList();
+        Map<TopicPartition, Long> starts = listOffsets(admin, partitions, LogPosition.EARLIEST);
+        Map<TopicPartition, Long> ends = listOffsets(admin, partitions, LogPosition.LATEST);
+        return wanted.stream()
+                .sorted(Comparator.comparing(GroupOffset::partition))
+                .map(each -> {
+                    GroupOffset old = before.get(each.partition());
+                    return new OffsetChange(
+                            each,
+                            old == null ? null : old.offset(),
+                            Objects.requireNonNull(starts.get(each.partition())),
+                            Objects.requireNonNull(ends.get(each.partition())));
+                })
+                .toList();
+    }
+
+    private void print(List<OffsetChange> changes) {
+        JsonObject json = new JsonObject();
+        json.addProperty("group", group);
+        json.addProperty("changed", !dryRun.isAsked());
+        json.add("partitions", GroupFormat.array(changes, OffsetChange::json));
+        Listing<OffsetChange> listing = Listing.of(OffsetChange::json, OffsetChange::name)
+                .text("PARTITION", OffsetChange::name)
+                .amount("BEFORE", each -> GroupFormat.number(each.before()))
+                .number("AFTER", OffsetChange::after)
+                .number("LAG AFTER", each -> each.end() - each.after());
+        output.output().tree(json, List.of(), listing, changes);
+        output.output()
+                .remark((dryRun.isAsked() ? "would change" : "changed") + " the offsets of group "
+                        + Printable.of(group));
+    }
+}
