@@ -4,15 +4,19 @@ import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
+import io.tidemark.cli.support.Printable;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
 import io.tidemark.cli.support.ReportOption.Choice;
 import io.tidemark.cli.support.Terminals;
 import io.tidemark.cli.support.TopicLookup;
 import io.tidemark.client.Tidemark;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
+import io.tidemark.client.consumer.GroupConfig;
 import io.tidemark.client.consumer.OffsetOutOfRangeException;
+import io.tidemark.client.consumer.StartAt;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.TopicPartition;
@@ -29,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,17 +48,19 @@ import picocli.CommandLine.Spec;
         description = {
             "Consume committed records from a topic.",
             "Records are in order within each partition. Ctrl-C stops and prints the record count.",
+            "With --group, members share the partitions and continue at the group's offsets; records are committed once they are written to the output.",
             "Here -o sets the start offset; use --output for the output format."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  tidemark consume orders -o start -e",
-            "  tidemark consume orders -n 10 -f '%%o %%k %%v\\n'",
+            "  tidemark consume orders --group billing -n 10 -f '%%o %%k %%v\\n'",
             "  tidemark consume orders -o @2026-03-01 -e --output json > orders.jsonl"
         })
 public final class ConsumeCommand implements Callable<Integer> {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final long FINISH_PATIENCE_MS = 2_000;
+    private static final long COMMIT_PATIENCE_MS = 10_000;
     private static final int BUFFER_BYTES = 256 << 10;
     private static final String READER_IS_GONE = "Broken pipe";
 
@@ -111,7 +118,26 @@ public final class ConsumeCommand implements Callable<Integer> {
             description = "table (uses --format), or json or jsonl (one object per record); default ${DEFAULT-VALUE}")
     private Choice choice = Choice.table;
 
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "GROUP",
+            description =
+                    "read as a member of this consumer group, without -o and -p; -e then waits until the whole group reaches the end; default: no group")
+    private @Nullable String group;
+
+    @Option(
+            names = "--if-no-offset",
+            paramLabel = "start|end",
+            description = "where --group begins in a partition that has no committed offset; default start")
+    private @Nullable Edge ifNoOffset;
+
     private volatile boolean stopping;
+
+    /** The names that {@code --if-no-offset} takes. */
+    enum Edge {
+        start,
+        end
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -120,12 +146,19 @@ public final class ConsumeCommand implements Callable<Integer> {
         if (limit < 0) {
             throw new CommandFailure(ExitCode.USAGE, "-n must be a non-negative number of records, not " + limit);
         }
+        GroupConfig membership = membership();
         Metadata.Topic found = findTopic();
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls());
                 OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
             ConsumeRun.Printer line = choice == Choice.table ? printer::write : RecordJson::write;
-            ConsumeRun run = new ConsumeRun(limit, begin(consumer, start, found), line);
-            consume(consumer, run, out);
+            if (membership == null) {
+                consume(consumer, new ConsumeRun(limit, begin(consumer, start, found), line), out);
+            } else {
+                GroupRun run = new GroupRun(
+                        consumer, new SystemClock(), limit, exitAtEnd ? ends(consumer, found) : null, line);
+                consumer.subscribe(membership, List.of(topic), run);
+                consumeInGroup(consumer, run, out);
+            }
         } catch (IOException e) {
             if (!READER_IS_GONE.equals(e.getMessage())) {
                 throw e;
@@ -133,6 +166,76 @@ public final class ConsumeCommand implements Callable<Integer> {
             // Like head, it has read what it wanted.
         }
         return ExitCode.OK;
+    }
+
+    /** Null without --group. */
+    private @Nullable GroupConfig membership() {
+        if (group == null) {
+            if (ifNoOffset != null) {
+                throw new CommandFailure(ExitCode.USAGE, "--if-no-offset requires --group");
+            }
+            return null;
+        }
+        if (group.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "--group must not be empty");
+        }
+        if (partition != null) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--partition cannot be combined with --group: the group assigns the partitions");
+        }
+        if (spec.commandLine().getParseResult().hasMatchedOption("--offset")) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--offset cannot be combined with --group: the group continues at its committed offsets",
+                    "move them with tidemark group seek, or use --if-no-offset for a new group");
+        }
+        return GroupConfig.of(group)
+                .withClientId("tidemark-consume")
+                .withoutAutoCommit()
+                .withWhenNoOffset(ifNoOffset == Edge.end ? StartAt.Edge.LATEST : StartAt.Edge.EARLIEST);
+    }
+
+    private SortedMap<TopicPartition, Long> ends(Consumer consumer, Metadata.Topic found) {
+        SortedMap<TopicPartition, Long> ends = new TreeMap<>();
+        for (TopicPartition each : partitions(found)) {
+            long end = consumer.endOf(each, LogPosition.LATEST, cluster.timeout());
+            // Other clients may never commit in an empty partition. A start at the end must be committed even there.
+            if (ifNoOffset == Edge.end || consumer.endOf(each, LogPosition.EARLIEST, cluster.timeout()) < end) {
+                ends.put(each, end);
+            }
+        }
+        return ends;
+    }
+
+    private void consumeInGroup(Consumer consumer, GroupRun run, OutputStream out) throws IOException {
+        CountDownLatch finished = new CountDownLatch(1);
+        // The consumer leaves the group before Ctrl-C may end the process, so that its partitions move at once.
+        try (Progress shown = progress.start(mode(), "consumed", run::sample);
+                consumer) {
+            shown.onInterrupt(() -> {
+                if (!stop(run::sample, finished, shown, COMMIT_PATIENCE_MS)) {
+                    shown.note("the output or the commit is blocked, so the last records may be delivered again");
+                }
+            });
+            try {
+                run.run(out, () -> stopping, text -> shown.note(Printable.of(text)));
+            } catch (CommandFailure e) {
+                if (stopping) {
+                    // The process ends before the failure would be reported.
+                    shown.note(Printable.of(String.valueOf(e.getMessage())));
+                }
+                throw Printable.of(e);
+            }
+        } catch (OffsetOutOfRangeException e) {
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    String.valueOf(e.getMessage()),
+                    "tidemark group seek GROUP --to +0 moves such offsets to the nearest end of the log");
+        } catch (TidemarkException e) {
+            throw Printable.of(cluster.explain("cannot read in group " + group, e));
+        } finally {
+            finished.countDown();
+        }
     }
 
     private SortedMap<TopicPartition, ConsumeRun.Range> begin(
@@ -163,7 +266,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     private void consume(Consumer consumer, ConsumeRun run, OutputStream out) throws IOException {
         CountDownLatch finished = new CountDownLatch(1);
         try (Progress shown = progress.start(mode(), "consumed", run::sample)) {
-            shown.onInterrupt(() -> stop(run, finished, shown));
+            shown.onInterrupt(() -> stop(run::sample, finished, shown, FINISH_PATIENCE_MS));
             while (!stopping && !run.isDone()) {
                 run.print(consumer.poll(POLL), out);
                 run.reached(consumer::position);
@@ -174,15 +277,17 @@ public final class ConsumeCommand implements Callable<Integer> {
         }
     }
 
-    /** Lets the record that is being written come to its end. */
-    private void stop(ConsumeRun run, CountDownLatch finished, Progress shown) {
+    /** Lets the record that is being written come to its end; returns whether the run finished in time. */
+    private boolean stop(Supplier<Progress.Sample> sample, CountDownLatch finished, Progress shown, long patienceMs) {
         stopping = true;
+        boolean isFinished = false;
         try {
-            boolean unused = finished.await(FINISH_PATIENCE_MS, TimeUnit.MILLISECONDS);
+            isFinished = finished.await(patienceMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        shown.note("interrupted: consumed " + run.sample().records() + " records");
+        shown.note("interrupted: consumed " + sample.get().records() + " records");
+        return isFinished;
     }
 
     /** Records on a terminal are progress enough. */

@@ -1,0 +1,183 @@
+package io.tidemark.cli.records;
+
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Explanation;
+import io.tidemark.cli.support.Progress;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.client.consumer.RebalanceListener;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.runtime.Clock;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of {@code consume --group}. An offset is committed only after the records before it have been flushed to the output, so a failure
+ * repeats records and never skips one. One thread runs it; any may read its progress.
+ */
+final class GroupRun implements RebalanceListener {
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
+    private static final Set<ErrorCode> FENCED =
+            Set.of(ErrorCode.FENCED_MEMBER_EPOCH, ErrorCode.STALE_MEMBER_EPOCH, ErrorCode.UNKNOWN_MEMBER_ID);
+
+    private final Consumer consumer;
+    private final Clock clock;
+    private final long limit;
+    private final ConsumeRun.Printer printer;
+    private final AtomicLong printed = new AtomicLong();
+
+    /** The offset after the last flushed record of each assigned partition. */
+    private final SortedMap<TopicPartition, Long> written = new TreeMap<>();
+
+    private final SortedMap<TopicPartition, Long> uncommitted = new TreeMap<>();
+
+    /** The end offsets that the group has yet to reach; null if the run has no end. */
+    private final @Nullable SortedMap<TopicPartition, Long> ends;
+
+    private java.util.function.Consumer<String> warnings = text -> {};
+    private String lastProblem = "";
+
+    /** @param limit stop after so many records; 0 for no limit */
+    GroupRun(
+            Consumer consumer,
+            Clock clock,
+            long limit,
+            @Nullable SortedMap<TopicPartition, Long> ends,
+            ConsumeRun.Printer printer) {
+        this.consumer = consumer;
+        this.clock = clock;
+        this.limit = limit;
+        this.ends = ends;
+        this.printer = printer;
+    }
+
+    Progress.Sample sample() {
+        return limit > 0 ? Progress.Sample.of(printed.get(), limit) : Progress.Sample.open(printed.get());
+    }
+
+    /** Prints records until it is done or stopped, and commits them however it ends. */
+    void run(OutputStream out, BooleanSupplier stopping, java.util.function.Consumer<String> warn) throws IOException {
+        warnings = warn;
+        long committedNs = clock.monotonicNs();
+        try {
+            while (!stopping.getAsBoolean() && !isAtLimit() && !isAtEnd()) {
+                print(consumer.poll(POLL), out);
+                reportProblem();
+                if (clock.monotonicNs() - committedNs >= COMMIT_INTERVAL.toNanos()) {
+                    commitOrWarn();
+                    committedNs = clock.monotonicNs();
+                }
+            }
+        } finally {
+            commitLast();
+        }
+    }
+
+    @Override
+    public void onRevoked(SortedSet<TopicPartition> partitions) {
+        commitOrWarn();
+        onLost(partitions);
+    }
+
+    @Override
+    public void onLost(SortedSet<TopicPartition> partitions) {
+        written.keySet().removeAll(partitions);
+        if (uncommitted.keySet().removeAll(partitions)) {
+            warnings.accept("lost partitions before their last commit; some records will be delivered again");
+        }
+    }
+
+    private void print(List<ConsumerRecord> records, OutputStream out) throws IOException {
+        SortedMap<TopicPartition, Long> next = new TreeMap<>();
+        for (ConsumerRecord record : records) {
+            if (isAtLimit()) {
+                break;
+            }
+            printer.write(record, out);
+            printed.incrementAndGet();
+            next.put(record.partition(), record.offset() + 1);
+        }
+        out.flush();
+        if (!isAtLimit()) {
+            // All that was polled is written. Positions also cover compacted offsets, and a start at the end of the
+            // log.
+            consumer.assignment().forEach(partition -> next.put(partition, consumer.position(partition)));
+        }
+        next.forEach((partition, offset) -> {
+            if (offset >= 0 && !offset.equals(written.put(partition, offset))) {
+                uncommitted.put(partition, offset);
+            }
+        });
+    }
+
+    private boolean isAtLimit() {
+        return limit > 0 && printed.get() >= limit;
+    }
+
+    /** Other members' partitions count when they are committed: until then they may still be assigned to this one. */
+    private boolean isAtEnd() {
+        SortedMap<TopicPartition, Long> left = ends;
+        if (left == null) {
+            return false;
+        }
+        left.entrySet().removeIf(end -> written.getOrDefault(end.getKey(), -1L) >= end.getValue());
+        if (Collections.disjoint(left.keySet(), written.keySet())) {
+            SortedMap<TopicPartition, Long> committed = consumer.committed(left.keySet());
+            left.entrySet().removeIf(end -> committed.getOrDefault(end.getKey(), -1L) >= end.getValue());
+        }
+        return left.isEmpty();
+    }
+
+    private void reportProblem() {
+        String problem = consumer.groupProblem();
+        if (!problem.isEmpty() && lastProblem.isEmpty()) {
+            warnings.accept("waiting for the group's coordinator: " + problem);
+        }
+        lastProblem = problem;
+    }
+
+    private void commit() {
+        if (!uncommitted.isEmpty()) {
+            consumer.commit(new TreeMap<>(uncommitted));
+            uncommitted.clear();
+        }
+    }
+
+    private void commitOrWarn() {
+        try {
+            commit();
+        } catch (TidemarkException e) {
+            if (!e.error().isRetriable() && !FENCED.contains(e.error())) {
+                throw e;
+            }
+            warnings.accept("could not commit: " + e.getMessage());
+        }
+    }
+
+    private void commitLast() {
+        try {
+            commit();
+        } catch (TidemarkException e) {
+            throw new CommandFailure(
+                    ExitCode.FAILED,
+                    "could not commit, so the last records may be delivered again: " + e.getMessage(),
+                    Explanation.next(e.error()));
+        } finally {
+            uncommitted.clear();
+        }
+    }
+}
