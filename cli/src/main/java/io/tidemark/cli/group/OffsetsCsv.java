@@ -21,6 +21,9 @@ final class OffsetsCsv {
             List.of(OffsetsFile.GROUP, OffsetsFile.TOPIC, OffsetsFile.PARTITION, OffsetsFile.OFFSET);
     private static final List<String> WITHOUT_GROUP = WITH_GROUP.subList(1, WITH_GROUP.size());
 
+    /** What is left of a first line such as {@code sep=;}. */
+    private static final List<String> EXCEL_HINT = List.of("sep=");
+
     /** The last separator of the first row: an earlier one may be part of a group id. */
     private static final Pattern SEPARATOR = Pattern.compile("(?m)([,;\\t])[^,;\\t\\r\\n]*+$");
 
@@ -32,7 +35,7 @@ final class OffsetsCsv {
         for (CsvRecord row : rows(text)) {
             long line = row.getStartingLineNumber();
             List<String> cells = cells(row);
-            if (cells.isEmpty()) {
+            if (cells.isEmpty() || (line == 1 && cells.equals(EXCEL_HINT))) {
                 continue;
             }
             if (columns.isEmpty()) {

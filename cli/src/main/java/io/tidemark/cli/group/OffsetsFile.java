@@ -94,9 +94,9 @@ final class OffsetsFile {
                 new GroupOffset(partition, topicId, offset, fields.getOrDefault(METADATA, ""), 0));
     }
 
-    /** Digits only: 1.234 and 1.2E+11 are a spreadsheet's ambiguous or rounded forms. */
+    /** Digits only, or 5.0 as a data frame writes it: 1.234 and 1.2E+11 are a spreadsheet's ambiguous or rounded forms. */
     private static long number(long line, Map<String, String> fields, String key, long max) {
-        String text = fields.getOrDefault(key, "");
+        String text = fields.getOrDefault(key, "").replaceFirst("(?<=\\d)\\.0$", "");
         require(
                 text.matches("\\d+"),
                 line,
