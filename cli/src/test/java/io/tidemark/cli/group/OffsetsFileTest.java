@@ -62,7 +62,7 @@ final class OffsetsFileTest {
                 "\"a,b;c\",orders,0,5\n\"a,b;c\",orders,1,1234",
                 "orders;0;5;\r\n;;;\r\norders;1;1234;\r\n",
                 "sep=;\norders;0.0;5.0\norders;1.0;1234.0",
-"orders\t0\t5\rorders\t1\t1234",
+                "orders\t0\t5\rorders\t1\t1234",
                 "Offset, Topic, Partition\n5, orders, 0\n\"1234\",\"orders\",\"1\""
             })
     void shouldReadKafkasCsvHoweverItWasSaved(String file) throws IOException {
