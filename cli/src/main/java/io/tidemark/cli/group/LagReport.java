@@ -60,7 +60,7 @@ record LagReport(String group, List<Row> rows) {
                                     lag.committedOffset(),
                                     lag.highWatermark(),
                                     lag.lagRecords(),
-                                    lag.lagMs(),
+                                    lag.lagMs() < 0 ? null : lag.lagMs(),
                                     owner,
                                     lag.error())
                             : new Row(partition, lag.committedOffset(), null, null, null, owner, lag.error()));
@@ -101,11 +101,13 @@ record LagReport(String group, List<Row> rows) {
                 .sum();
     }
 
-    private long maxMs() {
-        return rows.stream()
+    /** Null instead of 0 if the age of some unread records is unknown. */
+    private @Nullable Long maxMs() {
+        long max = rows.stream()
                 .mapToLong(row -> Objects.requireNonNullElse(row.ms(), 0L))
                 .max()
                 .orElse(0);
+        return max == 0 && rows.stream().anyMatch(row -> row.records() != null && row.ms() == null) ? null : max;
     }
 
     private List<Line> lines() {

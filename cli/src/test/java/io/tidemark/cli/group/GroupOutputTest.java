@@ -89,4 +89,12 @@ final class GroupOutputTest {
                 .contains("\"lagRecords\":10,\"lagMs\":9000,\"complete\":false", "\"lagRecords\":null");
         assertThat(report.failures()).isOne();
     }
+
+    @Test
+    void shouldShowAnUnknownAgeAsUnknown() {
+        LagReport report = LagReport.of(group("g"), List.of(new PartitionLag(FIRST, ErrorCode.NONE, 5, 0, 12, 7, -1)));
+
+        assertThat(printed(Output.Format.json, out -> LagReport.print(out, List.of(report))))
+                .contains("\"lagRecords\":7,\"lagMs\":null,\"complete", "\"lagRecords\":7,\"lagMs\":null,\"memberId");
+    }
 }
