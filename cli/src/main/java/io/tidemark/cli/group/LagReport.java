@@ -60,7 +60,7 @@ record LagReport(String group, List<Row> rows) {
                                     lag.committedOffset(),
                                     lag.highWatermark(),
                                     lag.lagRecords(),
-                                    lag.lagMs(),
+                                    lag.lagMs() < 0 ? null : lag.lagMs(),
                                     owner,
                                     lag.error())
                             : new Row(partition, lag.committedOffset(), null, null, null, owner, lag.error()));

@@ -63,7 +63,7 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.INVALID_TOPIC,
                     "the topic name is invalid or reserved for internal use",
-                    "Use at most 249 letters, digits, dots, underscores and hyphens."),
+                    "Use at most 249 letters, digits, dots, underscores and hyphens. Only brokers write to __consumer_offsets."),
             entry(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
                     "fewer replicas are in sync than min.insync.replicas, so the acks=all write was rejected",
@@ -156,8 +156,8 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.POLICY_VIOLATION,
                     "the request violates a policy: it exceeds a cluster or broker limit, adopts an incomplete "
-                            + "topic, trims a compact-only topic, drains a broker that is not live, or removes one that "
-                            + "is running or holds replicas",
+                            + "topic, changes an internal topic, trims a compact-only topic, drains a broker that is not "
+                            + "live, or removes one that is running or holds replicas",
                     "Follow the message. To trim, set cleanup.policy=compact,delete or write tombstones; for a "
                             + "broker, see tidemark broker describe."),
             entry(

@@ -67,6 +67,13 @@ final class GroupOutputTest {
     }
 
     @Test
+    void shouldShowNoAgeWhereTheLeaderKnowsNone() {
+        LagReport report = LagReport.of(group("g"), List.of(new PartitionLag(FIRST, ErrorCode.NONE, 5, 0, 12, 7, -1)));
+
+        assertThat(report.rows().get(0)).extracting("records", "ms").containsExactly(7L, null);
+    }
+
+    @Test
     void shouldSumRecordsTakeTheOldestAgeAndMarkWhatIsUnknown() {
         LagReport report = LagReport.of(
                 group("g"),

@@ -8,7 +8,7 @@ import io.tidemark.model.TopicPartition;
  *
  * @param error why the partition's leader gave no figures; then only {@code committedOffset} is set
  * @param lagRecords offsets from the committed one, or from the log start if that is later, to the high watermark
- * @param lagMs the age of the oldest unread record; 0 if there is none
+ * @param lagMs the age of the oldest unread record; 0 if there is none, -1 if it is unknown
  */
 public record PartitionLag(
         TopicPartition partition,
