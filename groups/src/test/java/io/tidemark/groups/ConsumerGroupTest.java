@@ -23,6 +23,7 @@ import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.Response.Assigned;
 import io.tidemark.groups.Response.ConsumerDescription;
 import io.tidemark.groups.Response.Left;
+import io.tidemark.model.TopicId;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -170,6 +171,21 @@ final class ConsumerGroupTest {
         shard.advance(DELAY + SESSION);
         assertThat(beat(A, 0, orders())).isEqualTo(assigned(A, 5, orders(0, 1, 2, 3)));
         assertThat(shard.offsets(GROUP)).containsExactly(5L);
+    }
+
+    @Test
+    void shouldNotApplyAMembersCommitByNameToANamesakeThatItWasNotAssigned() {
+        beat(A, 0, orders());
+        shard.changeTopics(topics(new TopicId(9, 9), 4));
+        assertThat(shard.commit(GROUP, A, 1, 0, 5)).isEqualTo(GroupError.UNKNOWN_TOPIC_OR_PARTITION);
+        beat(A, 1, orders(0, 1, 2, 3));
+        assertThat(shard.commit(GROUP, A, 1, 0, 5))
+                .as("while it revokes")
+                .isEqualTo(GroupError.UNKNOWN_TOPIC_OR_PARTITION);
+        beat(A, 1, orders());
+        assertThat(shard.commit(GROUP, A, 1, 0, 5)).isEqualTo(GroupError.STALE_MEMBER_EPOCH);
+        assertThat(shard.offsets(GROUP)).isEmpty();
+        assertThat(shard.commit(GROUP, A, 2, 0, 1)).isEqualTo(GroupError.NONE);
     }
 
     @Test

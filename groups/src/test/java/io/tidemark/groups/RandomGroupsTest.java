@@ -83,11 +83,20 @@ final class RandomGroupsTest {
             }
             runWithoutFaults(2 * REBALANCE + 2 * SESSION);
             List<Response> stable = checkStable();
+            long heapBytes = shard.shard.heapBytes();
             shard.advance(SESSION - 2 * STEP_MS);
             shard.failOver();
+            assertThat(shard.shard.heapBytes())
+                    .as("a load counts the same memory")
+                    .isEqualTo(heapBytes);
             shard.advance(SESSION - 1);
             runWithoutFaults(2 * SESSION);
             assertThat(checkStable()).as("G6: a failover starts no rebalance").isEqualTo(stable);
+
+            shard.advance(2L * TestShard.RETENTION);
+            assertThat(shard.shard.heapBytes())
+                    .as("all memory is released with the groups")
+                    .isZero();
         }
 
         private void runWithoutFaults(int ms) {

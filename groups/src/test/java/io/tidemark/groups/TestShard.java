@@ -54,6 +54,7 @@ final class TestShard {
     Decision last;
     long timeMs;
     long token;
+    long heapBytesElsewhere;
     private final GroupSettings settings;
     private Topics topics = topics(ORDERS, 4);
     private int ids;
@@ -133,7 +134,7 @@ final class TestShard {
         if (event instanceof Request request) {
             open.add(request.token());
         }
-        last = shard.decide(event, now(), 0);
+        last = shard.decide(event, now(), heapBytesElsewhere);
         assertThat(last.records().stream().mapToLong(GroupRecord::size).sum())
                 .isLessThanOrEqualTo(settings.maxBatchBytes());
         last.records().forEach(record -> log.compute(record.key(), (key, old) -> record.value()));

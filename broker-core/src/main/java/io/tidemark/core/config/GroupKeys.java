@@ -9,8 +9,7 @@ final class GroupKeys {
     static final ConfigKey<Integer> PARTITIONS = ConfigKey.integer("offsets.topic.num.partitions", 1, 1000)
             .withDefault("50")
             .doc("Partitions of __consumer_offsets, when it is created.");
-    static final ConfigKey<Integer> REPLICATION_FACTOR = ConfigKey.integer(
-                    "offsets.topic.replication.factor", 1, Short.MAX_VALUE)
+    static final ConfigKey<Integer> REPLICATION_FACTOR = ConfigKey.integer("offsets.topic.replication.factor", 1, 100)
             .withDefault("3")
             .doc(
                     "Replicas of __consumer_offsets, when it is created. Groups are unavailable until that many brokers are live.");

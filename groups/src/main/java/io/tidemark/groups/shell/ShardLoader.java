@@ -26,6 +26,7 @@ final class ShardLoader {
     private final SortedMap<RecordKey, Value> values = new TreeMap<>();
     private long offset;
     private long heapBytes;
+    private boolean hasSkipped;
 
     /** @param endOffset everything below it is committed */
     ShardLoader(GroupLog log, long endOffset) {
@@ -79,7 +80,14 @@ final class ShardLoader {
             RecordKey key = record.key();
             Value old = record.value() == null ? values.remove(key) : values.put(key, record.value());
             heapBytes += Footprint.of(key, record.value()) - Footprint.of(key, old);
+        } else if (!keyBytes.equals(RecordCodec.barrierKey())) {
+            hasSkipped = true;
         }
+    }
+
+    /** Whether the log has keys that only a later release knows. */
+    boolean hasSkipped() {
+        return hasSkipped;
     }
 
     boolean isDone() {

@@ -126,6 +126,9 @@ final class ShardTerm {
                     name,
                     loader.values().size(),
                     took.toMillis());
+            if (loader.hasSkipped()) {
+                LOG.error("{}: skipped records with keys that this version does not know", name);
+            }
             loaded = new Loaded(shard, new ShardWriter(context, log, settings.maxBatchBytes(), this::reload));
             decide(new TopicsChanged(context.topics));
         }

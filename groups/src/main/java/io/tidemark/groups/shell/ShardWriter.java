@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardWriter {
     private static final int SHARED_BATCH_BYTES = 1 << 20;
+    /** The first buffer of a builder. */
+    private static final int EMPTY_BATCH_BYTES = 16 << 10;
     /** A shard with less than this waiting is not refused because of what other shards have waiting. */
     private static final int SMALL_BACKLOG_BYTES = 256 << 10;
 
@@ -135,6 +137,7 @@ final class ShardWriter {
             release(write, TIMED_OUT);
         });
         writes.add(write);
+        charge(write, EMPTY_BATCH_BYTES);
         return write;
     }
 
