@@ -27,6 +27,7 @@ import io.tidemark.model.AclChange;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TlsFiles;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.grpc.MessageLimits;
 import io.tidemark.server.peer.GrpcBrokerCommands;
@@ -58,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SecurityIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Pattern RIGHT = Pattern.compile("^\\| (\\w+) on (a topic|the cluster) \\|(.*)");
+    private static final Pattern RIGHT = Pattern.compile("^\\| (\\w+) on (?:a|the) (topic|group|cluster) \\|(.*)");
 
     private SecuredBrokers cluster;
     private TestAuthority foreign;
@@ -114,6 +115,8 @@ final class SecurityIT {
         List<String> page = Files.readAllLines(Path.of("..", "docs", "security.md"));
         List<MethodDescriptor<?, ?>> all = EveryRpc.of(root);
         all.removeIf(method -> method.getFullMethodName().startsWith("grpc."));
+        // It filters instead of refusing, which GroupApiTest checks.
+        all.removeIf(method -> method.getBareMethodName().equals("ListGroups"));
         assertThat(all).hasSizeGreaterThanOrEqualTo(27);
 
         for (MethodDescriptor<?, ?> method : all) {
@@ -122,7 +125,8 @@ final class SecurityIT {
                     .map(RIGHT::matcher)
                     .filter(row -> row.matches() && row.group(3).contains("`" + name + "`"))
                     .findFirst()
-                    .map(row -> row.group(1) + (row.group(2).equals("a topic") ? " on topic secret" : " on cluster"))
+                    .map(row ->
+                            row.group(1) + " on " + row.group(2) + (row.group(2).equals("cluster") ? "" : " secret"))
                     .orElse("anything");
             assertThat(EveryRpc.outcome(channel, method, requestAboutSecret(name)))
                     .as(name)
@@ -140,6 +144,14 @@ final class SecurityIT {
             case "Subscribe" -> "start { topic: 'secret' from { offset: 0 } }";
             case "CreateTopic", "AddPartitions", "AlterTopic", "ReconfigureTopic", "DeleteTopic" -> "name: 'secret'";
             case "DeleteRecords" -> "partition { topic: 'secret' }";
+            case "FindCoordinator",
+                    "CommitOffsets",
+                    "FetchOffsets",
+                    "DeleteOffsets",
+                    "DescribeGroup",
+                    "DeleteGroup",
+                    "DescribeLag" -> "group: 'secret'";
+            case "Heartbeat" -> "group: 'secret' member_id: 'm'";
             default -> "";
         };
     }
@@ -339,7 +351,16 @@ final class SecurityIT {
                         "Fetch",
                         "ListOffsets",
                         "Metadata",
-                        "DescribeConfigs");
+                        "DescribeConfigs",
+                        "MeasureLag",
+                        "FindCoordinator",
+                        "Heartbeat",
+                        "CommitOffsets",
+                        "FetchOffsets",
+                        "DeleteOffsets",
+                        "ListGroups",
+                        "DescribeGroup",
+                        "DeleteGroup");
     }
 
     @Test
@@ -387,6 +408,14 @@ final class SecurityIT {
         cluster.authority.run(1, "broker", "3", "127.0.0.1", "localhost");
 
         await().until(byName, outcome -> outcome.startsWith("OK"));
+    }
+
+    @Test
+    void shouldProtectTheOffsetsTopicFromSuperUsersToo() {
+        assertThatThrownBy(
+                        cluster.admin.createTopic(new Wire.TopicCreation(TopicNames.OFFSETS, 1, 2, new TreeMap<>()))
+                                ::join)
+                .hasMessageContainingAll("POLICY_VIOLATION", "is internal");
     }
 
     private static long send(Producer producer, String topic) {
