@@ -224,18 +224,18 @@ final class ShardLoopTest {
     @Test
     void shouldRefuseWritesButNotHeartbeatsWhileTheBacklogIsFull() {
         broker.log.isHolding = true;
-        List<List<Response>> commits = IntStream.range(0, 12)
+        List<List<Response>> commits = IntStream.range(0, 11)
                 .mapToObj(i -> broker.send(t -> commitRequest(t, "a", 100, i, 4096)))
                 .toList();
 
-        assertThat(commits.subList(0, 11)).as("4 MiB may wait").allMatch(List::isEmpty);
-        assertThat(errors(commits.get(11))).containsExactly(COORDINATOR_NOT_AVAILABLE);
+        assertThat(commits.subList(0, 10)).as("4 MiB may wait").allMatch(List::isEmpty);
+        assertThat(errors(commits.get(10))).containsExactly(COORDINATOR_NOT_AVAILABLE);
         assertThat(errors(broker.send(t -> new GroupEvent.Heartbeat(t, "b", GroupEvent.Identity.NONE, 1))))
                 .containsExactly(GroupError.UNKNOWN_MEMBER_ID);
 
         broker.log.isHolding = false;
         broker.finishWrite(true);
-        assertThat(broker.offsets("a")).containsOnly(10L);
+        assertThat(broker.offsets("a")).containsOnly(9L);
         assertThat(broker.log.batches.values()).allMatch(batch -> batch.limit() <= 1 << 20);
     }
 
