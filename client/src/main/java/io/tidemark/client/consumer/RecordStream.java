@@ -3,7 +3,6 @@ package io.tidemark.client.consumer;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.net.ClusterClient;
 import io.tidemark.client.net.Metadata;
-import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.TopicLookup;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.ErrorCode;
@@ -14,6 +13,7 @@ import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -37,21 +37,10 @@ import org.jspecify.annotations.Nullable;
  * Several streams may share a cluster. After {@code onEnd} or {@code onFailure}, one of which comes at most once, and after
  * {@link #close}, nothing is called any more.
  */
-public final class RecordStream implements AutoCloseable {
-    private static final Duration MAX_WAIT = Duration.ofMillis(500);
-    private static final Duration REQUEST = Duration.ofSeconds(10);
-
+public final class RecordStream extends DemandStream {
     private static final Duration RANGE_PATIENCE = Duration.ofSeconds(2);
-    private static final Duration WITHOUT_LEADER = Duration.ofSeconds(30);
 
     private final Selection selection;
-    private final ToLongFunction<LogRecord> weigher;
-    private final Listener listener;
-    private final ClusterClient cluster;
-    private final TopicLookup topics;
-    private final OffsetFinder offsets;
-    private final Fetcher fetcher;
-    private final FetchBuffer buffer = new FetchBuffer();
 
     private Cancellable refreshes = () -> {};
     private String topicId = "";
@@ -59,12 +48,8 @@ public final class RecordStream implements AutoCloseable {
     /** Partitions of the topic that are accounted for; 0 before the beginning. */
     private int partitionCount;
 
-    private long demandBytes;
     /** Places that are not found yet; the topic itself at first. */
     private long unanswered = 1;
-
-    private boolean delivering;
-    private boolean closed;
 
     /** What is read, and where it begins. */
     public record Selection(
@@ -129,15 +114,8 @@ public final class RecordStream implements AutoCloseable {
     /** @param weigher what a record counts */
     public RecordStream(
             Selection selection, ClusterClient cluster, ToLongFunction<LogRecord> weigher, Listener listener) {
+        super(cluster, weigher, listener, ConsumerConfig.OnOutOfRange.FAIL);
         this.selection = selection;
-        this.cluster = cluster;
-        this.weigher = weigher;
-        this.listener = listener;
-        this.topics = new TopicLookup(cluster);
-        this.offsets = new OffsetFinder(cluster);
-        Fetcher.Settings settings =
-                new Fetcher.Settings(ConsumerConfig.OnOutOfRange.FAIL, MAX_WAIT, REQUEST, WITHOUT_LEADER);
-        this.fetcher = new Fetcher(settings, cluster, new State());
     }
 
     /** Finds the topic and the places to begin; to be called once. */
@@ -156,31 +134,16 @@ public final class RecordStream implements AutoCloseable {
         });
     }
 
-    /** Allows one delivery of at most {@code bytes}, at least 1; replaces a demand that is not used up. */
-    public void demand(long bytes) {
-        demandBytes = bytes;
-        deliver();
-        fetcher.pump();
-    }
-
     /** The id of the topic that is read; known before the first delivery. */
     public String topicId() {
         return topicId;
     }
 
-    /** Bytes of batches that are held now. */
-    public long heldBytes() {
-        return buffer.heldBytes();
-    }
-
     /** Reads no more, and calls off what is under way. Idempotent. */
     @Override
     public void close() {
-        closed = true;
+        super.close();
         refreshes.cancel();
-        topics.close();
-        fetcher.close();
-        offsets.close();
         cluster.forgetUnlessKnown(selection.topic());
     }
 
@@ -248,7 +211,7 @@ public final class RecordStream implements AutoCloseable {
     /** An end is asked for first, so that the beginning is not behind it when both are the same. */
     private void locate(TopicPartition partition, StartAt start) {
         if (selection.until() == Selection.Until.END) {
-            find(partition, LogPosition.LATEST, end -> {
+            find(partition, StartAt.Edge.LATEST, end -> {
                 if (start instanceof StartAt.Offset given && given.offset() > end) {
                     failBeyond(partition, given.offset(), end);
                     return;
@@ -263,85 +226,26 @@ public final class RecordStream implements AutoCloseable {
         }
     }
 
-    private void find(TopicPartition partition, StartAt start, Place place) {
-        if (start instanceof StartAt.Offset given) {
-            located(given.offset(), place);
-        } else if (start instanceof StartAt.Edge edge) {
-            find(partition, edge == StartAt.Edge.EARLIEST ? LogPosition.EARLIEST : LogPosition.LATEST, place);
-        } else if (start instanceof StartAt.Timestamp time) {
-            find(partition, LogPosition.atTime(time.timestampMs()), place);
-        }
-    }
-
-    private void find(TopicPartition partition, LogPosition position, Place place) {
-        offsets.find(partition, topicId, position, WITHOUT_LEADER, reply -> {
-            if (closed) {
-                return;
-            }
-            if (reply instanceof Reply.Failure<Long> failure) {
-                fail(partition, failure.exception());
-            } else if (reply instanceof Reply.Value<Long> found) {
-                located(found.value(), place);
-            }
+    private void find(TopicPartition partition, StartAt start, LongConsumer found) {
+        findOffset(partition, topicId, start, offset -> {
+            unanswered--;
+            found.accept(offset);
+            deliver();
+            fetcher.pump();
         });
     }
 
-    private void located(long offset, Place place) {
-        unanswered--;
-        place.is(offset);
-        deliver();
-        fetcher.pump();
+    @Override
+    boolean isAtEnd() {
+        return unanswered == 0 && selection.until() == Selection.Until.END && buffer.isAtEnd();
     }
 
-    private interface Place {
-        void is(long offset);
-    }
-
-    /** Pushes what there is a demand for. */
-    private void deliver() {
-        if (delivering || closed) {
-            return;
-        }
-        delivering = true;
-        try {
-            boolean more = true;
-            while (more && !closed && demandBytes > 0) {
-                more = deliverOne();
-            }
-        } catch (InvalidBatchException e) {
-            fail(buffer.nextPartition(), e);
-        } finally {
-            delivering = false;
-        }
-        if (!closed && unanswered == 0 && selection.until() == Selection.Until.END && buffer.isAtEnd()) {
-            close();
-            listener.onEnd();
-        }
-    }
-
-    private boolean deliverOne() {
-        long allowedBytes = demandBytes;
-        Allowance allowance = new Allowance(allowedBytes);
-        RecordSlice slice = buffer.next(allowance);
-        if (slice == null) {
-            return false;
-        }
-        if (!slice.records().isEmpty()) {
-            demandBytes = 0;
-            listener.onRecords(slice);
-            return true;
-        }
-        if (allowance.refusedBytes > 0) {
-            listener.onTooHeavy(allowance.refusedBytes);
-            return demandBytes != allowedBytes;
-        }
-        return true;
-    }
-
-    private void fail(@Nullable TopicPartition partition, RuntimeException failure) {
-        if (!closed) {
-            close();
-            listener.onFailure(partition, failure);
+    @Override
+    void readFailed(TopicPartition partition, RuntimeException failure) {
+        if (failure instanceof OffsetOutOfRangeException outside) {
+            failWithRange(outside);
+        } else {
+            fail(partition, failure);
         }
     }
 
@@ -364,66 +268,5 @@ public final class RecordStream implements AutoCloseable {
             Long earliest = reply.orNull();
             fail(partition, new OffsetOutOfRangeException(partition, offset, earliest == null ? -1 : earliest, end));
         });
-    }
-
-    /** One delivery's budget. */
-    private final class Allowance implements FetchBuffer.Budget {
-        private long leftBytes;
-        private long refusedBytes;
-
-        Allowance(long bytes) {
-            leftBytes = bytes;
-        }
-
-        @Override
-        public boolean takes(LogRecord record) {
-            long weight = weigher.applyAsLong(record);
-            if (weight > leftBytes) {
-                refusedBytes = weight;
-                return false;
-            }
-            leftBytes -= weight;
-            return true;
-        }
-    }
-
-    /** What the fetcher sees of this. */
-    private final class State implements Fetcher.Sink {
-        @Override
-        public SortedMap<TopicPartition, FetchBuffer.Position> wanted() {
-            boolean nothing = demandBytes <= 0 || !buffer.isEmpty();
-            return nothing ? new TreeMap<>() : buffer.wanted();
-        }
-
-        @Override
-        public Fetcher.Limits limits(int leaders, long underWayBytes) {
-            long freeBytes = demandBytes - buffer.heldBytes() - underWayBytes;
-            int share = (int) Math.max(1, Math.min(Integer.MAX_VALUE, freeBytes / Math.max(1, leaders)));
-            return new Fetcher.Limits(share, share);
-        }
-
-        @Override
-        public void fetched(TopicPartition partition, long version, FetchBuffer.Fetched fetched) {
-            buffer.fetched(partition, version, fetched);
-            deliver();
-        }
-
-        @Override
-        public void reset(TopicPartition partition, long version, long offset) {
-            if (buffer.isCurrent(partition, version)) {
-                buffer.seek(partition, offset);
-            }
-        }
-
-        @Override
-        public void failed(TopicPartition partition, long version, RuntimeException failure) {
-            if (buffer.isCurrent(partition, version)) {
-                if (failure instanceof OffsetOutOfRangeException outside) {
-                    failWithRange(outside);
-                } else {
-                    fail(partition, failure);
-                }
-            }
-        }
     }
 }
