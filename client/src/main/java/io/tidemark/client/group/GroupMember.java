@@ -217,6 +217,12 @@ public final class GroupMember {
         });
     }
 
+    /** Removes a member that this one replaces, so that its session need not expire. The callback runs whatever the outcome. */
+    public Cancellable remove(String previousMemberId, Runnable callback) {
+        Heartbeat request = new Heartbeat(settings, previousMemberId, Heartbeat.LEAVE, null, new TreeSet<>());
+        return calls.call(settings.group(), GroupMapper.heartbeat(request), CALL_TIMEOUT, reply -> callback.run());
+    }
+
     /** Stops without leaving, as a crash would, and fails open commits. The owner is not called. */
     public void close() {
         stop();
