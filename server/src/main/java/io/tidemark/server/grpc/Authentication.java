@@ -21,7 +21,7 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            return Contexts.interceptCall(CallerContext.with(Caller.ANONYMOUS), call, headers, next);
+            return Contexts.interceptCall(CallerContext.with(Caller.ANONYMOUS, call), call, headers, next);
         }
     };
 
@@ -54,7 +54,7 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Caller caller = call.getAttributes().get(CALLER);
         if (caller != null) {
-            return Contexts.interceptCall(CallerContext.with(caller), call, headers, next);
+            return Contexts.interceptCall(CallerContext.with(caller, call), call, headers, next);
         }
         StatusRuntimeException refusal =
                 Errors.unauthenticated(String.valueOf(call.getAttributes().get(REFUSAL)));

@@ -1,11 +1,16 @@
 package io.tidemark.server.grpc;
 
 import io.grpc.Context;
+import io.grpc.Grpc;
+import io.grpc.ServerCall;
 import io.tidemark.server.api.Caller;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 
 /** Carries the {@link Caller} from {@link Authentication} to the services. */
 public final class CallerContext {
     private static final Context.Key<Caller> KEY = Context.key("tidemark-caller");
+    private static final Context.Key<SocketAddress> ADDRESS = Context.key("tidemark-caller-address");
 
     private CallerContext() {}
 
@@ -18,8 +23,18 @@ public final class CallerContext {
         return caller;
     }
 
+    /** The IP address that the current call comes from; empty if it has none. */
+    public static String host() {
+        return ADDRESS.get() instanceof InetSocketAddress address ? address.getHostString() : "";
+    }
+
     /** The thread's context with this caller as the {@link #current} one. */
     public static Context with(Caller caller) {
         return Context.current().withValue(KEY, caller);
+    }
+
+    /** The same, with the call's {@link #host}. */
+    static Context with(Caller caller, ServerCall<?, ?> call) {
+        return with(caller).withValue(ADDRESS, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 }
