@@ -7,6 +7,7 @@ import io.tidemark.client.consumer.OffsetOutOfRangeException;
 import io.tidemark.client.consumer.RecordSlice;
 import io.tidemark.client.consumer.RecordStream;
 import io.tidemark.client.consumer.StartAt;
+import io.tidemark.client.group.GroupCalls;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.ClusterClient;
@@ -17,23 +18,26 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.LogRecord;
 import io.tidemark.runtime.EventLoop;
+import io.tidemark.server.grpc.plain.GroupPort;
 import io.tidemark.server.grpc.plain.Plain;
 import io.tidemark.server.grpc.plain.SubscribePort;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reads records by streams over one view of the cluster, which all readers share. Lives on its loop. */
-final class ClusterReader implements SubscribePort, AutoCloseable {
+final class ClusterReader implements SubscribePort, GroupPort, AutoCloseable {
     private static final Duration METADATA_MAX_AGE = Duration.ofSeconds(30);
 
     private final ClientRuntime runtime;
     private final ClientTransport transport;
     private @Nullable ClusterClient cluster;
+    private @Nullable GroupCalls groupCalls;
     private boolean closed;
 
     ClusterReader(ClientRuntime runtime, ClientTransport transport) {
@@ -48,6 +52,7 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
                         new ClusterClient.Settings(List.of(self), METADATA_MAX_AGE, RetryRules.DEFAULT),
                         runtime,
                         transport);
+                groupCalls = new GroupCalls(cluster);
             }
         });
     }
@@ -66,6 +71,16 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
         return new Stream(selection, view, weigher, listener);
     }
 
+    @Override
+    public Optional<Joining> join(
+            Plain.GroupSelection selection, ToLongFunction<LogRecord> weigher, Listener records, Events events) {
+        if (cluster == null || groupCalls == null) {
+            return Optional.empty();
+        }
+        ClusterMember member = new ClusterMember(selection, cluster, groupCalls, weigher, records, events);
+        return Optional.of(new Joining(member, member));
+    }
+
     private static RecordStream.Selection select(Plain.Selection selection) {
         SortedMap<Integer, StartAt> partitions = new TreeMap<>();
         selection.partitions().forEach((number, place) -> partitions.put(number, start(place)));
@@ -80,7 +95,7 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
                 selection.topicId());
     }
 
-    private static StartAt start(Plain.Place place) {
+    static StartAt start(Plain.Place place) {
         if (place instanceof Plain.Place.Offset given) {
             return new StartAt.Offset(given.offset());
         }
@@ -97,6 +112,9 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
             closed = true;
             ClusterClient view = cluster;
             cluster = null;
+            if (groupCalls != null) {
+                groupCalls.close();
+            }
             if (view != null) {
                 view.close();
             }
@@ -108,7 +126,7 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
 
         Stream(Plain.Selection selection, ClusterClient view, ToLongFunction<LogRecord> weigher, Listener listener) {
             stream = new RecordStream(
-                    select(selection), view, weigher, new Told(selection.topic(), this::topicId, view, listener));
+                    select(selection), view, weigher, new Told(selection.topic(), topic -> topicId(), view, listener));
         }
 
         private String topicId() {
@@ -155,17 +173,21 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
         public void close() {}
     }
 
-    /** Passes on what the stream says, in the port's words. */
-    private record Told(String topic, Supplier<String> topicId, ClusterClient cluster, Listener listener)
+    /**
+     * Passes on what the stream says, in the port's words.
+     *
+     * @param topic that a failure without a partition is about; empty if there are several
+     */
+    record Told(String topic, UnaryOperator<String> topicId, ClusterClient cluster, Listener listener)
             implements RecordStream.Listener {
         @Override
         public void onRecords(RecordSlice slice) {
             listener.onRecords(new Plain.Slice(
-                    slice.partition().partition(),
+                    slice.partition(),
                     slice.records().stream().map(ConsumerRecord::record).toList(),
                     slice.nextOffset(),
                     slice.highWatermark(),
-                    topicId.get()));
+                    topicId.apply(slice.partition().topic())));
         }
 
         @Override
@@ -187,15 +209,15 @@ final class ClusterReader implements SubscribePort, AutoCloseable {
             String why = String.valueOf(failure.getMessage());
             Plain.About about = partition == null
                     ? Plain.About.topic(topic)
-                    : Plain.About.partition(topic, partition.partition(), leader(partition));
+                    : Plain.About.partition(partition.topic(), partition.partition(), leader(partition));
             if (failure instanceof OffsetOutOfRangeException outside) {
-                Plain.About range =
-                        new Plain.About(topic, about.partition(), about.leader(), outside.earliest(), outside.latest());
+                Plain.About range = new Plain.About(
+                        about.topic(), about.partition(), about.leader(), outside.earliest(), outside.latest());
                 return read(Plain.Failure.Kind.READ, ErrorCode.OFFSET_OUT_OF_RANGE, why, range);
             }
             if (failure instanceof LogTruncatedException cut) {
-                Plain.About range =
-                        new Plain.About(topic, about.partition(), about.leader(), -1, cut.firstDivergingOffset());
+                Plain.About range = new Plain.About(
+                        about.topic(), about.partition(), about.leader(), -1, cut.firstDivergingOffset());
                 return read(Plain.Failure.Kind.READ_OF_LOST, ErrorCode.OFFSET_OUT_OF_RANGE, why, range);
             }
             ErrorCode error = failure instanceof TidemarkException known ? known.error() : ErrorCode.CORRUPT_MESSAGE;

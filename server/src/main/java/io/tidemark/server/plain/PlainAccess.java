@@ -10,6 +10,7 @@ import io.tidemark.client.net.GrpcTransport;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.client.tls.TlsContext;
 import io.tidemark.model.Endpoint;
+import io.tidemark.server.grpc.plain.GroupPort;
 import io.tidemark.server.grpc.plain.PublishPort;
 import io.tidemark.server.grpc.plain.SubscribePort;
 import io.tidemark.server.metadata.MetadataCache;
@@ -88,6 +89,10 @@ public final class PlainAccess implements AutoCloseable {
     }
 
     public SubscribePort subscriptions() {
+        return reader;
+    }
+
+    public GroupPort groups() {
         return reader;
     }
 

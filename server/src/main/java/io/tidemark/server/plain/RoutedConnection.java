@@ -89,6 +89,18 @@ final class RoutedConnection implements BrokerConnection {
         answer.accept(Reply.failed(ErrorCode.INVALID_REQUEST, "the plain API makes no admin calls"));
     }
 
+    /** Only a failure to connect says something about the route: a broker without groups still serves the other calls. */
+    @Override
+    public <Q, A extends Message, T> void group(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
+        send(
+                answer,
+                (broker, watched) -> broker.group(request, reply -> {
+                    boolean unreachable = reply instanceof Reply.Failure<T> failure
+                            && failure.error() == ErrorCode.BROKER_NOT_AVAILABLE;
+                    (unreachable ? watched : answer).accept(reply);
+                }));
+    }
+
     @Override
     public void reconnect() {
         Link link = current;

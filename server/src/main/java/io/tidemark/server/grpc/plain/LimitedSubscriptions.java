@@ -7,8 +7,10 @@ import io.tidemark.server.api.Limit;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds what the subscribers of the plain API hold together. One that stalls keeps a whole batch of each leader, however little credit
@@ -31,9 +33,17 @@ public final class LimitedSubscriptions implements SubscribePort {
 
     @Override
     public Reading open(Plain.Selection selection, ToLongFunction<LogRecord> weigher, Listener listener) {
-        Counted counted = new Counted(selection, weigher, listener);
-        open.add(counted);
-        return counted;
+        Counted counted = new Counted(weigher, listener);
+        return counted.of(port.open(selection, counted::weigh, counted));
+    }
+
+    /** Counts the readings of group members against the same limit. */
+    public GroupPort limit(GroupPort groups) {
+        return (selection, weigher, records, events) -> {
+            Counted counted = new Counted(weigher, records);
+            return groups.join(selection, counted::weigh, counted, events)
+                    .map(joining -> new GroupPort.Joining(counted.of(joining.reading()), joining.member()));
+        };
     }
 
     /** All are counted, because a response of a second leader reaches a subscriber without any event here. */
@@ -42,34 +52,41 @@ public final class LimitedSubscriptions implements SubscribePort {
         while (limit.used() > limit.max()) {
             Counted largest = Collections.max(open, Comparator.comparingLong(each -> each.countedBytes));
             largest.close();
-            largest.listener.onFailure(new Plain.Failure(
-                    Plain.Failure.Kind.READ,
-                    ErrorCode.THROTTLED,
-                    ErrorCode.THROTTLED.outcome(),
-                    limit.hit(),
-                    Plain.About.topic("")));
+            largest.listener.onFailure(Plain.Failure.read(ErrorCode.THROTTLED, limit.hit()));
         }
     }
 
     private final class Counted implements Reading, Listener {
         private final Listener listener;
-        private final Reading reading;
+        private final ToLongFunction<LogRecord> weigher;
+        private @Nullable Reading reading;
         private long lastWeighedBytes;
         private long countedBytes;
 
-        Counted(Plain.Selection selection, ToLongFunction<LogRecord> weigher, Listener listener) {
+        Counted(ToLongFunction<LogRecord> weigher, Listener listener) {
+            this.weigher = weigher;
             this.listener = listener;
-            this.reading = port.open(selection, record -> weighed(weigher.applyAsLong(record)), this);
         }
 
-        private long weighed(long bytes) {
-            lastWeighedBytes = bytes;
-            return bytes;
+        /** Begins to count the reading, which has this as its weigher and its listener. */
+        Counted of(Reading opened) {
+            reading = opened;
+            open.add(this);
+            return this;
+        }
+
+        private Reading reading() {
+            return Objects.requireNonNull(reading);
+        }
+
+        long weigh(LogRecord record) {
+            lastWeighedBytes = weigher.applyAsLong(record);
+            return lastWeighedBytes;
         }
 
         /** The record that was weighed last waits in decompressed form, which may be far larger than its batch. */
         void recount() {
-            long batchBytes = reading.heldBytes();
+            long batchBytes = reading().heldBytes();
             count(batchBytes == 0 ? 0 : batchBytes + lastWeighedBytes);
         }
 
@@ -82,19 +99,19 @@ public final class LimitedSubscriptions implements SubscribePort {
 
         @Override
         public void start() {
-            reading.start();
+            reading().start();
         }
 
         @Override
         public void demand(long bytes) {
-            reading.demand(bytes);
+            reading().demand(bytes);
         }
 
         @Override
         public void close() {
             open.remove(this);
             count(0);
-            reading.close();
+            reading().close();
         }
 
         @Override

@@ -2,11 +2,14 @@ package io.tidemark.server.grpc.plain;
 
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** The plain API's values, between its mapper and its ports; meanings stand in {@code plain.proto}. */
@@ -55,6 +58,18 @@ public final class Plain {
         public Selection {}
     }
 
+    /** What to read in which group. */
+    public record GroupSelection(
+            String group,
+            SortedSet<String> topics,
+            Place otherwise,
+            String clientId,
+            String previousMemberId,
+            Timeouts timeouts) {
+        /** How long the caller may take for acks: after a revocation, and at any time. */
+        public record Timeouts(Duration revoke, Duration ack) {}
+    }
+
     /** Where reading begins. */
     public sealed interface Place {
         /** The record with that offset, or the next one if there is none. */
@@ -71,7 +86,8 @@ public final class Plain {
     }
 
     /** Committed records of one partition. */
-    public record Slice(int partition, List<LogRecord> records, long nextOffset, long highWatermark, String topicId) {}
+    public record Slice(
+            TopicPartition partition, List<LogRecord> records, long nextOffset, long highWatermark, String topicId) {}
 
     /**
      * Why a call fails.
@@ -85,6 +101,10 @@ public final class Plain {
             READ,
             /** Records that were read are not in the log any more. */
             READ_OF_LOST
+        }
+
+        public static Failure read(ErrorCode error, String message) {
+            return new Failure(Kind.READ, error, error.outcome(), message, About.topic(""));
         }
 
         static Failure write(ErrorCode error, String message, String topic) {

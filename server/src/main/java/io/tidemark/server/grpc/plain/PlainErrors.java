@@ -16,12 +16,12 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   failure of the plain API        status, by its reason                      log
  *   INVALID_REQUEST, _RECORD, _TIMESTAMP, _TOPIC,
- *   _REQUIRED_ACKS                                      INVALID_ARGUMENT       debug, as all but the last
+ *   _REQUIRED_ACKS, _GROUP_ID                           INVALID_ARGUMENT       debug, as all but the last
  *   UNKNOWN_TOPIC_OR_PARTITION                          NOT_FOUND
  *   AUTHORIZATION_FAILED                                PERMISSION_DENIED
  *   OFFSET_OUT_OF_RANGE                                 OUT_OF_RANGE
- *   THROTTLED, DISK_LOW                                 RESOURCE_EXHAUSTED
- *   MESSAGE_TOO_LARGE                                   FAILED_PRECONDITION
+ *   THROTTLED, DISK_LOW, GROUP_MAX_SIZE_REACHED         RESOURCE_EXHAUSTED
+ *   MESSAGE_TOO_LARGE, INCONSISTENT_GROUP_PROTOCOL      FAILED_PRECONDITION
  *   REQUEST_TIMED_OUT, of a write that may be done      DEADLINE_EXCEEDED
  *   CORRUPT_MESSAGE, and a log that was cut             DATA_LOSS
  *   UNKNOWN_SERVER_ERROR                                INTERNAL               error
@@ -69,13 +69,17 @@ final class PlainErrors {
         boolean mayBeDone =
                 failure.kind() == Plain.Failure.Kind.WRITE && failure.outcome() == ErrorCode.Outcome.UNKNOWN;
         return switch (failure.error()) {
-            case INVALID_REQUEST, INVALID_RECORD, INVALID_TIMESTAMP, INVALID_TOPIC, INVALID_REQUIRED_ACKS ->
-                Code.INVALID_ARGUMENT;
+            case INVALID_REQUEST,
+                    INVALID_RECORD,
+                    INVALID_TIMESTAMP,
+                    INVALID_TOPIC,
+                    INVALID_REQUIRED_ACKS,
+                    INVALID_GROUP_ID -> Code.INVALID_ARGUMENT;
             case UNKNOWN_TOPIC_OR_PARTITION -> Code.NOT_FOUND;
             case AUTHORIZATION_FAILED -> Code.PERMISSION_DENIED;
             case OFFSET_OUT_OF_RANGE -> Code.OUT_OF_RANGE;
-            case THROTTLED, DISK_LOW -> Code.RESOURCE_EXHAUSTED;
-            case MESSAGE_TOO_LARGE -> Code.FAILED_PRECONDITION;
+            case THROTTLED, DISK_LOW, GROUP_MAX_SIZE_REACHED -> Code.RESOURCE_EXHAUSTED;
+            case MESSAGE_TOO_LARGE, INCONSISTENT_GROUP_PROTOCOL -> Code.FAILED_PRECONDITION;
             case REQUEST_TIMED_OUT -> mayBeDone ? Code.DEADLINE_EXCEEDED : Code.UNAVAILABLE;
             case CORRUPT_MESSAGE -> Code.DATA_LOSS;
             case UNKNOWN_SERVER_ERROR -> Code.INTERNAL;

@@ -82,7 +82,7 @@ final class PlainMapper {
                 wire.getTopicId().toLowerCase(Locale.ROOT));
     }
 
-    private static Plain.Place place(StartAt wire) {
+    static Plain.Place place(StartAt wire) {
         return switch (wire.getPlaceCase()) {
             case OFFSET -> {
                 require(wire.getOffset() >= 0, "offset must not be negative");
@@ -107,7 +107,7 @@ final class PlainMapper {
 
     static SubscribeResponse toWire(Plain.Slice slice) {
         SubscribeResponse.Builder response = SubscribeResponse.newBuilder()
-                .setPartition(slice.partition())
+                .setPartition(slice.partition().partition())
                 .setTopicId(slice.topicId())
                 .setNextOffset(slice.nextOffset())
                 .setHighWatermark(slice.highWatermark());
@@ -192,12 +192,12 @@ final class PlainMapper {
         return UnsafeByteOperations.unsafeWrap(fetched);
     }
 
-    private static void requireTopic(String name) {
+    static void requireTopic(String name) {
         require(!name.isEmpty(), "a topic is needed");
         require(name.length() <= LONGEST_NAME, "a topic's name has at most " + LONGEST_NAME + " characters");
     }
 
-    private static void require(boolean holds, String otherwise) {
+    static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw malformed(otherwise);
         }

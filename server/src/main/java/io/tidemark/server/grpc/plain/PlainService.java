@@ -11,6 +11,7 @@ import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.grpc.CallerContext;
+import io.tidemark.server.grpc.Errors;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.UnaryResponder;
@@ -18,12 +19,23 @@ import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.PublishRequest;
 import io.tidemark.wire.v1.PublishResponse;
 import io.tidemark.wire.v1.PublishStreamResponse;
+import io.tidemark.wire.v1.SubscribeGroupRequest;
+import io.tidemark.wire.v1.SubscribeGroupResponse;
 import io.tidemark.wire.v1.SubscribeRequest;
 import io.tidemark.wire.v1.SubscribeResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records in, records out, for programs that have nothing but generated stubs ({@code plain.proto} is the
@@ -36,29 +48,40 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Subscriber#SLICE_BYTES} fetched and as many in the transport, or one batch of each leader where that is larger.
  */
 public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(PlainService.class);
+
     private final PublishPort publishes;
     private final SubscribePort subscriptions;
+    private final GroupPort groups;
     private final StreamContext context;
     private final Scheduler scheduler;
     private final OpenPublishes open = new OpenPublishes();
     private final AtomicInteger subscribers = new AtomicInteger();
+    private final Set<GroupSubscriber> members = ConcurrentHashMap.newKeySet();
     private final RequestMeter publishMeter;
     private final RequestMeter streamMeter;
     private final RequestMeter subscribeMeter;
+    private final RequestMeter groupMeter;
 
     /**
      * @param scheduler for pauses while a stream's record finds no room
      * @param context of the listener, with a budget of its own
      */
     public PlainService(
-            PublishPort publishes, SubscribePort subscriptions, StreamContext context, Scheduler scheduler) {
+            PublishPort publishes,
+            SubscribePort subscriptions,
+            GroupPort groups,
+            StreamContext context,
+            Scheduler scheduler) {
         this.publishes = publishes;
         this.subscriptions = subscriptions;
+        this.groups = groups;
         this.context = context;
         this.scheduler = scheduler;
         this.publishMeter = context.meters().of("Publish");
         this.streamMeter = context.meters().of("PublishStream");
         this.subscribeMeter = context.meters().of("Subscribe");
+        this.groupMeter = context.meters().of("SubscribeGroup");
     }
 
     /** Shows what callers hold. */
@@ -77,6 +100,23 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
      */
     public void stopPublishing(Duration limit) {
         open.stop(limit);
+    }
+
+    /**
+     * Ends the calls that read in groups, and waits at most {@code limit} until their members have committed and left. To be called
+     * before the listener stops, because this broker may be their coordinator.
+     */
+    public void leaveGroups(Duration limit) {
+        List<GroupSubscriber> leaving = List.copyOf(members);
+        leaving.forEach(member -> member.finish(Errors.shuttingDown()));
+        try {
+            CompletableFuture.allOf(leaving.stream().map(GroupSubscriber::left).toArray(CompletableFuture[]::new))
+                    .get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info("{} subscribers have not left their groups after {} ms", members.size(), limit.toMillis());
+        }
     }
 
     @Override
@@ -171,6 +211,19 @@ public final class PlainService extends PlainServiceGrpc.PlainServiceImplBase {
     public StreamObserver<SubscribeRequest> subscribe(StreamObserver<SubscribeResponse> answers) {
         Subscriber subscriber = new Subscriber(
                 answers, subscriptions, context.streams(), subscribeMeter, subscribers, CallerContext.current());
+        subscriber.begin();
+        return subscriber.requests();
+    }
+
+    @Override
+    public StreamObserver<SubscribeGroupRequest> subscribeGroup(StreamObserver<SubscribeGroupResponse> responses) {
+        GroupSubscriber subscriber = new GroupSubscriber(
+                responses,
+                new GroupSubscriber.Shared(groups, subscriptions.loop(), context.streams(), groupMeter, subscribers),
+                CallerContext.current(),
+                CallerContext.host());
+        members.add(subscriber);
+        var unused = subscriber.left().thenRun(() -> members.remove(subscriber));
         subscriber.begin();
         return subscriber.requests();
     }

@@ -26,6 +26,7 @@ import io.tidemark.wire.v1.PublishResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,7 @@ final class PlainServiceTest {
     private final PlainService service = new PlainService(
             this::take,
             new NoSubscriptions(),
+            (selection, weigher, listener, events) -> Optional.empty(),
             new StreamContext(new OpenStreams(), budget, new RequestMeters(new SimpleMeterRegistry(), clock)),
             new ManualScheduler(clock));
 

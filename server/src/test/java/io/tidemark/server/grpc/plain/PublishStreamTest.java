@@ -27,6 +27,7 @@ import io.tidemark.wire.v1.PublishStreamResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,7 @@ final class PublishStreamTest {
     private final PlainService service = new PlainService(
             port,
             new NoSubscriptions(),
+            (selection, weigher, listener, events) -> Optional.empty(),
             new StreamContext(streams, budget, new RequestMeters(new SimpleMeterRegistry(), clock)),
             scheduler);
     private final StreamObserver<PublishRequest> records;

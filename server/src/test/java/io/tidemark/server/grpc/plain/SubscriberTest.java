@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.record.LogRecord;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
@@ -138,7 +139,7 @@ final class SubscriberTest {
 
     private void push(int weightBytes) {
         port.demandBytes = 0;
-        port.listener().onRecords(new Plain.Slice(0, List.of(record(weightBytes)), 2, 2, ""));
+        port.listener().onRecords(new Plain.Slice(new TopicPartition("a", 0), List.of(record(weightBytes)), 2, 2, ""));
     }
 
     private Status.Code code() {
