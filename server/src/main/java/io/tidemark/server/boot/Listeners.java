@@ -254,9 +254,11 @@ final class Listeners {
 
     /** With the clients' streams, and a budget of its own: see there why. */
     private PlainService plainService(BrokerRuntime runtime, StreamContext clients) {
+        LimitedSubscriptions limited = new LimitedSubscriptions(plainAccess.subscriptions(), budgets.subscriberBytes());
         PlainService service = new PlainService(
                 publishes,
-                new LimitedSubscriptions(plainAccess.subscriptions(), budgets.subscriberBytes()),
+                limited,
+                limited.limit(plainAccess.groups()),
                 new StreamContext(clients.streams(), new InFlightBytes(PLAIN_BUDGET_BYTES), clients.meters()),
                 runtime.scheduler());
         service.meter(runtime.registry());
@@ -302,6 +304,7 @@ final class Listeners {
     void closeClients() {
         health.stopping();
         kafka.beginStop();
+        plain.leaveGroups(GRACE);
         plain.stopPublishing(GRACE);
         publishes.stop();
         listeners.stopClients(GRACE);

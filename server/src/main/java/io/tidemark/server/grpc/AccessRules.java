@@ -67,6 +67,7 @@ final class AccessRules implements ServerInterceptor {
                 LagServiceGrpc.getDescribeLagMethod(),
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
+                PlainServiceGrpc.getSubscribeGroupMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));
         all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
         // The service does not start unless each of these is an AdminRequest.

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
 import io.tidemark.client.net.Wire;
+import io.tidemark.server.Received;
+import io.tidemark.wire.v1.GroupSubscription;
 import io.tidemark.wire.v1.PlainServiceGrpc;
+import io.tidemark.wire.v1.SubscribeGroupRequest;
+import io.tidemark.wire.v1.SubscribeGroupResponse;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -25,7 +30,16 @@ final class PlainBehindNatIT {
             unreachable.bind(new InetSocketAddress("127.0.0.1", 0));
             String advertised = "client://127.0.0.1:" + unreachable.getLocalPort();
             cluster.start(
-                    3, Map.of("acl.enable", "true", "acl.super.users", "admin", "advertised.listeners", advertised));
+                    3,
+                    Map.of(
+                            "acl.enable",
+                            "true",
+                            "acl.super.users",
+                            "admin",
+                            "advertised.listeners",
+                            advertised,
+                            "offsets.topic.num.partitions",
+                            "3"));
             await().atMost(Duration.ofSeconds(30))
                     .until(() ->
                             cluster.admin.describeCluster().join().brokers().size() == 3);
@@ -42,11 +56,30 @@ final class PlainBehindNatIT {
                 assertThat(publish(stranger, "refused")).startsWith("PERMISSION_DENIED");
                 assertThat(subscribe(stranger)).startsWith("PERMISSION_DENIED");
             }
+            // These groups are in different partitions of the offsets topic, so the hidden broker coordinates one.
+            for (String group : List.of("a", "b", "c")) {
+                assertThat(readInGroup(cluster.channel(cluster.clients(1), cluster.as("admin")), group))
+                        .startsWith("OK");
+            }
         }
     }
 
     private static String publish(ManagedChannel at, String value) throws Exception {
         return EveryRpc.outcome(at, PlainServiceGrpc.getPublishMethod(), "topic: 'nat' value: '" + value + "'");
+    }
+
+    private static String readInGroup(ManagedChannel at, String group) {
+        Received<SubscribeGroupResponse> received = new Received<>();
+        StreamObserver<SubscribeGroupRequest> requests =
+                PlainServiceGrpc.newStub(at).subscribeGroup(received);
+        requests.onNext(SubscribeGroupRequest.newBuilder()
+                .setStart(GroupSubscription.newBuilder().setGroup(group).addTopics("nat"))
+                .build());
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(received.messages().toString()).contains("via-1"));
+        requests.onCompleted();
+        received.awaitEnd();
+        return received.failure() == null ? "OK" : received.failure().getMessage();
     }
 
     private static String subscribe(ManagedChannel at) throws Exception {
