@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,11 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A program in another language, with stubs that a system's own protoc made of the {@code .proto} files and nothing else of
- * ours, publishes and subscribes while a leader is killed: examples/python. Skipped where its packages are missing.
+ * ours, publishes, subscribes and reads in a group while a leader is killed: examples/python. Skipped where its packages are missing.
  */
 final class PythonExampleIT {
     private static final String TOPIC = "from-python";
     private static final int RECORDS = 10_000;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Path EXAMPLE = Path.of(System.getProperty("tidemark.examples"), "python");
 
     @TempDir
@@ -38,6 +41,7 @@ final class PythonExampleIT {
     private Path cluster;
     private Path out;
     private Path err;
+    private final List<GroupReader> readers = new ArrayList<>();
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
@@ -53,6 +57,7 @@ final class PythonExampleIT {
 
     @AfterEach
     void stop() {
+        readers.forEach(reader -> reader.process.destroyForcibly());
         if (cluster != null) {
             tidemark.run("dev", "stop", "--dir", cluster.toString());
         }
@@ -66,9 +71,14 @@ final class PythonExampleIT {
         String leader = leaderOfFirstPartition();
         ProcessHandle process = processOf(leader);
         assertThat(example("make_stubs.sh", stubs()).waitFor()).as(told()).isZero();
+        GroupReader first = new GroupReader("first", bootstrapBeginningWith(leader));
+        GroupReader second = new GroupReader("second", CommandLine.bootstrapOf(cluster));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(readers)
+                        .allSatisfy(reader -> assertThat(reader.log()).contains("owns 3 partitions")));
 
         // when
-        Process script = publishAndSubscribe(bootstrapBeginningWith(leader));
+        Process script = publishAndSubscribe(bootstrapBeginningWith(leader), RECORDS);
         try {
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> told().contains("acknowledged 4000 of") || !script.isAlive());
@@ -85,10 +95,76 @@ final class PythonExampleIT {
         assertComplete(JsonParser.parseString(Files.readString(out, StandardCharsets.UTF_8))
                 .getAsJsonObject());
         assertThat(told()).as("its subscription was at the broker that died").contains("resuming at the next broker");
+        assertShared(first, second);
+        assertResumesAfterTheCommittedOffsets();
+    }
+
+    private void assertShared(GroupReader first, GroupReader second) throws InterruptedException {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(Stream.concat(first.values().stream(), second.values().stream())
+                                .distinct()
+                                .count())
+                        .as(first.log() + second.log())
+                        .isEqualTo(RECORDS));
+        assertThat(first.values()).isNotEmpty();
+        assertThat(second.values()).isNotEmpty();
+        assertThat(first.log()).as("its call was at the broker that died").contains("continuing at the next broker");
+        first.end();
+        second.end();
+    }
+
+    /** The second run's keys go to the same partitions, behind all that the group has read. */
+    private void assertResumesAfterTheCommittedOffsets() throws IOException, InterruptedException {
+        assertThat(publishAndSubscribe(CommandLine.bootstrapOf(cluster), 16).waitFor())
+                .as(told())
+                .isZero();
+        GroupReader third = new GroupReader("third", CommandLine.bootstrapOf(cluster));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(third.values()).as(third.log()).hasSizeGreaterThanOrEqualTo(16));
+        third.end();
+        assertThat(third.values())
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, 16).boxed().toList());
+    }
+
+    /** A run of read_group.py. */
+    private final class GroupReader {
+        private final Path records;
+        private final Path log;
+        private final Process process;
+
+        GroupReader(String name, String bootstrap) throws IOException {
+            records = directory.resolve(name + ".out");
+            log = directory.resolve(name + ".err");
+            process = example(
+                    records, log, "read_group.py", "--bootstrap", bootstrap, "--group", "python", "--topic", TOPIC);
+            readers.add(this);
+        }
+
+        /** Of whole lines only, since the script may be writing one. */
+        List<Integer> values() {
+            String text = read(records);
+            return text.substring(0, text.lastIndexOf('\n') + 1)
+                    .lines()
+                    .map(line -> JsonParser.parseString(line)
+                            .getAsJsonObject()
+                            .get("value")
+                            .getAsInt())
+                    .toList();
+        }
+
+        String log() {
+            return read(log);
+        }
+
+        void end() throws InterruptedException {
+            process.destroy();
+            assertThat(process.waitFor()).as(log()).isZero();
+        }
     }
 
     /** At a rate at which the run is far from its end when the broker dies. */
-    private Process publishAndSubscribe(String bootstrap) throws IOException {
+    private Process publishAndSubscribe(String bootstrap, int records) throws IOException {
         return example(
                 "publish_subscribe.py",
                 "--bootstrap",
@@ -96,7 +172,7 @@ final class PythonExampleIT {
                 "--topic",
                 TOPIC,
                 "--records",
-                Integer.toString(RECORDS),
+                Integer.toString(records),
                 "--rate",
                 "1000",
                 "--timeout",
@@ -177,18 +253,26 @@ final class PythonExampleIT {
 
     /** Starts one of the example's scripts; a later one writes over what an earlier one printed. */
     private Process example(String script, String... arguments) throws IOException {
+        return example(out, err, script, arguments);
+    }
+
+    private Process example(Path stdout, Path stderr, String script, String... arguments) throws IOException {
         List<String> line = new ArrayList<>(List.of(EXAMPLE.resolve(script).toString()));
         line.addAll(List.of(arguments));
         ProcessBuilder builder =
-                new ProcessBuilder(line).redirectOutput(out.toFile()).redirectError(err.toFile());
+                new ProcessBuilder(line).redirectOutput(stdout.toFile()).redirectError(stderr.toFile());
         builder.environment().put("TIDEMARK_STUBS", stubs());
         builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
         return builder.start();
     }
 
     private String told() {
+        return read(err);
+    }
+
+    private static String read(Path file) {
         try {
-            return Files.readString(err, StandardCharsets.UTF_8);
+            return Files.readString(file, StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
