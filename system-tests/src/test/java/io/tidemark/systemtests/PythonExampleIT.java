@@ -52,7 +52,15 @@ final class PythonExampleIT {
         assertThat(status).as(told()).isZero();
         tidemark = new CommandLine(directory);
         cluster = directory.resolve("cluster");
-        tidemark.run("dev", "start", "--brokers", "3", "--dir", cluster.toString());
+        tidemark.run(
+                "dev",
+                "start",
+                "--brokers",
+                "3",
+                "--dir",
+                cluster.toString(),
+                "--config=offsets.topic.num.partitions=3",
+                "--config=group.consumer.heartbeat.interval.ms=250");
     }
 
     @AfterEach

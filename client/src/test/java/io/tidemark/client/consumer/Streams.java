@@ -22,15 +22,18 @@ final class Streams {
             RecordStream.Selection.Until until,
             ToLongFunction<LogRecord> weigher,
             RecordStream.Listener listener) {
-        ClusterClient cluster = new ClusterClient(
+        return new RecordStream(
+                new RecordStream.Selection(FakeLeaders.TOPIC, new TreeMap<>(), from, until),
+                cluster(loop, brokers),
+                weigher,
+                listener);
+    }
+
+    static ClusterClient cluster(ManualLoop loop, FakeLeaders brokers) {
+        return new ClusterClient(
                 new ClusterClient.Settings(
                         List.of(FakeLeaders.endpoint(1)), Duration.ofSeconds(300), RetryRules.DEFAULT),
                 new ClientRuntime(loop, loop, new NoJitter()),
                 brokers);
-        return new RecordStream(
-                new RecordStream.Selection(FakeLeaders.TOPIC, new TreeMap<>(), from, until),
-                cluster,
-                weigher,
-                listener);
     }
 }
