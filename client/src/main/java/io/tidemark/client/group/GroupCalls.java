@@ -9,6 +9,8 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +30,7 @@ public final class GroupCalls {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(6);
 
     private static final Duration FIND_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration MOVE_CHECK_INTERVAL = Duration.ofMillis(500);
     private static final int MAX_CACHED_GROUPS = 10_000;
 
     private final ClusterClient cluster;
@@ -80,9 +83,11 @@ public final class GroupCalls {
         private final int brokerId;
         private final AdminRequest<?, ?, T> request;
         private final Consumer<Reply<T>> callback;
+        private final Deque<Endpoint> round = new ArrayDeque<>();
         private Reply.Failure<T> lastFailure = new Reply.Failure<>(ErrorCode.REQUEST_TIMED_OUT, "no response", false);
         private Cancellable deadline = () -> {};
         private Cancellable timer = () -> {};
+        private Cancellable moveCheck = () -> {};
         private int failures;
         private int unsupported;
         private long step;
@@ -110,9 +115,8 @@ public final class GroupCalls {
         @Override
         public void cancel() {
             open.remove(this);
-            step++;
             deadline.cancel();
-            timer.cancel();
+            endStep();
         }
 
         private void finish(Reply<T> reply) {
@@ -136,6 +140,9 @@ public final class GroupCalls {
             if (connection != null) {
                 maybeApplied = true;
                 send(connection, request, ATTEMPT_TIMEOUT, value -> finish(Reply.of(value)));
+                if (name != null) {
+                    watchForMove(name, target, step);
+                }
             } else if (name != null && target < 0) {
                 send(anyBroker(), GroupMapper.findCoordinator(name), FIND_TIMEOUT, found -> {
                     if (coordinators.size() >= MAX_CACHED_GROUPS) {
@@ -150,10 +157,39 @@ public final class GroupCalls {
             }
         }
 
+        /** A frozen or unreachable coordinator reports no error, so other brokers are asked while the response is late. */
+        private void watchForMove(String name, int target, long sent) {
+            moveCheck = cluster.loop().schedule(MOVE_CHECK_INTERVAL, () -> {
+                watchForMove(name, target, sent);
+                suspect = cluster.broker(target);
+                anyBroker()
+                        .group(
+                                GroupMapper.findCoordinator(name),
+                                reply -> cluster.loop().execute(() -> {
+                                    Integer found = reply.orNull();
+                                    if (sent == step && found != null && found != target) {
+                                        endStep();
+                                        coordinators.put(name, found);
+                                        attempt();
+                                    }
+                                }));
+            });
+        }
+
+        /** Responses to what was sent so far are ignored from now on. */
+        private void endStep() {
+            step++;
+            timer.cancel();
+            moveCheck.cancel();
+        }
+
+        /** Each call has its own round: the cluster's also advances with each refresh, and could skip a broker every time. */
         private BrokerConnection anyBroker() {
-            List<Endpoint> brokers = cluster.inTurn();
-            BrokerConnection first = cluster.at(brokers.get(0));
-            return first.equals(suspect) && unsupported == 0 ? cluster.at(brokers.get(1 % brokers.size())) : first;
+            if (round.isEmpty()) {
+                round.addAll(cluster.inTurn());
+            }
+            BrokerConnection next = cluster.at(round.remove());
+            return next.equals(suspect) && !round.isEmpty() ? cluster.at(round.remove()) : next;
         }
 
         private <R> void send(
@@ -163,8 +199,7 @@ public final class GroupCalls {
                 if (sent != step) {
                     return;
                 }
-                step++;
-                timer.cancel();
+                endStep();
                 if (reply instanceof Reply.Value<R> response) {
                     onValue.accept(response.value());
                 } else if (reply instanceof Reply.Failure<R> failure) {
@@ -184,8 +219,8 @@ public final class GroupCalls {
                         ErrorCode.INVALID_REQUEST,
                         "the broker's version has no consumer groups; upgrade all brokers (" + failure.message() + ")",
                         false);
-                // During an upgrade another broker may have them.
-                if (++unsupported > cluster.metadata().brokers().size()) {
+                // During an upgrade another broker may have them. The first attempts can precede the list of brokers.
+                if (++unsupported > cluster.metadata().brokers().size() + 2) {
                     finish(lastFailure);
                     return;
                 }
