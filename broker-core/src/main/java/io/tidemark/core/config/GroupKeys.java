@@ -14,7 +14,7 @@ final class GroupKeys {
             .doc(
                     "Replicas of __consumer_offsets, when it is created. Groups are unavailable until that many brokers are live.");
     static final ConfigKey<Integer> SEGMENT_BYTES = ConfigKey.integer("offsets.topic.segment.bytes", 1024, MAX)
-            .withDefault("104857600")
+            .withDefault("16777216")
             .doc(
                     "The segment.bytes of __consumer_offsets, when it is created. Smaller segments are compacted sooner, and load faster.");
     static final ConfigKey<Duration> COMMIT_TIMEOUT = ConfigKey.millis("offsets.commit.timeout.ms", 1)
