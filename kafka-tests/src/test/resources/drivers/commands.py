@@ -1,9 +1,12 @@
 """The commands and records of Driver.java, for the drivers in Python."""
+import signal
 import sys
 from collections import namedtuple
 
 Record = namedtuple("Record", "offset timestamp key value headers")
 BOOTSTRAP = sys.argv[1]
+LIBRDKAFKA_MEMBER = {"auto.offset.reset": "earliest", "auto.commit.interval.ms": 100, "heartbeat.interval.ms": 100,
+                     "session.timeout.ms": 120000, "fetch.wait.max.ms": 20}
 
 
 def parse(word):
@@ -21,12 +24,22 @@ def librdkafka_producer(codec, acks):
     return {"compression.codec": codec, **({"enable.idempotence": "true"} if acks == "idempotent" else {"acks": acks})}
 
 
-def serve(produce, consume, offset_at):
+def until_terminated():
+    received = []
+    signal.signal(signal.SIGTERM, lambda *_: received.append(True))
+    while not received:
+        yield
+
+
+def serve(produce, consume, offset_at, member):
     for line in sys.stdin:
-        command, topic, partition, *rest = line.split()
+        command, topic, *rest = line.split()
         if command == "produce":
-            print(produce(topic, int(partition), rest[0], rest[1], [parse(word) for word in rest[2:]]), flush=True)
+            print(produce(topic, int(rest[0]), rest[1], rest[2], [parse(word) for word in rest[3:]]), flush=True)
         elif command == "consume":
-            print(" ".join(map(text, consume(topic, int(partition), int(rest[0]), int(rest[1])))), flush=True)
+            print(" ".join(map(text, consume(topic, *map(int, rest)))), flush=True)
+        elif command == "member":
+            for partition, offset in member(topic, *rest):
+                print(f"{partition}@{offset}", flush=True)
         else:
-            print(offset_at(topic, int(partition), int(rest[0])), flush=True)
+            print(offset_at(topic, *map(int, rest)), flush=True)

@@ -2,7 +2,7 @@
 import os
 from contextlib import closing
 
-from commands import BOOTSTRAP, Record, librdkafka_producer, serve
+from commands import BOOTSTRAP, LIBRDKAFKA_MEMBER, Record, librdkafka_producer, serve, until_terminated
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 
 # This client demands a group.id, also to assign partitions.
@@ -44,6 +44,15 @@ def offset_at(topic, partition, timestamp):
         return found.offset
 
 
-serve(produce, consume, offset_at)
+def member(topic, group, name):
+    settings = {"bootstrap.servers": BOOTSTRAP, "group.id": group, "client.id": name, "partition.assignment.strategy": "cooperative-sticky"}
+    with closing(Consumer({**LIBRDKAFKA_MEMBER, **settings})) as consumer:
+        consumer.subscribe([topic])
+        for _ in until_terminated():
+            if (m := consumer.poll(0.02)) is not None:
+                yield checked(m).partition(), m.offset()
+
+
+serve(produce, consume, offset_at, member)
 # Version 1.7.0 loses a reference to None for each null header value, which aborts Python's normal exit.
 os._exit(0)

@@ -1,7 +1,7 @@
 """Runs the commands of Driver.java with kafka-python."""
 from contextlib import closing
 
-from commands import BOOTSTRAP, Record, serve
+from commands import BOOTSTRAP, Record, serve, until_terminated
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition
 
 
@@ -36,4 +36,12 @@ def offset_at(topic, partition, timestamp):
         return found.offset if found else -1
 
 
-serve(produce, consume, offset_at)
+def member(topic, group, name):
+    with closing(KafkaConsumer(topic, bootstrap_servers=BOOTSTRAP, group_id=group, client_id=name, auto_offset_reset="earliest",
+                               auto_commit_interval_ms=100, heartbeat_interval_ms=100, session_timeout_ms=120000,
+                               fetch_max_wait_ms=20)) as consumer:
+        for _ in until_terminated():
+            yield from ((r.partition, r.offset) for records in consumer.poll(20).values() for r in records)
+
+
+serve(produce, consume, offset_at, member)

@@ -1,15 +1,11 @@
 // Runs the commands of Driver.java with kafkajs. Arguments: the bootstrap servers, and the directory of the module.
 const [bootstrap, home] = process.argv.slice(2)
 const { Kafka, CompressionTypes, Partitioners, logLevel } = require(home)
-const Cluster = require(`${home}/src/cluster`)
-const Batch = require(`${home}/src/consumer/batch`)
-const socketFactory = require(`${home}/src/network/socketFactory`)()
 
 const logCreator = () => entry => console.error(JSON.stringify(entry.log))
 const settings = { brokers: bootstrap.split(','), connectionTimeout: 30000, logLevel: logLevel.WARN, logCreator }
 const kafka = new Kafka(settings)
-// The public consumer always joins a group, so this driver reads with the classes under it.
-const cluster = new Cluster({ ...settings, logger: kafka.logger(), socketFactory })
+const admin = kafka.admin()
 
 function parse(word) {
   const [, timestamp, ...rest] = word.split(':')
@@ -38,35 +34,50 @@ const commands = {
     return response ? Number(response.baseOffset) + records.length - 1 : -1
   },
 
-  // Advances as the consumer's Runner does. That never passes an empty batch, so a response without records is the end.
-  async consume(topic, partition, fetchOffset, maxBytes) {
-    const [nodeId] = Object.keys(cluster.findLeaderForPartitions(topic, [partition]))
-    const broker = await cluster.findBroker({ nodeId })
+  // This client never passes an empty batch at the end of a log, so the end is a series of fetches without a batch to process.
+  async consume(topic, partition, offset, maxBytes) {
+    const { topics } = await admin.fetchTopicMetadata({ topics: [topic] })
+    const { leader } = topics[0].partitions.find(each => each.partitionId === partition)
+    const consumer = kafka.consumer({ groupId: require('crypto').randomUUID(), maxBytesPerPartition: Number(maxBytes), maxWaitTimeInMs: 20 })
     const records = []
-    for (;;) {
-      const topics = [{ topic, partitions: [{ partition, fetchOffset, maxBytes: Number(maxBytes) }] }]
-      const { responses } = await broker.fetch({ maxWaitTime: 20, topics })
-      const batch = new Batch(topic, fetchOffset, responses[0].partitions[0])
-      if (batch.isEmpty() && !batch.isEmptyDueToFiltering()) return records.join(' ')
-      records.push(...batch.messages.map(text))
-      fetchOffset = String(Number(batch.lastOffset()) + 1)
-    }
+    let idleFetches = 0
+    consumer.on(consumer.events.END_BATCH_PROCESS, () => (idleFetches = 0))
+    const end = new Promise((resolve, reject) => {
+      consumer.on(consumer.events.FETCH, ({ payload }) => Number(payload.nodeId) === leader && ++idleFetches === 3 && resolve())
+      consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || reject(payload.error))
+    })
+    consumer.on(consumer.events.GROUP_JOIN, () => consumer.seek({ topic, partition, offset }))
+    await consumer.subscribe({ topic })
+    await consumer.run({ eachMessage: async ({ message }) => records.push(text(message)) })
+    await end
+    await consumer.disconnect()
+    return records.join(' ')
   },
 
-  async time(topic, partition, fromTimestamp) {
-    const [{ partitions }] = await cluster.fetchTopicsOffset([{ topic, fromTimestamp, partitions: [{ partition }] }])
-    return partitions[0].offset
+  // This client reports the high watermark if no record is late enough.
+  async time(topic, partition, timestamp) {
+    const [found, end] = [await admin.fetchTopicOffsetsByTimestamp(topic, Number(timestamp)), await admin.fetchTopicOffsets(topic)]
+      .map(offsets => offsets.find(each => each.partition === partition).offset)
+    return found === end ? -1 : found
   },
 }
 
+async function member(topic, groupId, clientId) {
+  const consumer = new Kafka({ ...settings, clientId })
+    .consumer({ groupId, heartbeatInterval: 100, sessionTimeout: 120000, maxWaitTimeInMs: 20 })
+  await consumer.subscribe({ topic, fromBeginning: true })
+  await consumer.run({ eachMessage: async ({ partition, message }) => console.log(`${partition}@${message.offset}`) })
+  process.once('SIGTERM', () => consumer.disconnect())
+}
+
 async function main() {
-  await cluster.connect()
   for (const line of require('fs').readFileSync(0, 'utf8').trim().split('\n')) {
-    const [command, topic, partition, ...rest] = line.split(' ')
-    if (command !== 'produce') await cluster.addTargetTopic(topic)
-    console.log(String(await commands[command](topic, Number(partition), ...rest)))
+    const [command, topic, ...rest] = line.split(' ')
+    if (command === 'member') return member(topic, ...rest)
+    await admin.connect()
+    console.log(String(await commands[command](topic, Number(rest[0]), ...rest.slice(1))))
   }
-  await cluster.disconnect()
+  await admin.disconnect()
 }
 
 main()

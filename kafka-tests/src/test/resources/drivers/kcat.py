@@ -1,16 +1,21 @@
 """Runs the commands of Driver.java with kcat, which cannot set a timestamp."""
 import io
 import itertools
+import os
 import re
 import subprocess
 import sys
 
-from commands import BOOTSTRAP, Record, librdkafka_producer, serve
+from commands import BOOTSTRAP, LIBRDKAFKA_MEMBER, Record, librdkafka_producer, serve
+
+
+def command(arguments, settings):
+    options = [word for setting in settings.items() for word in ("-X", "%s=%s" % setting)]
+    return ["kcat", "-b", BOOTSTRAP, "-m", "30", *options, *arguments]
 
 
 def kcat(arguments, settings, stdin=b""):
-    options = [word for setting in settings.items() for word in ("-X", "%s=%s" % setting)]
-    done = subprocess.run(["kcat", "-b", BOOTSTRAP, "-m", "30", *options, *arguments], input=stdin, capture_output=True, timeout=60)
+    done = subprocess.run(command(arguments, settings), input=stdin, capture_output=True, timeout=60)
     if done.returncode:
         sys.exit(done.stderr.decode())
     return done
@@ -41,4 +46,8 @@ def offset_at(topic, partition, timestamp):
     return int(kcat(["-Q", "-t", f"{topic}:{partition}:{timestamp}"], {}).stdout.split()[-1])
 
 
-serve(produce, consume, offset_at)
+def member(topic, group, name):
+    os.execvp("kcat", command(["-G", group, "-u", "-f", r"%p@%o\n", topic], {**LIBRDKAFKA_MEMBER, "client.id": name}))
+
+
+serve(produce, consume, offset_at, member)

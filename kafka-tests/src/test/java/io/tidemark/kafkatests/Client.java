@@ -36,19 +36,19 @@ enum Client {
     }
 
     Driver driver(String bootstrap) {
+        return this == JAVA_NEWEST ? new JavaDriver(bootstrap) : process(command(bootstrap));
+    }
+
+    /** Starts the driver as a process. */
+    List<String> command(String bootstrap) {
         return switch (this) {
-            case JAVA_NEWEST -> new JavaDriver(bootstrap);
-            case JAVA_OLDEST -> process(oldestJava(bootstrap));
+            case JAVA_NEWEST -> throw new IllegalStateException("the newest client runs in this JVM");
+            case JAVA_OLDEST -> oldestJava(bootstrap);
             case KCAT -> python("kcat", "command -v kcat", bootstrap);
             case KAFKA_PYTHON ->
                 python("kafka-python", PYTHON + " -c 'import kafka, lz4, snappy, zstandard'", bootstrap);
             case CONFLUENT_KAFKA -> python("confluent-kafka", PYTHON + " -c 'import confluent_kafka'", bootstrap);
-            case KAFKAJS ->
-                process(List.of(
-                        "node",
-                        script("kafkajs.js"),
-                        bootstrap,
-                        Clients.kafkajs().toString()));
+            case KAFKAJS -> List.of("node", script("kafkajs.js"), bootstrap, Clients.kafkajs().toString());
         };
     }
 
@@ -59,9 +59,9 @@ enum Client {
         return command;
     }
 
-    private static Driver python(String name, String probe, String bootstrap) {
+    private static List<String> python(String name, String probe, String bootstrap) {
         Clients.require(Program.run(List.of("sh", "-c", probe)).status() == 0, name);
-        return process(List.of(PYTHON, "-B", script(name + ".py"), bootstrap));
+        return List.of(PYTHON, "-B", script(name + ".py"), bootstrap);
     }
 
     private static Driver process(List<String> command) {
@@ -75,7 +75,7 @@ enum Client {
         return testClasses().resolve("drivers").resolve(name).toString();
     }
 
-    private static Path testClasses() {
+    static Path testClasses() {
         return Path.of(System.getProperty("basedir"), "target", "test-classes");
     }
 }

@@ -3,6 +3,10 @@ package io.tidemark.kafkatests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.stream.Stream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +22,18 @@ public final class Clients {
     /** The directory with the jars of that version's clients, tools and broker. */
     public static Path jars(String version) {
         return provided("kafka-" + version);
+    }
+
+    /** Loads that version's classes, and the tests' own against them, apart from this JVM's class path. The caller closes it. */
+    static URLClassLoader loader(String version) throws IOException {
+        List<URL> urls = new ArrayList<>();
+        try (Stream<Path> files = Files.list(jars(version))) {
+            for (Path jar : files.toList()) {
+                urls.add(jar.toUri().toURL());
+            }
+        }
+        urls.add(Client.testClasses().toUri().toURL());
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
     /** The command that runs a main class of that version of Kafka. */

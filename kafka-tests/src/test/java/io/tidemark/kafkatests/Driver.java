@@ -10,6 +10,7 @@ import org.apache.kafka.common.TopicPartition;
  *   produce TOPIC PARTITION CODEC ACKS RECORD...   the last record's offset. ACKS is 0, 1, all or idempotent
  *   consume TOPIC PARTITION OFFSET MAX_BYTES       the records from there to the end, in fetches of that size
  *   time TOPIC PARTITION TIMESTAMP                 the first offset at or after that time, or -1
+ *   member TOPIC GROUP CLIENT_ID                   runs as a {@link Member} until SIGTERM; not for Java's clients
  * </pre>
  */
 interface Driver {

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Kafka's clients produce and consume, each through its {@link Driver}. Consumers assign their partitions. */
+/** Kafka's clients produce and consume, each through its {@link Driver}. Groups are the subject of {@link KafkaGroupsIT}. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class KafkaClientsIT {
     private static final boolean PEER = Boolean.getBoolean("tidemark.kafka.peer");
@@ -92,7 +92,8 @@ final class KafkaClientsIT {
                 Map.of(
                         "log.cleaner.backoff.ms", "100",
                         "log.cleaner.dedupe.buffer.size", "4194304",
-                        "log.retention.check.interval.ms", "200"));
+                        "log.retention.check.interval.ms", "200",
+"group.initial.rebalance.delay.ms", "0", "offsets.topic.num.partitions", "1"));
         admin = cluster.admin();
         reference = PEER ? new JavaDriver(cluster.bootstrap()) : new NativeDriver(local().bootstrapEndpoints());
         if (!PEER) {

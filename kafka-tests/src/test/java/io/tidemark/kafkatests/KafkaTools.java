@@ -28,13 +28,7 @@ final class KafkaTools implements AutoCloseable {
 
     KafkaTools(String version, String bootstrap) throws IOException, ReflectiveOperationException {
         this.bootstrap = bootstrap;
-        List<URL> jars = new ArrayList<>();
-        try (Stream<Path> files = Files.list(Clients.jars(version))) {
-            for (Path jar : files.toList()) {
-                jars.add(jar.toUri().toURL());
-            }
-        }
-        loader = new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        loader = Clients.loader(version);
         Class<?> exit = find("Exit", "org.apache.kafka.common.utils.", "org.apache.kafka.common.utils.internals.");
         Class<?> procedure = loader.loadClass(exit.getName() + "$Procedure");
         exit.getMethod("setExitProcedure", procedure)
@@ -62,7 +56,7 @@ final class KafkaTools implements AutoCloseable {
             System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
             System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
             Thread.currentThread().setContextClassLoader(loader);
-            find(tool, "org.apache.kafka.tools.", "org.apache.kafka.tools.reassign.", "kafka.admin.")
+            find(tool, "org.apache.kafka.tools.", "org.apache.kafka.tools.reassign.", "org.apache.kafka.tools.consumer.", "org.apache.kafka.tools.consumer.group.", "kafka.admin.")
                     .getMethod("main", String[].class)
                     .invoke(null, (Object) words.toArray(String[]::new));
         } catch (InvocationTargetException e) {
