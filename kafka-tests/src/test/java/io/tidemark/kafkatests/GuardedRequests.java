@@ -2,6 +2,18 @@ package io.tidemark.kafkatests;
 
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -27,7 +39,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** For each API that needs a right, a valid request about the topic {@link #TOPIC} or the cluster. */
+/** For each API that needs a right, a valid request about the topic or group {@link #TOPIC}, or the cluster. */
 final class GuardedRequests {
     static final String TOPIC = "secret";
 
@@ -56,6 +68,32 @@ final class GuardedRequests {
                 new MetadataRequestData()
                         .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(TOPIC)));
             case INIT_PRODUCER_ID -> new InitProducerIdRequestData().setTransactionalId(null);
+            default -> group(api);
+        };
+    }
+
+    private static ApiMessage group(ApiKeys api) {
+        List<String> ids = List.of(TOPIC);
+        return switch (api) {
+            case FIND_COORDINATOR -> new FindCoordinatorRequestData().setCoordinatorKeys(ids);
+            case JOIN_GROUP -> new JoinGroupRequestData().setGroupId(TOPIC);
+            case SYNC_GROUP -> new SyncGroupRequestData().setGroupId(TOPIC);
+            case HEARTBEAT -> new HeartbeatRequestData().setGroupId(TOPIC);
+            case LEAVE_GROUP -> new LeaveGroupRequestData().setGroupId(TOPIC);
+            case DESCRIBE_GROUPS -> new DescribeGroupsRequestData().setGroups(ids);
+            case DELETE_GROUPS -> new DeleteGroupsRequestData().setGroupsNames(ids);
+            case OFFSET_DELETE -> new OffsetDeleteRequestData().setGroupId(TOPIC);
+            case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeRequestData().setGroupIds(ids);
+            case CONSUMER_GROUP_HEARTBEAT -> new ConsumerGroupHeartbeatRequestData().setGroupId(TOPIC).setMemberId("m");
+            case OFFSET_FETCH ->
+                new OffsetFetchRequestData()
+                        .setGroups(List.of(new OffsetFetchRequestData.OffsetFetchRequestGroup().setGroupId(TOPIC)));
+            case OFFSET_COMMIT ->
+                new OffsetCommitRequestData()
+                        .setGroupId(TOPIC)
+                        .setTopics(List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic()
+                                .setName(TOPIC)
+                                .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition()))));
             default -> admin(api);
         };
     }

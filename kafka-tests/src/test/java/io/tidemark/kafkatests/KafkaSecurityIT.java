@@ -20,6 +20,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -64,12 +76,12 @@ final class KafkaSecurityIT {
     private static final String WRONG_PASSWORD = "not-the-right-one";
     private static final String OTHER_PASSWORD = "second-of-its-kind";
     private static final String TOPIC = "orders";
-    /** As in Kafka, these need no right. FindCoordinator gives every caller the same refusal. */
+    /** As in Kafka, these need no right. ListGroups lists only what the caller may describe. */
     private static final Set<ApiKeys> OPEN = Set.of(
             ApiKeys.API_VERSIONS,
             ApiKeys.SASL_HANDSHAKE,
             ApiKeys.SASL_AUTHENTICATE,
-            ApiKeys.FIND_COORDINATOR,
+            ApiKeys.LIST_GROUPS,
             ApiKeys.DESCRIBE_CLUSTER);
 
     private final List<String> secrets = new ArrayList<>(List.of(
@@ -96,6 +108,14 @@ final class KafkaSecurityIT {
         admin = cluster.admin();
         admin.createTopics(
                         List.of(new NewTopic(TOPIC, 1, (short) 1), new NewTopic(GuardedRequests.TOPIC, 1, (short) 1)))
+                .all()
+                .get();
+        admin.createAcls(List.of(new AclBinding(
+                        new ResourcePattern(ResourceType.GROUP, "app", PatternType.LITERAL),
+                        new AccessControlEntry("User:app", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+                .all()
+                .get();
+        admin.alterConsumerGroupOffsets(GuardedRequests.TOPIC, Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0)))
                 .all()
                 .get();
     }
@@ -221,7 +241,7 @@ final class KafkaSecurityIT {
                     socket,
                     new SaslAuthenticateRequestData().setAuthBytes(("\0stranger\0" + OTHER_PASSWORD).getBytes(UTF_8)),
                     2);
-            assertThat(versions.apiKeys()).hasSizeGreaterThanOrEqualTo(28);
+            assertThat(versions.apiKeys()).hasSizeGreaterThanOrEqualTo(40);
             for (ApiVersionsResponseData.ApiVersion advertised : versions.apiKeys()) {
                 ApiKeys api = ApiKeys.forId(advertised.apiKey());
                 // From version 13, Produce and Fetch name topics by id.
@@ -229,13 +249,15 @@ final class KafkaSecurityIT {
                         ? Math.min(12, advertised.maxVersion())
                         : advertised.maxVersion();
                 if (!OPEN.contains(api)) {
-                    // TOPIC_AUTHORIZATION_FAILED or CLUSTER_AUTHORIZATION_FAILED.
+                    // The authorization error of a topic, a group or the cluster.
                     assertThat(call(socket, GuardedRequests.of(api), version).toString())
                             .as(api.name)
-                            .containsPattern("errorCode=(29|31)\\b");
+                            .containsPattern("errorCode=(29|30|31)\\b");
                 }
             }
+            assertThat(((ListGroupsResponseData) call(socket, new ListGroupsRequestData(), 5)).groups()).isEmpty();
         }
+        assertThat(admin.listGroups().all().get()).extracting(GroupListing::groupId).contains(GuardedRequests.TOPIC);
         assertThat(admin.listTopics().names().get()).containsExactlyInAnyOrder(TOPIC, GuardedRequests.TOPIC);
     }
 

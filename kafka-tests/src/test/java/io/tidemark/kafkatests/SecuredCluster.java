@@ -33,7 +33,9 @@ public final class SecuredCluster implements Cluster {
                         "tls.cert.file", authority.broker(1).toString(),
                         "tls.ca.file", authority.ca().toString(),
                         "zookeeper.digest.file", digest.toString(),
-                        "acl.enable", "true",
+                        "offsets.topic.num.partitions", "1",
+"group.initial.rebalance.delay.ms", "0",
+"acl.enable", "true",
                         "acl.super.users", "admin",
                         "kafka.security.protocol", "SASL_SSL",
                         "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"));

@@ -40,7 +40,11 @@ class DifferentialIT {
     private static final Map<String, String> KAFKA_SETTINGS = Map.of(
             "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "super.users", "User:ANONYMOUS",
-            "offsets.topic.replication.factor", "3",
+            "offsets.topic.num.partitions", "1",
+            "group.initial.rebalance.delay.ms", "0",
+            // Otherwise Kafka may compute an assignment after the heartbeat that needs it.
+            "group.consumer.assignment.interval.ms", "0",
+            "group.consumer.assignor.offload.enable", "false",
             "controller.quorum.append.linger.ms", "0");
 
     private record Versions(int oldest, int newest) {}
@@ -57,7 +61,7 @@ class DifferentialIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         Clients.jars(Clients.NEWEST);
-        steps = Script.read("cluster.txt", "produce.txt", "fetch.txt", "topics.txt", "configs.txt", "security.txt");
+        steps = Script.read("groups.txt", "cluster.txt", "produce.txt", "fetch.txt", "topics.txt", "configs.txt", "security.txt");
         manual = Files.readString(Path.of("../docs/kafka.md"));
         kafka = CompletableFuture.supplyAsync(() -> new KafkaCluster(directory.resolve("kafka"), 1, KAFKA_SETTINGS));
         startTidemark(directory);
@@ -99,7 +103,9 @@ class DifferentialIT {
                         "zookeeper.digest.file",
                                 Files.writeString(directory.resolve("digest"), "tidemark:open-sesame")
                                         .toString(),
-                        "acl.enable", "true",
+                        "offsets.topic.num.partitions", "1",
+"group.initial.rebalance.delay.ms", "0",
+"acl.enable", "true",
                         "acl.super.users", "admin"));
     }
 

@@ -29,6 +29,8 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
             Set.of("errorMessage", "batchIndexErrorMessage", "documentation", "logDir");
     /** The protocol does not order the elements that have one of these fields. */
     private static final List<String> KEYS = List.of(
+            "groupId",
+            "memberId",
             "name",
             "topic",
             "resourceName",
@@ -74,7 +76,7 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
                             .sorted(field.equals("synonyms") ? (a, b) -> 0 : Comparator.comparing(Outcomes::key))
                             .toList());
         }
-        return node instanceof BinaryNode bytes
+        return node instanceof BinaryNode bytes && field.equals("records")
                 ? Batches.describe(bytes.binaryValue(), this::time)
                 : new TextNode(value(field, node));
     }
@@ -96,6 +98,7 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
             case "port" -> address.endsWith(":" + text) ? "own" : text;
             case "clusterId" -> node.isNull() || text.isEmpty() ? text : "some";
             case "topicId" -> topic(Uuid.fromString(text));
+            case "memberId", "leader" -> text.replaceFirst("[-\\w]{36}$|^[-\\w]{22}$", "some");
             case "producerId" -> node.asLong() >= 0 ? "some" : text;
             case "sessionId", "totalBytes", "usableBytes" -> node.asLong() > 0 ? "some" : text;
             case "timestamp", "logAppendTimeMs" -> time(node.asLong());

@@ -14,6 +14,11 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.kafkatests.differential.Script.Step;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.utils.Utils;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -41,6 +46,7 @@ final class ScriptRun implements AutoCloseable {
             ApiKeys.DELETE_ACLS,
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS);
     private static final Pattern TIME = Pattern.compile("\"T([-+]\\d+)\"");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\"@(\\w+)\"");
     private static final Uuid UNKNOWN_ID = new Uuid(7, 7);
     private static final String MARKER = "pass9.marker";
 
@@ -50,6 +56,9 @@ final class ScriptRun implements AutoCloseable {
     private final ObjectMapper binder;
     /** The last id of each topic that was looked up, also after its deletion. */
     private final Map<String, Uuid> ids = new HashMap<>();
+
+    /** What the placeholders of groups stand for, as JSON. */
+    private final Map<String, String> placeholders = new HashMap<>();
 
     private boolean changed;
     private long marks;
@@ -82,7 +91,8 @@ final class ScriptRun implements AutoCloseable {
         String prefix = "pass" + pass + ".";
         String text = TIME.matcher(step.request().toString().replace("$", prefix))
                 .replaceAll(m -> Long.toString(startMs + Long.parseLong(m.group(1))));
-        JsonNode request = Script.JSON.readTree(text);
+        placeholders.put("subscription", subscriptionTo(prefix + "g"));
+        JsonNode request = Script.JSON.readTree(PLACEHOLDER.matcher(text).replaceAll(m -> placeholders.get(m.group(1))));
         if (step.api() == ApiKeys.FETCH) {
             request.findParents("topic")
                     .forEach(topic -> ((ObjectNode) topic).putIfAbsent("topicId", topic.get("topic")));
@@ -96,6 +106,7 @@ final class ScriptRun implements AutoCloseable {
         }
         long sentAt = System.nanoTime();
         ObjectNode outcome = (ObjectNode) client.call(message, version);
+        noteMember(outcome);
         if (request.path("maxWaitMs").asInt() > 0) {
             // Kafka's timer has a resolution of a millisecond.
             outcome.put(
@@ -104,6 +115,21 @@ final class ScriptRun implements AutoCloseable {
                             >= request.get("maxWaitMs").asInt());
         }
         return outcomes.normalise(outcome);
+    }
+
+    private void noteMember(JsonNode response) {
+        JsonNode id = response.path("memberId");
+        if (id.isTextual() && id.asText().length() > 20 && !id.toString().equals(placeholders.get("member"))) {
+            placeholders.put("previous", placeholders.put("member", id.toString()));
+        }
+        if (response.path("memberEpoch").asInt() > 0) {
+            placeholders.put("epoch", response.get("memberEpoch").toString());
+        }
+    }
+
+    private static String subscriptionTo(String topic) {
+        ByteBuffer bytes = ConsumerProtocol.serializeSubscription(new Subscription(List.of(topic)));
+        return Script.JSON.valueToTree(Utils.toArray(bytes)).toString();
     }
 
     JsonNode call(ApiKeys api, int version, String json) throws IOException {

@@ -11,9 +11,7 @@ import io.tidemark.kafka.wire.messages.OffsetDeleteMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages.GroupResult;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages.PartitionResult;
-import io.tidemark.model.Access;
 import io.tidemark.model.TopicPartition;
-import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.kafka.Exchange;
 import java.util.ArrayList;
@@ -22,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -110,69 +107,59 @@ final class CommittedOffsets {
 
     /** Each group and partition once, or a small request could ask for a response of any size. Without transactions all are stable. */
     void fetch(OffsetFetchMessages.Request request, Exchange<OffsetFetchMessages.Response> exchange) {
-        Map<String, Query> byId = new LinkedHashMap<>();
-        request.groups()
-                .forEach(group -> byId.computeIfAbsent(group.groupId(), id -> Query.of(exchange.caller(), group)));
+        Map<String, OffsetFetchMessages.Group> byId = new LinkedHashMap<>();
+        request.groups().forEach(group -> byId.putIfAbsent(group.groupId(), group));
         Calls.each(
                 exchange,
                 List.copyOf(byId.values()),
-                (query, done) -> groups.call(exchange.caller(), query.request(groups.newToken()), done),
-                (query, response) -> {
+                (group, done) -> groups.call(exchange.caller(), fetchOffsets(group), done),
+                (group, response) -> {
                     if (response instanceof Response.Fetched fetched) {
-                        return query.result(fetched.offsets());
+                        return fetched(group, fetched);
                     }
                     return exchange.version() < 2
-                            ? GroupResult.failed(query.group(), Codes.error(response))
-                            : new GroupResult(query.group().groupId(), List.of(), Codes.error(response));
+                            ? GroupResult.failed(group, Codes.error(response))
+                            : new GroupResult(group.groupId(), List.of(), Codes.error(response));
                 },
                 OffsetFetchMessages.Response::new);
     }
 
-    /** @param refused the named topics that the caller may not describe; each gets an error of its own */
-    private record Query(
-            OffsetFetchMessages.Group group, SortedMap<String, SortedSet<Integer>> named, Set<String> refused) {
-        static Query of(Caller caller, OffsetFetchMessages.Group group) {
-            SortedMap<String, SortedSet<Integer>> named = new TreeMap<>();
-            if (group.topics() != null) {
-                group.topics().forEach(topic -> indexes(named, topic.name()).addAll(topic.partitionIndexes()));
-            }
-            Set<String> refused = new TreeSet<>(named.keySet());
-            refused.removeIf(
-                    topic -> caller.refusal(Access.Operation.DESCRIBE, topic).isEmpty());
-            return new Query(group, named, refused);
-        }
+    private GroupEvent.FetchOffsets fetchOffsets(OffsetFetchMessages.Group group) {
+        SortedSet<TopicPartition> partitions = new TreeSet<>();
+        named(group).forEach((topic, indexes) -> indexes.forEach(index -> partition(topic, index).ifPresent(found -> partitions.add(found))));
+        return new GroupEvent.FetchOffsets(
+                groups.newToken(),
+                group.groupId(),
+                new Identity(Objects.requireNonNullElse(group.memberId(), ""), null),
+                group.memberEpoch(),
+                group.topics() == null ? null : partitions);
+    }
 
-        GroupEvent.FetchOffsets request(long token) {
-            SortedSet<TopicPartition> partitions = new TreeSet<>();
-            named.forEach((topic, indexes) -> {
-                if (!refused.contains(topic)) {
-                    indexes.forEach(index -> partition(topic, index).ifPresent(found -> partitions.add(found)));
-                }
-            });
-            Identity member = new Identity(Objects.requireNonNullElse(group.memberId(), ""), null);
-            return new GroupEvent.FetchOffsets(
-                    token, group.groupId(), member, group.memberEpoch(), group.topics() == null ? null : partitions);
-        }
+    private static GroupResult fetched(OffsetFetchMessages.Group group, Response.Fetched fetched) {
+        SortedMap<String, SortedSet<Integer>> shown = named(group);
+        fetched.offsets().keySet().forEach(found -> indexes(shown, found.topic()).add(found.partition()));
+        List<OffsetFetchMessages.TopicResult> topics = new ArrayList<>();
+        shown.forEach((topic, indexes) -> topics.add(new OffsetFetchMessages.TopicResult(
+                topic, indexes.stream().map(index -> offset(fetched, topic, index)).toList())));
+        return new GroupResult(group.groupId(), topics, KafkaError.NONE);
+    }
 
-        GroupResult result(SortedMap<TopicPartition, Offset> offsets) {
-            SortedMap<String, SortedSet<Integer>> shown = new TreeMap<>(named);
-            if (group.topics() == null) {
-                offsets.keySet().forEach(found -> indexes(shown, found.topic()).add(found.partition()));
-            }
-            List<OffsetFetchMessages.TopicResult> topics = new ArrayList<>();
-            shown.forEach((topic, indexes) -> {
-                KafkaError error = refused.contains(topic) ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.NONE;
-                List<PartitionResult> partitions = indexes.stream()
-                        .map(index -> partition(topic, index)
-                                .map(key -> offsets.get(key))
-                                .map(found -> new PartitionResult(
-                                        index, found.offset(), found.leaderEpoch(), found.metadata(), error))
-                                .orElseGet(() -> new PartitionResult(index, -1, -1, "", error)))
-                        .toList();
-                topics.add(new OffsetFetchMessages.TopicResult(topic, partitions));
-            });
-            return new GroupResult(group.groupId(), topics, KafkaError.NONE);
+    private static PartitionResult offset(Response.Fetched fetched, String topic, int index) {
+        TopicPartition partition = partition(topic, index).orElse(null);
+        Offset found = partition == null ? null : fetched.offsets().get(partition);
+        if (found != null) {
+            return new PartitionResult(index, found.offset(), found.leaderEpoch(), found.metadata(), KafkaError.NONE);
         }
+        boolean isRefused = partition != null && fetched.refused().contains(partition);
+        return new PartitionResult(index, -1, -1, "", isRefused ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.NONE);
+    }
+
+    private static SortedMap<String, SortedSet<Integer>> named(OffsetFetchMessages.Group group) {
+        SortedMap<String, SortedSet<Integer>> byTopic = new TreeMap<>();
+        if (group.topics() != null) {
+            group.topics().forEach(topic -> indexes(byTopic, topic.name()).addAll(topic.partitionIndexes()));
+        }
+        return byTopic;
     }
 
     private static SortedSet<Integer> indexes(SortedMap<String, SortedSet<Integer>> byTopic, String topic) {
