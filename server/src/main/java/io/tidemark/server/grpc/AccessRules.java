@@ -22,6 +22,7 @@ import io.tidemark.wire.v1.AclServiceGrpc;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.FetchServiceGrpc;
 import io.tidemark.wire.v1.GroupServiceGrpc;
+import io.tidemark.wire.v1.LagServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
@@ -63,6 +64,7 @@ final class AccessRules implements ServerInterceptor {
                 AclServiceGrpc.getAlterAclsMethod(),
                 UserServiceGrpc.getDescribeUsersMethod(),
                 UserServiceGrpc.getAlterUserMethod(),
+                LagServiceGrpc.getDescribeLagMethod(),
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));
@@ -85,7 +87,8 @@ final class AccessRules implements ServerInterceptor {
                 BrokerCommandServiceGrpc.getIdentifyMethod(),
                 BrokerCommandServiceGrpc.getProbePeerMethod(),
                 BrokerCommandServiceGrpc.getDescribeLogEndsMethod(),
-                LeaderServiceGrpc.getDeleteRecordsMethod()));
+                LeaderServiceGrpc.getDeleteRecordsMethod(),
+                LeaderServiceGrpc.getMeasureLagMethod()));
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
         // For the plain API behind NAT. A broker may do all of this at the client listener too.
         all.open(ProduceServiceGrpc.getServiceDescriptor().getMethods());
