@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's clients read in groups, and its tool manages them. A group reads the topic of its own name. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -124,6 +125,18 @@ final class KafkaGroupsIT {
 
         // What it gave up for the second member, and then its own two partitions when it left.
         assertThat(members.get(0).revocations()).hasSize(revoked + 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "second"})
+    void shouldShareAGroupWithTidemarksClient(String ours) throws Exception {
+        assumeFalse(PEER, "Kafka has no gRPC");
+        String group = create("mixed-" + ours);
+        NativeDriver driver = new NativeDriver(((TidemarkCluster) cluster).local().bootstrapEndpoints());
+
+        shareAndHandOver(
+                group,
+                id -> id.equals(ours) ? started(driver.member(group, group, id)) : java(Clients.NEWEST, "uniform", group, id, group));
     }
 
     @ParameterizedTest

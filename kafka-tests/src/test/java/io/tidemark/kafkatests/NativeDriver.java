@@ -3,6 +3,7 @@ package io.tidemark.kafkatests;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
+import io.tidemark.client.consumer.GroupConfig;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
@@ -57,6 +58,19 @@ record NativeDriver(List<Endpoint> bootstrap) implements Driver {
             }
             return records;
         }
+    }
+
+    Member member(String topic, String group, String clientId) {
+        GroupConfig config = GroupConfig.of(group).withClientId(clientId).withAutoCommitInterval(Duration.ofMillis(100));
+        return Member.thread(getClass().getClassLoader(), (output, stopped) -> {
+            try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap))) {
+                consumer.subscribe(config, List.of(topic));
+                while (!stopped.get()) {
+                    consumer.poll(Duration.ofMillis(20))
+                            .forEach(read -> output.add(read.partition().partition() + "@" + read.offset()));
+                }
+            }
+        });
     }
 
     private static ProducerRecord toNative(TopicPartition to, TextRecord record) {
