@@ -48,7 +48,12 @@ enum Client {
             case KAFKA_PYTHON ->
                 python("kafka-python", PYTHON + " -c 'import kafka, lz4, snappy, zstandard'", bootstrap);
             case CONFLUENT_KAFKA -> python("confluent-kafka", PYTHON + " -c 'import confluent_kafka'", bootstrap);
-            case KAFKAJS -> List.of("node", script("kafkajs.js"), bootstrap, Clients.kafkajs().toString());
+            case KAFKAJS ->
+                List.of(
+                        "node",
+                        script("kafkajs.js"),
+                        bootstrap,
+                        Clients.kafkajs().toString());
         };
     }
 

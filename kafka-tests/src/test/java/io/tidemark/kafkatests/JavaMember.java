@@ -35,7 +35,8 @@ public final class JavaMember implements ConsumerRebalanceListener {
                 consumer.subscribe(List.of(subscription), new JavaMember(output));
             }
             while (!stopped.get()) {
-                consumer.poll(Duration.ofMillis(20)).forEach(read -> output.add(read.partition() + "@" + read.offset()));
+                consumer.poll(Duration.ofMillis(20))
+                        .forEach(read -> output.add(read.partition() + "@" + read.offset()));
             }
         }
     }

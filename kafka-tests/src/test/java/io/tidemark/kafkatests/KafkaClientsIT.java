@@ -90,10 +90,16 @@ final class KafkaClientsIT {
                 directory,
                 BROKERS,
                 Map.of(
-                        "log.cleaner.backoff.ms", "100",
-                        "log.cleaner.dedupe.buffer.size", "4194304",
-                        "log.retention.check.interval.ms", "200",
-"group.initial.rebalance.delay.ms", "0", "offsets.topic.num.partitions", "1"));
+                        "log.cleaner.backoff.ms",
+                        "100",
+                        "log.cleaner.dedupe.buffer.size",
+                        "4194304",
+                        "log.retention.check.interval.ms",
+                        "200",
+                        "group.initial.rebalance.delay.ms",
+                        "0",
+                        "offsets.topic.num.partitions",
+                        "1"));
         admin = cluster.admin();
         reference = PEER ? new JavaDriver(cluster.bootstrap()) : new NativeDriver(local().bootstrapEndpoints());
         if (!PEER) {

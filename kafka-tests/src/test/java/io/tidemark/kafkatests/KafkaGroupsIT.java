@@ -132,11 +132,14 @@ final class KafkaGroupsIT {
     void shouldShareAGroupWithTidemarksClient(String ours) throws Exception {
         assumeFalse(PEER, "Kafka has no gRPC");
         String group = create("mixed-" + ours);
-        NativeDriver driver = new NativeDriver(((TidemarkCluster) cluster).local().bootstrapEndpoints());
+        NativeDriver driver =
+                new NativeDriver(((TidemarkCluster) cluster).local().bootstrapEndpoints());
 
         shareAndHandOver(
                 group,
-                id -> id.equals(ours) ? started(driver.member(group, group, id)) : java(Clients.NEWEST, "uniform", group, id, group));
+                id -> id.equals(ours)
+                        ? started(driver.member(group, group, id))
+                        : java(Clients.NEWEST, "uniform", group, id, group));
     }
 
     @ParameterizedTest
@@ -297,7 +300,9 @@ final class KafkaGroupsIT {
         eventually(() -> {
             ConsumerGroupDescription described = describe(group);
             assertThat(described.groupState()).isEqualTo(GroupState.STABLE);
-            assertThat(described.members()).extracting(MemberDescription::clientId).containsExactlyInAnyOrder(clientIds);
+            assertThat(described.members())
+                    .extracting(MemberDescription::clientId)
+                    .containsExactlyInAnyOrder(clientIds);
             for (MemberDescription member : described.members()) {
                 shares.put(
                         member.clientId(),

@@ -20,32 +20,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -53,6 +50,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -115,7 +115,8 @@ final class KafkaSecurityIT {
                         new AccessControlEntry("User:app", "*", AclOperation.READ, AclPermissionType.ALLOW))))
                 .all()
                 .get();
-        admin.alterConsumerGroupOffsets(GuardedRequests.TOPIC, Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0)))
+        admin.alterConsumerGroupOffsets(
+                        GuardedRequests.TOPIC, Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0)))
                 .all()
                 .get();
     }
@@ -255,9 +256,12 @@ final class KafkaSecurityIT {
                             .containsPattern("errorCode=(29|30|31)\\b");
                 }
             }
-            assertThat(((ListGroupsResponseData) call(socket, new ListGroupsRequestData(), 5)).groups()).isEmpty();
+            assertThat(((ListGroupsResponseData) call(socket, new ListGroupsRequestData(), 5)).groups())
+                    .isEmpty();
         }
-        assertThat(admin.listGroups().all().get()).extracting(GroupListing::groupId).contains(GuardedRequests.TOPIC);
+        assertThat(admin.listGroups().all().get())
+                .extracting(GroupListing::groupId)
+                .contains(GuardedRequests.TOPIC);
         assertThat(admin.listTopics().names().get()).containsExactlyInAnyOrder(TOPIC, GuardedRequests.TOPIC);
     }
 

@@ -5,11 +5,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -56,7 +53,13 @@ final class KafkaTools implements AutoCloseable {
             System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
             System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
             Thread.currentThread().setContextClassLoader(loader);
-            find(tool, "org.apache.kafka.tools.", "org.apache.kafka.tools.reassign.", "org.apache.kafka.tools.consumer.", "org.apache.kafka.tools.consumer.group.", "kafka.admin.")
+            find(
+                            tool,
+                            "org.apache.kafka.tools.",
+                            "org.apache.kafka.tools.reassign.",
+                            "org.apache.kafka.tools.consumer.",
+                            "org.apache.kafka.tools.consumer.group.",
+                            "kafka.admin.")
                     .getMethod("main", String[].class)
                     .invoke(null, (Object) words.toArray(String[]::new));
         } catch (InvocationTargetException e) {

@@ -45,9 +45,11 @@ record Member(Callable<List<String>> output, AutoCloseable stop, Runnable kill) 
 
     /** Runs a {@link JavaMember} with the version of Kafka's client that the loader has. */
     static Member java(ClassLoader loader, Map<String, Object> settings, String subscription) {
-        return thread(loader, (output, stopped) -> loader.loadClass(JavaMember.class.getName())
-                .getMethod("run", Map.class, String.class, List.class, AtomicBoolean.class)
-                .invoke(null, settings, subscription, output, stopped));
+        return thread(
+                loader,
+                (output, stopped) -> loader.loadClass(JavaMember.class.getName())
+                        .getMethod("run", Map.class, String.class, List.class, AtomicBoolean.class)
+                        .invoke(null, settings, subscription, output, stopped));
     }
 
     /** A consumer's loop. */

@@ -61,7 +61,8 @@ record NativeDriver(List<Endpoint> bootstrap) implements Driver {
     }
 
     Member member(String topic, String group, String clientId) {
-        GroupConfig config = GroupConfig.of(group).withClientId(clientId).withAutoCommitInterval(Duration.ofMillis(100));
+        GroupConfig config =
+                GroupConfig.of(group).withClientId(clientId).withAutoCommitInterval(Duration.ofMillis(100));
         return Member.thread(getClass().getClassLoader(), (output, stopped) -> {
             try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap))) {
                 consumer.subscribe(config, List.of(topic));

@@ -30,15 +30,24 @@ public final class SecuredCluster implements Cluster {
                 directory.resolve("cluster"),
                 1,
                 Map.of(
-                        "tls.cert.file", authority.broker(1).toString(),
-                        "tls.ca.file", authority.ca().toString(),
-                        "zookeeper.digest.file", digest.toString(),
-                        "offsets.topic.num.partitions", "1",
-"group.initial.rebalance.delay.ms", "0",
-"acl.enable", "true",
-                        "acl.super.users", "admin",
-                        "kafka.security.protocol", "SASL_SSL",
-                        "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"));
+                        "tls.cert.file",
+                        authority.broker(1).toString(),
+                        "tls.ca.file",
+                        authority.ca().toString(),
+                        "zookeeper.digest.file",
+                        digest.toString(),
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "group.initial.rebalance.delay.ms",
+                        "0",
+                        "acl.enable",
+                        "true",
+                        "acl.super.users",
+                        "admin",
+                        "kafka.security.protocol",
+                        "SASL_SSL",
+                        "sasl.enabled.mechanisms",
+                        "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"));
         try {
             tidemark("user create admin --password-stdin", ADMIN_PASSWORD).succeeded();
         } catch (AssertionError e) {

@@ -61,7 +61,8 @@ class DifferentialIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         Clients.jars(Clients.NEWEST);
-        steps = Script.read("groups.txt", "cluster.txt", "produce.txt", "fetch.txt", "topics.txt", "configs.txt", "security.txt");
+        steps = Script.read(
+                "groups.txt", "cluster.txt", "produce.txt", "fetch.txt", "topics.txt", "configs.txt", "security.txt");
         manual = Files.readString(Path.of("../docs/kafka.md"));
         kafka = CompletableFuture.supplyAsync(() -> new KafkaCluster(directory.resolve("kafka"), 1, KAFKA_SETTINGS));
         startTidemark(directory);
@@ -98,15 +99,21 @@ class DifferentialIT {
                 directory.resolve("tidemark"),
                 1,
                 Map.of(
-                        "tls.cert.file", authority.broker(1).toString(),
-                        "tls.ca.file", authority.ca().toString(),
+                        "tls.cert.file",
+                        authority.broker(1).toString(),
+                        "tls.ca.file",
+                        authority.ca().toString(),
                         "zookeeper.digest.file",
-                                Files.writeString(directory.resolve("digest"), "tidemark:open-sesame")
-                                        .toString(),
-                        "offsets.topic.num.partitions", "1",
-"group.initial.rebalance.delay.ms", "0",
-"acl.enable", "true",
-                        "acl.super.users", "admin"));
+                        Files.writeString(directory.resolve("digest"), "tidemark:open-sesame")
+                                .toString(),
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "group.initial.rebalance.delay.ms",
+                        "0",
+                        "acl.enable",
+                        "true",
+                        "acl.super.users",
+                        "admin"));
     }
 
     @AfterAll

@@ -100,7 +100,8 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
             case "topicId" -> topic(Uuid.fromString(text));
             case "memberId", "leader" -> text.replaceFirst("[-\\w]{36}$|^[-\\w]{22}$", "some");
             case "producerId" -> node.asLong() >= 0 ? "some" : text;
-            case "sessionId", "totalBytes", "usableBytes" -> node.asLong() > 0 ? "some" : text;
+            case "sessionId", "memberEpoch", "groupEpoch", "assignmentEpoch", "totalBytes", "usableBytes" ->
+                node.asLong() > 0 ? "some" : text;
             case "timestamp", "logAppendTimeMs" -> time(node.asLong());
             default -> text.replace(prefix, "$");
         };

@@ -15,24 +15,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.kafkatests.differential.Script.Step;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
-import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
-import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
-import org.apache.kafka.common.utils.Utils;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import javax.net.SocketFactory;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.utils.Utils;
 
 /** Sends the steps of a script to one broker. */
 final class ScriptRun implements AutoCloseable {
@@ -92,7 +92,8 @@ final class ScriptRun implements AutoCloseable {
         String text = TIME.matcher(step.request().toString().replace("$", prefix))
                 .replaceAll(m -> Long.toString(startMs + Long.parseLong(m.group(1))));
         placeholders.put("subscription", subscriptionTo(prefix + "g"));
-        JsonNode request = Script.JSON.readTree(PLACEHOLDER.matcher(text).replaceAll(m -> placeholders.get(m.group(1))));
+        JsonNode request =
+                Script.JSON.readTree(PLACEHOLDER.matcher(text).replaceAll(m -> placeholders.get(m.group(1))));
         if (step.api() == ApiKeys.FETCH) {
             request.findParents("topic")
                     .forEach(topic -> ((ObjectNode) topic).putIfAbsent("topicId", topic.get("topic")));

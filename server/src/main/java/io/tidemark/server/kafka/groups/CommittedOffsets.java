@@ -126,7 +126,9 @@ final class CommittedOffsets {
 
     private GroupEvent.FetchOffsets fetchOffsets(OffsetFetchMessages.Group group) {
         SortedSet<TopicPartition> partitions = new TreeSet<>();
-        named(group).forEach((topic, indexes) -> indexes.forEach(index -> partition(topic, index).ifPresent(found -> partitions.add(found))));
+        named(group)
+                .forEach((topic, indexes) ->
+                        indexes.forEach(index -> partition(topic, index).ifPresent(found -> partitions.add(found))));
         return new GroupEvent.FetchOffsets(
                 groups.newToken(),
                 group.groupId(),
@@ -137,10 +139,13 @@ final class CommittedOffsets {
 
     private static GroupResult fetched(OffsetFetchMessages.Group group, Response.Fetched fetched) {
         SortedMap<String, SortedSet<Integer>> shown = named(group);
-        fetched.offsets().keySet().forEach(found -> indexes(shown, found.topic()).add(found.partition()));
+        fetched.offsets()
+                .keySet()
+                .forEach(found -> indexes(shown, found.topic()).add(found.partition()));
         List<OffsetFetchMessages.TopicResult> topics = new ArrayList<>();
         shown.forEach((topic, indexes) -> topics.add(new OffsetFetchMessages.TopicResult(
-                topic, indexes.stream().map(index -> offset(fetched, topic, index)).toList())));
+                topic,
+                indexes.stream().map(index -> offset(fetched, topic, index)).toList())));
         return new GroupResult(group.groupId(), topics, KafkaError.NONE);
     }
 
@@ -151,7 +156,8 @@ final class CommittedOffsets {
             return new PartitionResult(index, found.offset(), found.leaderEpoch(), found.metadata(), KafkaError.NONE);
         }
         boolean isRefused = partition != null && fetched.refused().contains(partition);
-        return new PartitionResult(index, -1, -1, "", isRefused ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.NONE);
+        return new PartitionResult(
+                index, -1, -1, "", isRefused ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.NONE);
     }
 
     private static SortedMap<String, SortedSet<Integer>> named(OffsetFetchMessages.Group group) {

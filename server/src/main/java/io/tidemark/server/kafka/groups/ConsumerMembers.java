@@ -45,8 +45,10 @@ final class ConsumerMembers {
         boolean needsId = exchange.version() >= 1 || request.memberEpoch() != GroupEvent.ConsumerHeartbeat.JOIN;
         if (request.groupId().isEmpty()
                 || (needsId && request.memberId().isEmpty())
-                || "".equals(request.instanceId())) {
-            var failed = new Response.Failed(GroupError.INVALID_REQUEST, "the group, member or instance id is empty");
+                || "".equals(request.instanceId())
+                || "".equals(request.rackId())) {
+            var failed =
+                    new Response.Failed(GroupError.INVALID_REQUEST, "the group, member, instance or rack id is empty");
             Calls.respond(exchange, failed, assigned(failed));
             return;
         }
