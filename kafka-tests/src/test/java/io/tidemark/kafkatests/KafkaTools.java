@@ -57,7 +57,6 @@ final class KafkaTools implements AutoCloseable {
                             tool,
                             "org.apache.kafka.tools.",
                             "org.apache.kafka.tools.reassign.",
-                            "org.apache.kafka.tools.consumer.",
                             "org.apache.kafka.tools.consumer.group.",
                             "kafka.admin.")
                     .getMethod("main", String[].class)
