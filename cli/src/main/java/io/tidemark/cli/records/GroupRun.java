@@ -22,6 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,21 +103,27 @@ final class GroupRun implements RebalanceListener {
     }
 
     private void print(List<ConsumerRecord> records, OutputStream out) throws IOException {
-        SortedMap<TopicPartition, Long> next = new TreeMap<>();
-        for (ConsumerRecord record : records) {
-            if (isAtLimit()) {
-                break;
-            }
-            printer.write(record, out);
+        int count = 0;
+        while (count < records.size() && !isAtLimit()) {
+            printer.write(records.get(count++), out);
             printed.incrementAndGet();
-            next.put(record.partition(), record.offset() + 1);
         }
         out.flush();
-        if (!isAtLimit()) {
-            // All that was polled is written. Positions also cover compacted offsets, and a start at the end of the
-            // log.
-            consumer.assignment().forEach(partition -> next.put(partition, consumer.position(partition)));
-        }
+        advance(records.subList(count, records.size()));
+    }
+
+    /** Positions also cover compacted offsets, and a start at the end of the log, which the next owner would find later. */
+    static SortedMap<TopicPartition, Long> nextOffsets(
+            Set<TopicPartition> partitions, ToLongFunction<TopicPartition> position, List<ConsumerRecord> unwritten) {
+        SortedMap<TopicPartition, Long> next = new TreeMap<>();
+        partitions.forEach(partition -> next.put(partition, position.applyAsLong(partition)));
+        unwritten.forEach(record -> next.merge(record.partition(), record.offset(), Math::min));
+        return next;
+    }
+
+    /** All that was polled is flushed, except these records. */
+    private void advance(List<ConsumerRecord> unwritten) {
+        SortedMap<TopicPartition, Long> next = nextOffsets(consumer.assignment(), consumer::position, unwritten);
         next.forEach((partition, offset) -> {
             if (offset >= 0 && !offset.equals(written.put(partition, offset))) {
                 uncommitted.put(partition, offset);
