@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class ShardLoader {
 
     private final GroupLog log;
     private final long endOffset;
-    private final SortedMap<RecordKey, Value> values = new TreeMap<>();
+    private final NavigableMap<RecordKey, Value> values = new TreeMap<>();
     private long offset;
     private long heapBytes;
     private boolean hasSkipped;
@@ -77,12 +78,20 @@ final class ShardLoader {
     private void apply(ByteBuffer keyBytes, @Nullable ByteBuffer valueBytes) {
         GroupRecord record = RecordCodec.decode(keyBytes, valueBytes);
         if (record != null) {
-            RecordKey key = record.key();
+            RecordKey key = sharingGroupId(record.key());
             Value old = record.value() == null ? values.remove(key) : values.put(key, record.value());
             heapBytes += Footprint.of(key, record.value()) - Footprint.of(key, old);
         } else if (!keyBytes.equals(RecordCodec.barrierKey())) {
             hasSkipped = true;
         }
+    }
+
+    /** The {@link Footprint} counts a group's id once; a copy in each key could take eight times the estimate. */
+    private RecordKey sharingGroupId(RecordKey key) {
+        RecordKey first = values.ceilingKey(RecordKey.head(key.group()));
+        return first != null && first.group().equals(key.group())
+                ? new RecordKey(first.group(), key.kind(), key.name(), key.partition())
+                : key;
     }
 
     /** Whether the log has keys that only a later release knows. */

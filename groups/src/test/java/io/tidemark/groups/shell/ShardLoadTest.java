@@ -17,9 +17,12 @@ import io.tidemark.record.Codec;
 import io.tidemark.record.Placeholder;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatchBuilder;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -140,6 +143,20 @@ final class ShardLoadTest {
         broker.elect();
         broker.log.beforeRead = broker.log.batches::clear;
         assertUnavailable("no batch at offset 0");
+    }
+
+    @Test
+    void shouldKeepOneCopyOfAGroupIdWhileLoading() throws IOException {
+        for (String group : List.of("b", "a", "c")) {
+            broker.send(t -> commitRequest(t, group, 100, 1, 0));
+        }
+        ShardLoader loader = new ShardLoader(broker.log, broker.log.batches.lastKey() + 1);
+
+        loader.step();
+
+        Map<String, Integer> keysByCopy = new IdentityHashMap<>();
+        loader.values().keySet().forEach(key -> keysByCopy.merge(key.group(), 1, Integer::sum));
+        assertThat(keysByCopy.values()).containsExactly(100, 100, 100);
     }
 
     @Test
