@@ -130,6 +130,8 @@ final class ChannelTransport implements Transport {
 
     @Override
     public void close() {
+        // Netty reports the close only after its pass over all sockets, in which others reserve the memory again.
+        release();
         var unused = channel.flush().close();
     }
 
