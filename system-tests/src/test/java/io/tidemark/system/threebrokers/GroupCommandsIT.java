@@ -137,7 +137,7 @@ final class GroupCommandsIT extends CommandsIT {
             patiently().until(() -> !member.poll(POLL).isEmpty());
 
             assertThat(ok("group describe live"))
-                    .contains("app\\u001b[2J", "orders/0,1")
+                    .contains("app\\u001b[2J", " 127.0.0.1 ", "orders/0,1")
                     .containsPattern("protocol +consumer");
             assertThat(ok("group lag live")).containsPattern("orders/1 [ -]+[\\w-]{8,} +no commit");
             for (String change : List.of(

@@ -54,10 +54,9 @@ public final class GroupService implements BindableService {
                         .startCall(call, headers));
     }
 
-    /** With a leading slash, as Kafka's tools show a member's host. */
     private static String host(ServerCall<?, ?> call) {
         return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress address
-                ? "/" + address.getHostString()
+                ? address.getHostString()
                 : "";
     }
 }
