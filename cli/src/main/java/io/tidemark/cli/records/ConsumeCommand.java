@@ -195,7 +195,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                 .withWhenNoOffset(ifNoOffset == Edge.end ? StartAt.Edge.LATEST : StartAt.Edge.EARLIEST);
     }
 
-    private SortedMap<TopicPartition, Long> ends(Consumer consumer, Metadata.Topic found) {
+    private GroupRun.Ends ends(Consumer consumer, Metadata.Topic found) {
         SortedMap<TopicPartition, Long> ends = new TreeMap<>();
         for (TopicPartition each : partitions(found)) {
             long end = consumer.endOf(each, LogPosition.LATEST, cluster.timeout());
@@ -204,7 +204,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                 ends.put(each, end);
             }
         }
-        return ends;
+        return new GroupRun.Ends(ends, found.topicId(), () -> findTopic().topicId());
     }
 
     private void consumeInGroup(Consumer consumer, GroupRun run, OutputStream out) throws IOException {

@@ -22,6 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupRun implements RebalanceListener {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration WAIT_CHECK_INTERVAL = Duration.ofSeconds(3);
     private static final Set<ErrorCode> FENCED =
             Set.of(ErrorCode.FENCED_MEMBER_EPOCH, ErrorCode.STALE_MEMBER_EPOCH, ErrorCode.UNKNOWN_MEMBER_ID);
 
@@ -46,19 +48,29 @@ final class GroupRun implements RebalanceListener {
 
     private final SortedMap<TopicPartition, Long> uncommitted = new TreeMap<>();
 
-    /** The end offsets that the group has yet to reach; null if the run has no end. */
-    private final @Nullable SortedMap<TopicPartition, Long> ends;
+    /** Null if the run has no end. */
+    private final @Nullable Ends ends;
 
     private java.util.function.Consumer<String> warnings = text -> {};
     private String lastProblem = "";
+    private long checkedNs;
+    private boolean hasReportedWait;
+
+    /**
+     * @param left the end offsets that the group has yet to reach
+     * @param currentTopicId asks the cluster, and fails the command if the topic is gone
+     */
+    record Ends(SortedMap<TopicPartition, Long> left, String topicId, Supplier<String> currentTopicId) {
+        void requireTopic(String id) {
+            if (!id.equals(topicId)) {
+                throw new CommandFailure(
+                        ExitCode.FAILED, "the topic was deleted and created again before the group reached its end");
+            }
+        }
+    }
 
     /** @param limit stop after so many records; 0 for no limit */
-    GroupRun(
-            Consumer consumer,
-            Clock clock,
-            long limit,
-            @Nullable SortedMap<TopicPartition, Long> ends,
-            ConsumeRun.Printer printer) {
+    GroupRun(Consumer consumer, Clock clock, long limit, @Nullable Ends ends, ConsumeRun.Printer printer) {
         this.consumer = consumer;
         this.clock = clock;
         this.limit = limit;
@@ -74,6 +86,7 @@ final class GroupRun implements RebalanceListener {
     void run(OutputStream out, BooleanSupplier stopping, java.util.function.Consumer<String> warn) throws IOException {
         warnings = warn;
         long committedNs = clock.monotonicNs();
+        checkedNs = committedNs;
         try {
             while (!stopping.getAsBoolean() && !isAtLimit() && !isAtEnd()) {
                 print(consumer.poll(POLL), out);
@@ -85,6 +98,13 @@ final class GroupRun implements RebalanceListener {
             }
         } finally {
             commitLast();
+        }
+    }
+
+    @Override
+    public void onAssigned(SortedSet<TopicPartition> partitions) {
+        if (ends != null) {
+            ends.requireTopic(consumer.topicId(partitions.first()));
         }
     }
 
@@ -137,16 +157,31 @@ final class GroupRun implements RebalanceListener {
 
     /** Other members' partitions count when they are committed: until then they may still be assigned to this one. */
     private boolean isAtEnd() {
-        SortedMap<TopicPartition, Long> left = ends;
-        if (left == null) {
+        if (ends == null) {
             return false;
         }
+        SortedMap<TopicPartition, Long> left = ends.left();
         left.entrySet().removeIf(end -> written.getOrDefault(end.getKey(), -1L) >= end.getValue());
         if (Collections.disjoint(left.keySet(), written.keySet())) {
             SortedMap<TopicPartition, Long> committed = consumer.committed(left.keySet());
             left.entrySet().removeIf(end -> committed.getOrDefault(end.getKey(), -1L) >= end.getValue());
+            if (!left.isEmpty() && clock.monotonicNs() - checkedNs >= WAIT_CHECK_INTERVAL.toNanos()) {
+                checkWait(ends);
+            }
         }
         return left.isEmpty();
+    }
+
+    /** The end of a deleted topic is never reached, nor that of a partition whose member does not commit. */
+    private void checkWait(Ends awaited) {
+        awaited.requireTopic(awaited.currentTopicId().get());
+        checkedNs = clock.monotonicNs();
+        if (!hasReportedWait) {
+            hasReportedWait = true;
+            warnings.accept("waiting for the group to commit the end of "
+                    + awaited.left().size()
+                    + " partition(s) that this member does not read; tidemark group lag shows them");
+        }
     }
 
     private void reportProblem() {

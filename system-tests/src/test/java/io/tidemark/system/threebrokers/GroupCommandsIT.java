@@ -228,6 +228,30 @@ final class GroupCommandsIT extends CommandsIT {
         assertThat(offsets("piped")).containsExactly(2L);
     }
 
+    @Test
+    void shouldReportAWaitForAnotherMemberAndFailOnceTheTopicIsDeleted() throws Exception {
+        brokers.createTopic("doomed", 1, Map.of());
+        write("doomed", 0, 1);
+        Path err = files.resolve("err");
+        try (Consumer member = Tidemark.consumer(ConsumerConfig.of(brokers.bootstrap()))) {
+            member.subscribe(GroupConfig.of("waiting").withoutAutoCommit(), List.of("doomed"));
+            patiently().until(() -> !member.poll(POLL).isEmpty());
+            Process process =
+                    consume("doomed -g waiting -e").redirectError(err.toFile()).start();
+            try {
+                patiently().until(() -> Files.readString(err).contains("commit the end of 1 partition"));
+                ok("topic delete doomed -y");
+
+                assertThat(process.onExit())
+                        .succeedsWithin(ThreeBrokersIT.PATIENCE)
+                        .returns(1, Process::exitValue);
+                assertThat(err).content().contains("there is no topic doomed");
+            } finally {
+                process.destroy();
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"-g g -p 0", "-g g -o end", "--if-no-offset end"})
     void shouldRefuseOptionsThatContradictAGroup(String options) {
