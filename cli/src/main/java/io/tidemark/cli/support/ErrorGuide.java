@@ -159,7 +159,7 @@ public final class ErrorGuide {
                             + "topic, changes an internal topic, trims a compact-only topic, drains a broker that is not "
                             + "live, or removes one that is running or holds replicas",
                     "Follow the message. To trim, set cleanup.policy=compact,delete or write tombstones; for a "
-                            + "broker, see tidemark broker describe."),
+                            + "broker, see tidemark broker describe; at a limit on groups, delete unused ones."),
             entry(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
                     "a replica list is empty, repeats a broker, or includes a broker that cannot accept a replica",
