@@ -33,7 +33,14 @@ except ImportError as e:
     missing(f"{e}: generate the stubs first: {HERE}/make_stubs.sh {STUBS}")
 
 # An idle connection that broke is tried again after at most a second; brokers are reached without a proxy.
-CHANNEL_OPTIONS = [("grpc.max_reconnect_backoff_ms", 1000), ("grpc.enable_http_proxy", 0)]
+CHANNEL_OPTIONS = [
+    ("grpc.max_reconnect_backoff_ms", 1000),
+    ("grpc.enable_http_proxy", 0),
+    # Without pings, a reader would wait for ever for a broker that is frozen or cut off.
+    ("grpc.keepalive_time_ms", 10_000),
+    ("grpc.keepalive_timeout_ms", 5_000),
+    ("grpc.http2.max_pings_without_data", 0),
+]
 
 
 class Broker:
