@@ -1,6 +1,7 @@
 package io.tidemark.chaos.check;
 
 import io.tidemark.chaos.model.FaultSpan;
+import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.WorkloadPlan;
 import java.time.Duration;
@@ -14,7 +15,7 @@ record Excuses(List<FaultSpan> faults) {
     private static final long SLACK_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final Pattern PARTITION =
-            Pattern.compile("(" + WorkloadPlan.EVENTS + "|" + WorkloadPlan.KEYED + ")-\\d+");
+            Pattern.compile("(" + WorkloadPlan.EVENTS + "|" + WorkloadPlan.KEYED + "|" + GroupPlan.OFFSETS_TOPIC + ")-\\d+");
 
     /** Whether a process that lived between these times met a failing disk. */
     boolean livedOnFailingDisk(Host host, long startNanos, long endNanos) {

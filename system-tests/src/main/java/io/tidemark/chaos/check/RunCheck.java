@@ -6,6 +6,8 @@ import io.tidemark.chaos.check.RunVerdict.Totals;
 import io.tidemark.chaos.check.TimedHistory.Write;
 import io.tidemark.chaos.model.ClusterView;
 import io.tidemark.chaos.model.FaultSpan;
+import io.tidemark.chaos.model.GroupEvent;
+import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.ProcessExit;
 import io.tidemark.chaos.model.Promises;
@@ -94,10 +96,25 @@ public final class RunCheck {
                 comparedBatches,
                 recoveryMs);
         checkMinimum(totals);
+        List<GroupTotals> groups = run.workload().groups() ? checkGroups() : List.of();
         findings.removeIf(finding -> finding.illegal() + finding.allowed() == 0);
         findings.sort(Comparator.comparing((Finding finding) -> finding.illegal() == 0)
                 .thenComparing(Finding::kind));
-        return new RunVerdict(outcome(), shortfalls, totals, findings, availability.outages(faults));
+        return new RunVerdict(outcome(), shortfalls, totals, findings, availability.outages(faults), groups);
+    }
+
+    private List<GroupTotals> checkGroups() {
+        List<GroupEvent> events = folder.groupEvents();
+        List<GroupCheck.Log> logs = GroupLogs.of(history, run.workload().partitions());
+        List<GroupTotals> totals = new ArrayList<>();
+        for (GroupPlan group : run.workload().groupPlans()) {
+            long struck = history.notes(Recording.COORDINATOR_FAULT + group.name()).count();
+            GroupCheck.Result result = GroupCheck.check(group.name(), events, logs, struck);
+            findings.addAll(result.findings());
+            shortfalls.addAll(result.shortfalls());
+            totals.add(result.totals());
+        }
+        return totals;
     }
 
     private Outcome outcome() {

@@ -3,6 +3,7 @@ package io.tidemark.chaos.check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * What came of a run: {@code verdict.json}.
@@ -10,14 +11,16 @@ import java.util.Locale;
  * @param shortfalls why the run proves too little, if it does
  * @param findings the kinds of anomalies that occurred, illegal ones first
  * @param outages one for each fault, in the order in which they began
+ * @param groups none in a run without consumer groups
  */
 public record RunVerdict(
-        Outcome outcome, List<String> shortfalls, Totals totals, List<Finding> findings, List<Outage> outages) {
+        Outcome outcome, List<String> shortfalls, Totals totals, List<Finding> findings, List<Outage> outages, List<GroupTotals> groups) {
     /** Copies the lists. */
     public RunVerdict {
         shortfalls = List.copyOf(shortfalls);
         findings = List.copyOf(findings);
         outages = List.copyOf(outages);
+        groups = List.copyOf(Objects.requireNonNullElse(groups, List.of()));
     }
 
     /** An illegal anomaly fails a run however little else happened in it. */
@@ -67,6 +70,7 @@ public record RunVerdict(
                 totals.faults(),
                 totals.leaderChanges(),
                 Outage.text(totals.recoveryMs())));
+        groups.forEach(group -> lines.add("  " + group.summary()));
         for (Finding finding : findings) {
             if (finding.illegal() > 0) {
                 lines.add("  " + finding.kind() + " (" + finding.illegal() + "): " + finding.meaning());

@@ -63,6 +63,9 @@ final class RunOptions {
             description = "native (the default), or kafka for Kafka's Java client.")
     private ClientKind client = ClientKind.NATIVE;
 
+    @Option(names = "--groups", description = "Add two consumer groups whose members come, go, pause and die.")
+    private boolean groups;
+
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
 
@@ -80,14 +83,16 @@ final class RunOptions {
         require(!random || scenario == Scenario.RANDOM, "--random and --scenario are mutually exclusive");
         require(duration == null || scenario.isMix(), scenario + " has a fixed duration: omit --duration");
         require(nemeses.isEmpty() || !scenario.nemeses().isEmpty(), scenario + " has its own faults: omit --nemeses");
+        require(!groups || scenario.isMix(), "--groups needs a random mix, not " + scenario);
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
         ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags);
         List<Nemesis> chosen = nemeses.isEmpty()
                 ? scenario.nemeses()
                 : nemeses.stream().distinct().toList();
-        return scenario.schedule(seed, duration == null ? DEFAULT_DURATION : parse(duration), chosen, rate, cluster)
+        Schedule schedule = scenario.schedule(seed, duration == null ? DEFAULT_DURATION : parse(duration), chosen, rate, cluster)
                 .withClient(client);
+        return groups ? schedule.withGroups() : schedule;
     }
 
     private static Duration parse(String text) {

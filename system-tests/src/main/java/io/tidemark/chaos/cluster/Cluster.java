@@ -47,7 +47,7 @@ public final class Cluster implements AutoCloseable {
         this.plan = plan;
         this.testbed = testbed;
         this.deployment =
-                new Deployment(home, plan, testbed, recording.info().workload().client());
+                new Deployment(home, plan, testbed, recording.info().workload().usesKafka());
         for (Host host : plan.servers()) {
             servers.put(host, new Server(host, deployment.install(host), testbed, recording));
         }

@@ -32,8 +32,8 @@ final class Deployment {
     /** @param auxiliary HTTP of a broker, leader election of a ZooKeeper server */
     record Listeners(InetSocketAddress client, InetSocketAddress peer, InetSocketAddress auxiliary) {}
 
-    /** @param client of the workload; the brokers get a Kafka listener only for Kafka's */
-    Deployment(Path home, ClusterPlan plan, Testbed testbed, ClientKind client) {
+    /** @param kafka whether the brokers get a Kafka listener */
+    Deployment(Path home, ClusterPlan plan, Testbed testbed, boolean kafka) {
         this.home = home;
         this.plan = plan;
         this.testbed = testbed;
@@ -43,7 +43,7 @@ final class Deployment {
                     host,
                     new Listeners(
                             network.listenAddress(host), network.listenAddress(host), network.listenAddress(host)));
-            if (client == ClientKind.KAFKA && host.role() == Host.Role.BROKER) {
+            if (kafka && host.role() == Host.Role.BROKER) {
                 kafkaListeners.put(host, network.listenAddress(host));
             }
         }

@@ -33,6 +33,12 @@ public final class Recording implements AutoCloseable {
     /** The history's note that a fault of a script found nothing to strike. */
     public static final String LEFT_OUT = "left-out";
 
+    /** The history's note that the members of all groups have left. Only the final read follows it. */
+    public static final String GROUPS_CLOSED = "groups-closed";
+
+    /** Before the name of a group, the history's note that a fault struck its coordinator. */
+    public static final String COORDINATOR_FAULT = "fault-at-coordinator-of-";
+
     /** Before the name of a nemesis, the history's note that its fault is over. */
     public static final String STOP = "stop-";
 
@@ -81,6 +87,16 @@ public final class Recording implements AutoCloseable {
     /** Where clients record their operations. */
     public HistoryRecorder history() {
         return history;
+    }
+
+    /** Where the run is recorded. */
+    public RunFolder folder() {
+        return folder;
+    }
+
+    /** Where the harness records what it does to a group. */
+    public GroupJournal groupJournal(String group) {
+        return new GroupJournal(folder.groupJournal(group), group, clock, startNanos);
     }
 
     /** The time since the run began. */

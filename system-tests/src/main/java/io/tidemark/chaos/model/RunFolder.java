@@ -5,6 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ public record RunFolder(Path root) {
     static final String FAULTS = "faults.jsonl";
     static final String EXITS = "exits.jsonl";
     static final String SAMPLES = "samples.jsonl";
+    private static final String GROUPS = "groups";
 
     /** The faults that were planned. */
     public Path schedule() {
@@ -77,6 +79,29 @@ public record RunFolder(Path root) {
     /** The directory under which a host keeps its data. */
     public Path data(Host host) {
         return root.resolve("data").resolve(host.toString());
+    }
+
+    /** The events that one member wrote, or the harness about one group. */
+    public Path groupJournal(String writer) {
+        return root.resolve(GROUPS).resolve(writer + ".jsonl");
+    }
+
+    /** Reads the events of all groups, in the order of time. */
+    public List<GroupEvent> groupEvents() {
+        List<GroupEvent> events = new ArrayList<>();
+        for (File file : Objects.requireNonNullElse(root.resolve(GROUPS).toFile().listFiles(), new File[0])) {
+            try {
+                String text = Files.readString(file.toPath());
+                // A kill may have torn the last line; the member did not act on it.
+                text.substring(0, text.lastIndexOf('\n') + 1)
+                        .lines()
+                        .forEach(line -> events.add(parse(line, GroupEvent.class, file.toString())));
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot read " + file, e);
+            }
+        }
+        events.sort(Comparator.comparingLong(GroupEvent::timeNanos));
+        return events;
     }
 
     /** The verdict for programs. */

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param recordsPerSecond of all producers together, while nothing holds them up
  * @param topicConfigs settings of the topics that replace the workload's own
  * @param client native if the file does not name one
+ * @param groups whether consumer groups read the topics too
  */
 public record WorkloadPlan(
         int brokers,
@@ -23,7 +24,8 @@ public record WorkloadPlan(
         List<ProducerKind> producers,
         Consumers consumers,
         Map<String, String> topicConfigs,
-        ClientKind client) {
+        ClientKind client,
+        boolean groups) {
     /** The topic that keeps every record. */
     public static final String EVENTS = "chaos-events";
 
@@ -59,7 +61,7 @@ public record WorkloadPlan(
         List<ProducerKind> producers = Stream.of(ProducerKind.values())
                 .filter(kind -> kind != ProducerKind.NO_RETRIES || client == ClientKind.KAFKA)
                 .toList();
-        return new WorkloadPlan(brokers, DEFAULT_RECORDS_PER_SECOND, producers, Consumers.CORRECT, Map.of(), client);
+        return new WorkloadPlan(brokers, DEFAULT_RECORDS_PER_SECOND, producers, Consumers.CORRECT, Map.of(), client, false);
     }
 
     /** The topics that are written to. */
@@ -74,23 +76,38 @@ public record WorkloadPlan(
                 .toList();
     }
 
+    /** The consumer groups, if the run has them. */
+    public List<GroupPlan> groupPlans() {
+        return groups ? GroupPlan.ALL : List.of();
+    }
+
+    /** The same with or without consumer groups. */
+    public WorkloadPlan withGroups(boolean other) {
+        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, topicConfigs, client, other);
+    }
+
+    /** Whether some client is Kafka's, so that the brokers need a listener for it. */
+    public boolean usesKafka() {
+        return groups || client == ClientKind.KAFKA;
+    }
+
     /** The same at another number of records per second. */
     public WorkloadPlan withRate(int other) {
-        return new WorkloadPlan(brokers, other, producers, consumers, topicConfigs, client);
+        return new WorkloadPlan(brokers, other, producers, consumers, topicConfigs, client, groups);
     }
 
     /** The same with other producers. */
     public WorkloadPlan withProducers(List<ProducerKind> other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, other, consumers, topicConfigs, client);
+        return new WorkloadPlan(brokers, recordsPerSecond, other, consumers, topicConfigs, client, groups);
     }
 
     /** The same with other consumers. */
     public WorkloadPlan withConsumers(Consumers other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, producers, other, topicConfigs, client);
+        return new WorkloadPlan(brokers, recordsPerSecond, producers, other, topicConfigs, client, groups);
     }
 
     /** The same with other topic settings. */
     public WorkloadPlan withTopicConfigs(Map<String, String> other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, other, client);
+        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, other, client, groups);
     }
 }

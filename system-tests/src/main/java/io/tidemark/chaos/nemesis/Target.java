@@ -1,5 +1,6 @@
 package io.tidemark.chaos.nemesis;
 
+import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.model.TopicPartition;
@@ -29,7 +30,9 @@ public enum Target {
     FOLLOWER,
     /** All followers of the round's partition. */
     FOLLOWERS,
-    CONTROLLER;
+    CONTROLLER,
+    /** The coordinator of one of the consumer groups. */
+    COORDINATOR;
 
     /** Those of the candidates that it means in this view. Where nobody has the role, any one stands in. */
     public List<Host> resolve(List<Host> candidates, Metadata view, TopicPartition partition, Random random) {
@@ -57,6 +60,10 @@ public enum Target {
                         .limit(1);
             case FOLLOWERS -> hosts.stream().filter(follows);
             case CONTROLLER -> hosts.stream().filter(host -> host.id() == view.controllerId());
+            case COORDINATOR ->
+                hosts.stream()
+                        .filter(host -> GroupPlan.ALL.stream().anyMatch(group -> group.isCoordinator(host, view)))
+                        .limit(1);
         };
         List<Host> found = meant.sorted(Comparator.comparingInt(Host::id)).toList();
         return found.isEmpty() && this != NOBODY ? List.of(hosts.get(0)) : found;

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.report;
 
 import io.tidemark.chaos.check.Finding;
+import io.tidemark.chaos.check.GroupTotals;
 import io.tidemark.chaos.check.Outage;
 import io.tidemark.chaos.check.RunVerdict;
 import io.tidemark.chaos.check.TimedHistory;
@@ -63,6 +64,7 @@ public final class Report {
         conclusion();
         page.append("</header>\n");
         overview();
+        groups();
         add("h2", "Timeline");
         page.append("<div class=wide>")
                 .append(Timeline.draw(run.workload(), TimedHistory.read(folder), faults, folder.samples(), verdict))
@@ -118,6 +120,15 @@ public final class Report {
                         Html.number(totals.leaderChanges()),
                         Html.number(totals.comparedBatches()),
                         Outage.text(totals.recoveryMs())))));
+    }
+
+    private void groups() {
+        for (GroupTotals group : verdict.groups()) {
+            add("h2", "Consumer group " + group.group());
+            page.append(Html.table(
+                    List.copyOf(group.counts().keySet()),
+                    List.of(group.counts().values().stream().map(Html::number).toList())));
+        }
     }
 
     private void anomalies() {

@@ -9,6 +9,7 @@ import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.observe.Observer;
 import io.tidemark.chaos.schedule.Scenario;
 import io.tidemark.chaos.schedule.Schedule;
+import io.tidemark.chaos.workload.GroupWorkload;
 import io.tidemark.chaos.workload.Workload;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
@@ -55,7 +56,7 @@ public final class ChaosRun {
                     home + " is not an unpacked distribution: it has no bin/tidemark-server");
         }
         schedule.cluster().requireRights(System.getProperty("user.name"));
-        Workload.requireLibrary(schedule.client());
+        Workload.requireLibrary(schedule.info().workload());
         try (Recording recording = Recording.begin(folder, schedule.info(), new SystemClock());
                 Testbed testbed = Testbed.open(folder, schedule.cluster(), schedule.seed());
                 Cluster cluster = new Cluster(home, schedule.cluster(), testbed, recording)) {
@@ -86,13 +87,21 @@ public final class ChaosRun {
         say("starting the workload");
         try (Observer observer = Observer.start(recording, schedule.cluster().brokers(), this::observed);
                 Workload workload =
-                        Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness())) {
+                        Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness());
+                GroupWorkload groups = new GroupWorkload(recording, cluster.testbed().journal(), cluster::bootstrap)) {
+            groups.start();
             new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule);
+            groups.calmDown();
             recording.healed();
             say("all faults are healed; waiting for the replicas");
             observer.awaitRecovered();
             say("reading every partition from its beginning");
-            workload.drain();
+            workload.drain(() -> {
+                if (schedule.groups()) {
+                    observer.awaitLevel();
+                    groups.drain();
+                }
+            });
             observer.awaitLevel();
         }
     }

@@ -2,6 +2,7 @@ package io.tidemark.chaos.run;
 
 import io.tidemark.chaos.cluster.Cluster;
 import io.tidemark.chaos.model.FaultSpan;
+import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.Host;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.nemesis.ActiveFault;
@@ -104,8 +105,20 @@ final class SchedulePlayer {
                             .resolve(cluster.plan().hosts(fault.nemesis().role()), view, partition, random);
                     Strike strike =
                             new Strike(cluster, workload, recording, hosts, partition, new Random(random.nextLong()));
-                    strike(fault, strike).ifPresent(struck -> latestFirst.add(0, struck));
+                    strike(fault, strike).ifPresent(struck -> {
+                        latestFirst.add(0, struck);
+                        noteCoordinators(struck, view);
+                    });
                 }
+            }
+        }
+    }
+
+    private void noteCoordinators(Struck struck, Metadata view) {
+        for (GroupPlan group : recording.info().workload().groupPlans()) {
+            if (struck.fault().nemesis() != Nemesis.LEADER_TRANSFER
+                    && struck.hosts().stream().anyMatch(host -> group.isCoordinator(host, view))) {
+                recording.history().note(Recording.COORDINATOR_FAULT + group.name(), List.of());
             }
         }
     }

@@ -43,6 +43,21 @@ final class RandomMix {
         return new RandomMix(nemeses, seed).rounds(duration.toMillis());
     }
 
+    /** The same rounds, in which the first and then every third fault that can strike any one broker strikes a coordinator. */
+    static List<Round> aimAtCoordinators(List<Round> rounds) {
+        List<Round> aimed = new ArrayList<>();
+        int candidates = 0;
+        for (Round round : rounds) {
+            List<Fault> faults = new ArrayList<>();
+            for (Fault fault : round.faults()) {
+                boolean aim = targets(fault.nemesis()).contains(Target.LEADER) && candidates++ % 3 == 0;
+                faults.add(aim ? new Fault(fault.nemesis(), Target.COORDINATOR, fault.fromMs(), fault.untilMs()) : fault);
+            }
+            aimed.add(new Round(round.atMs(), round.fromHealth(), round.seed(), faults, round.waits()));
+        }
+        return aimed;
+    }
+
     private List<Round> rounds(long durationMs) {
         List<Round> rounds = new ArrayList<>();
         int quiet = 0;

@@ -94,7 +94,8 @@ public enum Scenario {
                 recordsPerSecond,
                 cluster.withDefaults(brokerConfigs()).withDefaults(demotion()),
                 rounds,
-                ClientKind.NATIVE);
+                ClientKind.NATIVE,
+                false);
     }
 
     WorkloadPlan workload(WorkloadPlan standard) {

@@ -2,6 +2,7 @@ package io.tidemark.chaos.schedule;
 
 import io.tidemark.chaos.cluster.ClusterPlan;
 import io.tidemark.chaos.model.ClientKind;
+import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.RunInfo;
 import io.tidemark.chaos.model.WorkloadPlan;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
  * @param durationMs the workload runs at least so long
  * @param recordsPerSecond of all producers together
  * @param client native if the file does not name one
+ * @param groups whether consumer groups read the topics too
  */
 public record Schedule(
         Scenario scenario,
@@ -24,7 +26,8 @@ public record Schedule(
         int recordsPerSecond,
         ClusterPlan cluster,
         List<Round> rounds,
-        ClientKind client) {
+        ClientKind client,
+        boolean groups) {
     /** Copies the list; throws {@link IllegalArgumentException} for a cluster on which the scenario cannot show its point. */
     public Schedule {
         Objects.requireNonNull(scenario, "unknown scenario");
@@ -39,7 +42,20 @@ public record Schedule(
 
     /** The same with a workload on another client. */
     public Schedule withClient(ClientKind other) {
-        return new Schedule(scenario, seed, durationMs, recordsPerSecond, cluster, rounds, other);
+        return new Schedule(scenario, seed, durationMs, recordsPerSecond, cluster, rounds, other, groups);
+    }
+
+    /** The same with consumer groups, and with some faults aimed at their coordinators. */
+    public Schedule withGroups() {
+        return new Schedule(
+                scenario,
+                seed,
+                durationMs,
+                recordsPerSecond,
+                cluster.withDefaults(GroupPlan.BROKER_CONFIGS),
+                RandomMix.aimAtCoordinators(rounds),
+                client,
+                true);
     }
 
     /** What the checks and the report need to know of it. */
@@ -51,7 +67,7 @@ public record Schedule(
         settings.put("disks", cluster.disks().name().toLowerCase(Locale.ROOT));
         settings.put("client", client.name().toLowerCase(Locale.ROOT));
         WorkloadPlan workload =
-                scenario.workload(WorkloadPlan.of(cluster.brokers(), client).withRate(recordsPerSecond));
+                scenario.workload(WorkloadPlan.of(cluster.brokers(), client).withRate(recordsPerSecond).withGroups(groups));
         return new RunInfo(scenario.toString(), seed, durationMs, settings, workload, scenario.promises());
     }
 }

@@ -112,7 +112,7 @@ final class KafkaConsumerClient implements ConsumerClient {
         return truncated;
     }
 
-    private static org.apache.kafka.common.TopicPartition toKafka(TopicPartition partition) {
+    static org.apache.kafka.common.TopicPartition toKafka(TopicPartition partition) {
         return new org.apache.kafka.common.TopicPartition(partition.topic(), partition.partition());
     }
 }

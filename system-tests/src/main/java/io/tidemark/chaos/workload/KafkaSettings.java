@@ -1,5 +1,6 @@
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.history.SendMode;
 import io.tidemark.model.Endpoint;
@@ -42,6 +43,21 @@ final class KafkaSettings {
         settings.put("fetch.max.wait.ms", millis(ConsumerClient.MAX_WAIT));
         // Polls come at a fixed rate, so this decides how quickly a consumer catches up after a fault.
         settings.put("max.poll.records", 2_000);
+        return settings;
+    }
+
+    static Map<String, Object> member(List<Endpoint> bootstrap, String group, GroupPlan.MemberKind kind) {
+        Map<String, Object> settings = consumer(bootstrap);
+        settings.put("group.id", group);
+        settings.put("enable.auto.commit", false);
+        settings.put("auto.offset.reset", "earliest");
+        settings.put("max.poll.interval.ms", millis(GroupPlan.REBALANCE_TIMEOUT));
+        if (kind == GroupPlan.MemberKind.KAFKA_CLASSIC) {
+            settings.put("session.timeout.ms", millis(GroupPlan.SESSION_TIMEOUT));
+            settings.put("heartbeat.interval.ms", millis(GroupPlan.HEARTBEAT));
+        } else {
+            settings.put("group.protocol", "consumer");
+        }
         return settings;
     }
 

@@ -20,8 +20,12 @@ final class NativeConsumerClient implements ConsumerClient {
     private List<TopicPartition> assigned = List.of();
 
     NativeConsumerClient(List<Endpoint> bootstrap) {
-        consumer = Tidemark.consumer(new ConsumerConfig(
-                bootstrap, ConsumerConfig.OnOutOfRange.FAIL, FETCH_BYTES, PARTITION_BYTES, MAX_WAIT, REQUEST_TIMEOUT));
+        consumer = Tidemark.consumer(config(bootstrap));
+    }
+
+    static ConsumerConfig config(List<Endpoint> bootstrap) {
+        return new ConsumerConfig(
+                bootstrap, ConsumerConfig.OnOutOfRange.FAIL, FETCH_BYTES, PARTITION_BYTES, MAX_WAIT, REQUEST_TIMEOUT);
     }
 
     @Override

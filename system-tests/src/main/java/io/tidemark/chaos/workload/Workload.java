@@ -87,12 +87,12 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    /** Throws {@link IllegalArgumentException} if that client's library is not on the class path. */
-    public static void requireLibrary(ClientKind client) {
-        if (client == ClientKind.KAFKA
+    /** Throws {@link IllegalArgumentException} if a client's library is not on the class path. */
+    public static void requireLibrary(WorkloadPlan plan) {
+        if (plan.usesKafka()
                 && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
             throw new IllegalArgumentException(
-                    "--client kafka needs system-tests/target/chaos-lib/kafka-clients.jar on the class path");
+                    "--client kafka and --groups need system-tests/target/chaos-lib/kafka-clients.jar on the class path");
         }
     }
 
@@ -120,7 +120,13 @@ public final class Workload implements AutoCloseable {
      * clients, and reads everything with a new one. Each wait is bounded; what did not come about shows in the verdict.
      */
     public void drain() {
+        drain(() -> {});
+    }
+
+    /** As {@link #drain()}, with a step between the end of the load and the final read. */
+    public void drain(Runnable beforeFinalRead) {
         finishLoad();
+        beforeFinalRead.run();
         try (RecordingConsumer last =
                 new RecordingConsumer(() -> ConsumerClient.open(client, bootstrap), ledger, Consumers.CORRECT)) {
             guarded(new FinalRead(recording, ledger, last)::run).run();

@@ -75,6 +75,7 @@ final class AvailabilityTest {
                 List.of(),
                 new RunVerdict.Totals(0, 0, 0, 0, 0, 0),
                 List.of(),
-                List.of(outages));
+                List.of(outages),
+                List.of());
     }
 }

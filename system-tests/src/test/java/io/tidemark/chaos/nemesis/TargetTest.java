@@ -31,6 +31,16 @@ final class TargetTest {
     }
 
     @Test
+    void shouldFindTheCoordinatorOfAGroup() {
+        String name = "__consumer_offsets";
+        Metadata.Topic topic =
+                new Metadata.Topic(name, ErrorCode.NONE, "", new TreeMap<>(), new TreeMap<>(Map.of(0, ledBy(0, 3))));
+        Metadata view = new Metadata("c", 2, 1, 2, new TreeMap<>(), new TreeMap<>(Map.of(name, topic)));
+
+        assertThat(ids(Target.COORDINATOR, view)).containsExactly(3);
+    }
+
+    @Test
     void shouldCountHostsWhenNobodyAnswers() {
         assertThat(ids(Target.NOBODY, Metadata.NONE)).isEmpty();
         assertThat(ids(Target.LEADER, Metadata.NONE)).hasSize(1);

@@ -35,6 +35,16 @@ final class ScheduleTest {
     }
 
     @Test
+    void shouldAimAtCoordinatorsWithGroupsAndKeepThemInItsFile() {
+        Schedule plain = tenMinutes(Scenario.RANDOM, 1);
+        Schedule read = RunFolder.JSON.fromJson(RunFolder.JSON.toJson(plain.withGroups()), Schedule.class);
+
+        assertThat(read.info().workload().groupPlans()).hasSize(2);
+        assertThat(read.rounds()).flatMap(Round::faults).anyMatch(fault -> fault.target() == Target.COORDINATOR);
+        assertThat(plain.rounds()).flatMap(Round::faults).noneMatch(fault -> fault.target() == Target.COORDINATOR);
+    }
+
+    @Test
     void shouldKeepItsClientInItsFileAndTakeAFileWithoutOneForNative() {
         Schedule plain = tenMinutes(Scenario.RANDOM, 1);
         JsonObject json =

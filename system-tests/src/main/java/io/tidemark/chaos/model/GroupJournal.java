@@ -1,0 +1,49 @@
+package io.tidemark.chaos.model;
+
+import io.tidemark.runtime.Clock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Appends a group's events to a file, without a buffer, so that SIGKILL loses none. Thread-safe.
+ *
+ * @param startNanos when the run began; on Linux all processes share the monotonic clock
+ */
+public record GroupJournal(Path file, String group, Clock clock, long startNanos) {
+    /** Records an event that has no offsets. */
+    public void add(String member, GroupEvent.Type type, String detail) {
+        add(member, type, Map.of(), List.of(), detail);
+    }
+
+    /** Records an event of a member's partitions. */
+    public void add(String member, GroupEvent.Type type, Map<Integer, Long> offsets) {
+        add(member, type, offsets, List.of(), "");
+    }
+
+    /** Records the result of a poll. */
+    public void delivered(String member, List<GroupEvent.Delivery> records) {
+        add(member, GroupEvent.Type.DELIVERED, Map.of(), records, "");
+    }
+
+    private synchronized void add(
+            String member,
+            GroupEvent.Type type,
+            Map<Integer, Long> offsets,
+            List<GroupEvent.Delivery> records,
+            String detail) {
+        GroupEvent event =
+                new GroupEvent(clock.monotonicNs() - startNanos, group, member, type, offsets, records, detail);
+        try {
+            Files.createDirectories(file.getParent());
+            Files.writeString(
+                    file, RunFolder.JSON.toJson(event) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + file, e);
+        }
+    }
+}

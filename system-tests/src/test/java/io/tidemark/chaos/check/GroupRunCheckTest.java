@@ -1,0 +1,56 @@
+package io.tidemark.chaos.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.chaos.model.GroupEvent;
+import io.tidemark.chaos.model.GroupJournal;
+import io.tidemark.chaos.model.Recording;
+import io.tidemark.chaos.model.RunFolder;
+import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.chaos.report.Report;
+import io.tidemark.history.Phase;
+import io.tidemark.history.SendMode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From the files of a run with groups to its verdict and report. */
+final class GroupRunCheckTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldNotPassARunWhoseGroupsDidNothing() throws IOException {
+        RunVerdict verdict = runWithGroups().finish();
+
+        assertThat(verdict.outcome()).isEqualTo(RunVerdict.Outcome.INCONCLUSIVE);
+        assertThat(verdict.shortfalls()).contains("chaos-classic, killed: 0, needed: 1");
+    }
+
+    @Test
+    void shouldDemandTheAcknowledgedRecordsAndThoseOfTheFinalRead() throws IOException {
+        ScriptedRun run = runWithGroups();
+        run.send(new SendMode(SendMode.Acks.LEADER, SendMode.Idempotence.OFF), Phase.OK);
+        GroupJournal journal = run.recording.groupJournal("chaos-mixed");
+        journal.add("", GroupEvent.Type.FETCHED_FINAL, Map.of(0, GroupEvent.NONE));
+        run.recording.history().note(Recording.GROUPS_CLOSED, List.of());
+
+        RunVerdict verdict = run.finish();
+        Report.write(run.folder, verdict);
+
+        assertThat(String.join("\n", verdict.summary())).contains("FAILED", "group-undelivered (2)", "0 killed");
+        assertThat(run.folder.report()).content().contains("Consumer group chaos-mixed", "members started");
+    }
+
+    private ScriptedRun runWithGroups() throws IOException {
+        ScriptedRun run = new ScriptedRun(directory, ScriptedRun.SHORT);
+        RunInfo info = run.recording.info();
+        RunFolder.write(
+                directory.resolve("run.json"),
+                new RunInfo("groups", 7, info.durationMs(), Map.of(), info.workload().withGroups(true), info.promises()));
+        return run;
+    }
+}
