@@ -14,8 +14,8 @@ record Excuses(List<FaultSpan> faults) {
     /** A fault may show a little after its heal, and both times are taken from outside. */
     private static final long SLACK_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private static final Pattern PARTITION =
-            Pattern.compile("(" + WorkloadPlan.EVENTS + "|" + WorkloadPlan.KEYED + "|" + GroupPlan.OFFSETS_TOPIC + ")-\\d+");
+    private static final Pattern PARTITION = Pattern.compile(
+            "(" + WorkloadPlan.EVENTS + "|" + WorkloadPlan.KEYED + "|" + GroupPlan.OFFSETS_TOPIC + ")-\\d+");
 
     /** Whether a process that lived between these times met a failing disk. */
     boolean livedOnFailingDisk(Host host, long startNanos, long endNanos) {

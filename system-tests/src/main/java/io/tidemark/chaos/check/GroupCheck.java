@@ -3,7 +3,7 @@ package io.tidemark.chaos.check;
 import io.tidemark.chaos.check.Finding.Example;
 import io.tidemark.chaos.model.GroupEvent;
 import io.tidemark.chaos.model.GroupEvent.Delivery;
-import io.tidemark.chaos.model.GroupEvent.Type;
+import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -20,7 +20,7 @@ final class GroupCheck {
     private final String group;
     private final List<Partition> partitions = new ArrayList<>();
     private final Map<Kind, List<Example>> anomalies = new EnumMap<>(Kind.class);
-    private final Map<Type, Long> seen = new EnumMap<>(Type.class);
+    private final Map<EventType, Long> seen = new EnumMap<>(EventType.class);
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final List<String> shortfalls = new ArrayList<>();
     private long fetchBeganNanos;
@@ -144,7 +144,7 @@ final class GroupCheck {
             report(Kind.COMMIT_LOST, event, partition, "a fetch returned " + offset);
         }
         requireDelivered(event, partition, offset);
-        if (event.type() == Type.FETCHED_FINAL) {
+        if (event.type() == EventType.FETCHED_FINAL) {
             partition.undelivered.forEach((missing, value) ->
                     report(Kind.UNDELIVERED, event, partition, "value " + value + " at offset " + missing));
         }
@@ -166,23 +166,25 @@ final class GroupCheck {
     }
 
     private void report(Kind kind, GroupEvent event, String text) {
-        anomalies.computeIfAbsent(kind, any -> new ArrayList<>()).add(Example.of(event.timeNanos(), group + ", " + text));
+        anomalies
+                .computeIfAbsent(kind, any -> new ArrayList<>())
+                .add(Example.of(event.timeNanos(), group + ", " + text));
     }
 
     private void count(long coordinatorFaults) {
-        require("members started", seen(Type.STARTED));
-        require("closed", seen(Type.CLOSED));
-        require("killed", seen(Type.KILLED));
-        require("stalled", seen(Type.STALLED));
-        require("frozen", seen(Type.FROZEN));
+        require("members started", seen(EventType.STARTED));
+        require("closed", seen(EventType.CLOSED));
+        require("killed", seen(EventType.KILLED));
+        require("stalled", seen(EventType.STALLED));
+        require("frozen", seen(EventType.FROZEN));
         require("rebalances", rebalances);
         require("coordinator faults", coordinatorFaults);
         require("deliveries", deliveries);
-        require("commits acknowledged", seen(Type.COMMIT_OK));
-        counts.put("failed", seen(Type.COMMIT_FAILED));
-        counts.put("unknown", seen(Type.COMMIT) - seen(Type.COMMIT_OK) - seen(Type.COMMIT_FAILED));
-        require("offset fetches", seen(Type.FETCHED));
-        if (seen(Type.FETCHED_FINAL) == 0) {
+        require("commits acknowledged", seen(EventType.COMMIT_OK));
+        counts.put("failed", seen(EventType.COMMIT_FAILED));
+        counts.put("unknown", seen(EventType.COMMIT) - seen(EventType.COMMIT_OK) - seen(EventType.COMMIT_FAILED));
+        require("offset fetches", seen(EventType.FETCHED));
+        if (seen(EventType.FETCHED_FINAL) == 0) {
             shortfalls.add(group + ": the final offsets were not fetched");
         }
     }
@@ -194,7 +196,7 @@ final class GroupCheck {
         }
     }
 
-    private long seen(Type type) {
+    private long seen(EventType type) {
         return Objects.requireNonNullElse(seen.get(type), 0L);
     }
 }

@@ -26,7 +26,8 @@ final class GroupLogs {
                 .min()
                 .orElse(Long.MAX_VALUE);
         for (Operation operation : timed.history().operations()) {
-            if (operation.action() instanceof Transfer transfer && transfer.mode().acks() == SendMode.Acks.ALL) {
+            if (operation.action() instanceof Transfer transfer
+                    && transfer.mode().acks() == SendMode.Acks.ALL) {
                 TimedHistory.sends(operation)
                         .filter(send -> send.hasOffset() && !send.hasRecordKey())
                         .forEach(send -> logs.get(send.key()).records().put(send.offset(), send.value()));

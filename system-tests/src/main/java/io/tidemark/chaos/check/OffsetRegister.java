@@ -1,7 +1,7 @@
 package io.tidemark.chaos.check;
 
 import io.tidemark.chaos.model.GroupEvent;
-import io.tidemark.chaos.model.GroupEvent.Type;
+import io.tidemark.chaos.model.GroupEvent.EventType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -35,7 +35,7 @@ final class OffsetRegister {
 
     OffsetRegister() {
         begin("", GroupEvent.NONE, Long.MIN_VALUE);
-        end("", Type.COMMIT_OK, Long.MIN_VALUE);
+        end("", EventType.COMMIT_OK, Long.MIN_VALUE);
     }
 
     void begin(String member, long offset, long timeNanos) {
@@ -45,17 +45,17 @@ final class OffsetRegister {
     }
 
     /** Ends the member's commit, if it has one under way in this partition. */
-    void end(String member, Type outcome, long timeNanos) {
+    void end(String member, EventType outcome, long timeNanos) {
         current.stream()
                 .filter(commit -> commit.member.equals(member) && commit.endedNanos == Long.MAX_VALUE)
                 .findFirst()
                 .ifPresent(ended -> end(ended, outcome, timeNanos));
     }
 
-    private void end(Commit ended, Type outcome, long timeNanos) {
+    private void end(Commit ended, EventType outcome, long timeNanos) {
         ended.endedNanos = timeNanos;
-        ended.unknown = outcome == Type.COMMIT_UNKNOWN;
-        if (outcome == Type.COMMIT_OK) {
+        ended.unknown = outcome == EventType.COMMIT_UNKNOWN;
+        if (outcome == EventType.COMMIT_OK) {
             acknowledged = ended.offset;
             current.stream().filter(old -> old.precedes(ended)).forEach(old -> old.replacedNanos = timeNanos);
             current.removeIf(old -> old.precedes(ended));

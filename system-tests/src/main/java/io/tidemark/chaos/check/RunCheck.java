@@ -108,7 +108,8 @@ public final class RunCheck {
         List<GroupCheck.Log> logs = GroupLogs.of(history, run.workload().partitions());
         List<GroupTotals> totals = new ArrayList<>();
         for (GroupPlan group : run.workload().groupPlans()) {
-            long struck = history.notes(Recording.COORDINATOR_FAULT + group.name()).count();
+            long struck =
+                    history.notes(Recording.COORDINATOR_FAULT + group.name()).count();
             GroupCheck.Result result = GroupCheck.check(group.name(), events, logs, struck);
             findings.addAll(result.findings());
             shortfalls.addAll(result.shortfalls());

@@ -14,7 +14,12 @@ import java.util.Objects;
  * @param groups none in a run without consumer groups
  */
 public record RunVerdict(
-        Outcome outcome, List<String> shortfalls, Totals totals, List<Finding> findings, List<Outage> outages, List<GroupTotals> groups) {
+        Outcome outcome,
+        List<String> shortfalls,
+        Totals totals,
+        List<Finding> findings,
+        List<Outage> outages,
+        List<GroupTotals> groups) {
     /** Copies the lists. */
     public RunVerdict {
         shortfalls = List.copyOf(shortfalls);

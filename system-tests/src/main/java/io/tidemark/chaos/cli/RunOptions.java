@@ -90,7 +90,8 @@ final class RunOptions {
         List<Nemesis> chosen = nemeses.isEmpty()
                 ? scenario.nemeses()
                 : nemeses.stream().distinct().toList();
-        Schedule schedule = scenario.schedule(seed, duration == null ? DEFAULT_DURATION : parse(duration), chosen, rate, cluster)
+        Schedule schedule = scenario.schedule(
+                        seed, duration == null ? DEFAULT_DURATION : parse(duration), chosen, rate, cluster)
                 .withClient(client);
         return groups ? schedule.withGroups() : schedule;
     }

@@ -14,7 +14,7 @@ public record GroupEvent(
         long timeNanos,
         String group,
         String member,
-        Type type,
+        EventType type,
         Map<Integer, Long> offsets,
         List<Delivery> records,
         String detail) {
@@ -31,7 +31,7 @@ public record GroupEvent(
     public record Delivery(int key, long offset, long value) {}
 
     /** A member has one commit under way at most, and the harness one fetch for each group. */
-    public enum Type {
+    public enum EventType {
         STARTED,
         CLOSED,
         KILLED,

@@ -16,23 +16,23 @@ import java.util.Map;
  */
 public record GroupJournal(Path file, String group, Clock clock, long startNanos) {
     /** Records an event that has no offsets. */
-    public void add(String member, GroupEvent.Type type, String detail) {
+    public void add(String member, GroupEvent.EventType type, String detail) {
         add(member, type, Map.of(), List.of(), detail);
     }
 
     /** Records an event of a member's partitions. */
-    public void add(String member, GroupEvent.Type type, Map<Integer, Long> offsets) {
+    public void add(String member, GroupEvent.EventType type, Map<Integer, Long> offsets) {
         add(member, type, offsets, List.of(), "");
     }
 
     /** Records the result of a poll. */
     public void delivered(String member, List<GroupEvent.Delivery> records) {
-        add(member, GroupEvent.Type.DELIVERED, Map.of(), records, "");
+        add(member, GroupEvent.EventType.DELIVERED, Map.of(), records, "");
     }
 
     private synchronized void add(
             String member,
-            GroupEvent.Type type,
+            GroupEvent.EventType type,
             Map<Integer, Long> offsets,
             List<GroupEvent.Delivery> records,
             String detail) {

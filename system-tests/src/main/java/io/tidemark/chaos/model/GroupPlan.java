@@ -26,10 +26,14 @@ public record GroupPlan(String name, List<MemberKind> members) {
 
     /** Sessions end within one fault, and the offsets topic is compacted within one run. */
     public static final Map<String, String> BROKER_CONFIGS = Map.of(
-            "group.consumer.heartbeat.interval.ms", Long.toString(HEARTBEAT.toMillis()),
-            "group.consumer.session.timeout.ms", Long.toString(SESSION_TIMEOUT.toMillis()),
-            "offsets.topic.num.partitions", "3",
-            "offsets.topic.segment.bytes", "65536");
+            "group.consumer.heartbeat.interval.ms",
+            Long.toString(HEARTBEAT.toMillis()),
+            "group.consumer.session.timeout.ms",
+            Long.toString(SESSION_TIMEOUT.toMillis()),
+            "offsets.topic.num.partitions",
+            "3",
+            "offsets.topic.segment.bytes",
+            "65536");
 
     /** A client library and a protocol. */
     public enum MemberKind {

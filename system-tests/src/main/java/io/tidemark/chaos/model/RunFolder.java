@@ -89,7 +89,8 @@ public record RunFolder(Path root) {
     /** Reads the events of all groups, in the order of time. */
     public List<GroupEvent> groupEvents() {
         List<GroupEvent> events = new ArrayList<>();
-        for (File file : Objects.requireNonNullElse(root.resolve(GROUPS).toFile().listFiles(), new File[0])) {
+        for (File file :
+                Objects.requireNonNullElse(root.resolve(GROUPS).toFile().listFiles(), new File[0])) {
             try {
                 String text = Files.readString(file.toPath());
                 // A kill may have torn the last line; the member did not act on it.

@@ -61,7 +61,8 @@ public record WorkloadPlan(
         List<ProducerKind> producers = Stream.of(ProducerKind.values())
                 .filter(kind -> kind != ProducerKind.NO_RETRIES || client == ClientKind.KAFKA)
                 .toList();
-        return new WorkloadPlan(brokers, DEFAULT_RECORDS_PER_SECOND, producers, Consumers.CORRECT, Map.of(), client, false);
+        return new WorkloadPlan(
+                brokers, DEFAULT_RECORDS_PER_SECOND, producers, Consumers.CORRECT, Map.of(), client, false);
     }
 
     /** The topics that are written to. */

@@ -88,7 +88,8 @@ public final class ChaosRun {
         try (Observer observer = Observer.start(recording, schedule.cluster().brokers(), this::observed);
                 Workload workload =
                         Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness());
-                GroupWorkload groups = new GroupWorkload(recording, cluster.testbed().journal(), cluster::bootstrap)) {
+                GroupWorkload groups =
+                        new GroupWorkload(recording, cluster.testbed().journal(), cluster::bootstrap)) {
             groups.start();
             new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule);
             groups.calmDown();

@@ -51,7 +51,8 @@ final class RandomMix {
             List<Fault> faults = new ArrayList<>();
             for (Fault fault : round.faults()) {
                 boolean aim = targets(fault.nemesis()).contains(Target.LEADER) && candidates++ % 3 == 0;
-                faults.add(aim ? new Fault(fault.nemesis(), Target.COORDINATOR, fault.fromMs(), fault.untilMs()) : fault);
+                faults.add(
+                        aim ? new Fault(fault.nemesis(), Target.COORDINATOR, fault.fromMs(), fault.untilMs()) : fault);
             }
             aimed.add(new Round(round.atMs(), round.fromHealth(), round.seed(), faults, round.waits()));
         }

@@ -66,8 +66,9 @@ public record Schedule(
         settings.put("network", cluster.network().name().toLowerCase(Locale.ROOT));
         settings.put("disks", cluster.disks().name().toLowerCase(Locale.ROOT));
         settings.put("client", client.name().toLowerCase(Locale.ROOT));
-        WorkloadPlan workload =
-                scenario.workload(WorkloadPlan.of(cluster.brokers(), client).withRate(recordsPerSecond).withGroups(groups));
+        WorkloadPlan workload = scenario.workload(WorkloadPlan.of(cluster.brokers(), client)
+                .withRate(recordsPerSecond)
+                .withGroups(groups));
         return new RunInfo(scenario.toString(), seed, durationMs, settings, workload, scenario.promises());
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.machine.Shell;
-import io.tidemark.chaos.model.GroupEvent.Type;
+import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.chaos.model.GroupJournal;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.GroupPlan.MemberKind;
@@ -49,7 +49,7 @@ final class GroupMembers {
     void start(MemberKind kind) {
         String name = journal.group() + "-" + ++started + "-" + kind.name().toLowerCase(Locale.ROOT);
         members.add(new Member(name, kind, launcher.apply(name, kind)));
-        journal.add(name, Type.STARTED, "");
+        journal.add(name, EventType.STARTED, "");
     }
 
     /** Closes, kills, stalls or freezes one member, each once before any twice. Returns with all members running. */
@@ -78,10 +78,10 @@ final class GroupMembers {
     private void killOne() {
         Member member = pick();
         if (!member.process().isAlive()) {
-            journal.add(member.name(), Type.ERROR, "exited by itself");
+            journal.add(member.name(), EventType.ERROR, "exited by itself");
         }
         member.process().destroyForcibly().onExit().join();
-        journal.add(member.name(), Type.KILLED, "");
+        journal.add(member.name(), EventType.KILLED, "");
         replace(member);
     }
 
@@ -93,7 +93,7 @@ final class GroupMembers {
     private void freezeOne() {
         Member member = pick();
         Shell.run("kill -s STOP " + member.process().pid());
-        journal.add(member.name(), Type.FROZEN, "");
+        journal.add(member.name(), EventType.FROZEN, "");
         Pause.rest(FREEZE_TIME);
         Shell.run("kill -s CONT " + member.process().pid());
     }
@@ -114,10 +114,10 @@ final class GroupMembers {
     private void awaitClosed(Member member) {
         Process process = member.process();
         if (!Pause.until(() -> !process.isAlive(), CLOSE_PATIENCE)) {
-            journal.add(member.name(), Type.ERROR, "did not close within " + CLOSE_PATIENCE.toSeconds() + " s");
+            journal.add(member.name(), EventType.ERROR, "did not close within " + CLOSE_PATIENCE.toSeconds() + " s");
             process.destroyForcibly().onExit().join();
         } else if (process.exitValue() != 0) {
-            journal.add(member.name(), Type.ERROR, "exited with status " + process.exitValue());
+            journal.add(member.name(), EventType.ERROR, "exited with status " + process.exitValue());
         }
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.chaos.workload;
 import io.tidemark.chaos.machine.UndoJournal;
 import io.tidemark.chaos.model.ClientKind;
 import io.tidemark.chaos.model.GroupEvent;
-import io.tidemark.chaos.model.GroupEvent.Type;
+import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.chaos.model.GroupJournal;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.GroupPlan.MemberKind;
@@ -68,7 +68,7 @@ public final class GroupWorkload implements AutoCloseable {
             groups.add(new Group(journal, members));
             plan.members().forEach(members::start);
             repeat(members::disturbOne);
-            repeat(() -> fetch(journal, Type.FETCHED));
+            repeat(() -> fetch(journal, EventType.FETCHED));
         }
     }
 
@@ -84,13 +84,13 @@ public final class GroupWorkload implements AutoCloseable {
         Duration limit = Duration.ofMillis(recording.info().promises().recoveryMs());
         for (Group group : groups) {
             try (ConsumerClient reader = new NativeConsumerClient(bootstrap.apply(ClientKind.NATIVE))) {
-                if (!Pause.until(() -> isAtEnd(fetch(group.journal(), Type.FETCHED), reader), limit)) {
+                if (!Pause.until(() -> isAtEnd(fetch(group.journal(), EventType.FETCHED), reader), limit)) {
                     recording.expectationFailed("not within " + limit.toSeconds() + " s after the load: "
                             + group.journal().group() + " commits the end of every partition");
                 }
             }
             group.members().closeAll();
-            Pause.until(() -> !fetch(group.journal(), Type.FETCHED_FINAL).isEmpty(), limit);
+            Pause.until(() -> !fetch(group.journal(), EventType.FETCHED_FINAL).isEmpty(), limit);
         }
         recording.history().note(Recording.GROUPS_CLOSED, List.of());
     }
@@ -121,9 +121,9 @@ public final class GroupWorkload implements AutoCloseable {
     }
 
     /** The offset of every partition; empty if the coordinator did not respond, as is usual among faults. */
-    private Map<Integer, Long> fetch(GroupJournal journal, Type result) {
+    private Map<Integer, Long> fetch(GroupJournal journal, EventType result) {
         Pause.rest(FETCH_PERIOD);
-        journal.add("", Type.FETCH, "");
+        journal.add("", EventType.FETCH, "");
         Map<Integer, Long> offsets = new TreeMap<>();
         try {
             var found = admin.groups().offsets(journal.group()).join();
@@ -149,11 +149,13 @@ public final class GroupWorkload implements AutoCloseable {
                 bootstrap.apply(kind == MemberKind.NATIVE ? ClientKind.NATIVE : ClientKind.KAFKA));
         try {
             Process process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
                             "-Xmx128m",
                             "-XX:+UseSerialGC",
                             "-XX:TieredStopAtLevel=1",
-                            // A killed JVM would leave its performance data in /tmp, and the libraries that it unpacked.
+                            // A killed JVM would leave its performance data in /tmp, and the libraries that it
+                            // unpacked.
                             "-XX:-UsePerfData",
                             "-Djava.io.tmpdir=" + folder.logs(),
                             "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",

@@ -1,6 +1,6 @@
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.model.GroupEvent.Type;
+import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -31,17 +31,17 @@ final class KafkaMemberClient implements MemberClient {
         consumer.subscribe(topics, new ConsumerRebalanceListener() {
             @Override
             public void onPartitionsAssigned(Collection<org.apache.kafka.common.TopicPartition> partitions) {
-                listener.changed(Type.ASSIGNED, fromKafka(partitions));
+                listener.changed(EventType.ASSIGNED, fromKafka(partitions));
             }
 
             @Override
             public void onPartitionsRevoked(Collection<org.apache.kafka.common.TopicPartition> partitions) {
-                listener.changed(Type.REVOKED, fromKafka(partitions));
+                listener.changed(EventType.REVOKED, fromKafka(partitions));
             }
 
             @Override
             public void onPartitionsLost(Collection<org.apache.kafka.common.TopicPartition> partitions) {
-                listener.changed(Type.LOST, fromKafka(partitions));
+                listener.changed(EventType.LOST, fromKafka(partitions));
             }
         });
     }
@@ -59,15 +59,15 @@ final class KafkaMemberClient implements MemberClient {
     @Override
     public Outcome commit(SortedMap<TopicPartition, Long> offsets) {
         Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> named = new HashMap<>();
-        offsets.forEach(
-                (partition, offset) -> named.put(KafkaConsumerClient.toKafka(partition), new OffsetAndMetadata(offset)));
+        offsets.forEach((partition, offset) ->
+                named.put(KafkaConsumerClient.toKafka(partition), new OffsetAndMetadata(offset)));
         try {
             consumer.commitSync(named, TIMEOUT);
             return Outcome.OK;
         } catch (CommitFailedException | RebalanceInProgressException e) {
-            return new Outcome(Type.COMMIT_FAILED, e.getClass().getSimpleName());
+            return new Outcome(EventType.COMMIT_FAILED, e.getClass().getSimpleName());
         } catch (KafkaException e) {
-            return new Outcome(Type.COMMIT_UNKNOWN, e.toString());
+            return new Outcome(EventType.COMMIT_UNKNOWN, e.toString());
         }
     }
 

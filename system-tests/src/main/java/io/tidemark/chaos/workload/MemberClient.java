@@ -11,12 +11,12 @@ import java.util.SortedMap;
 interface MemberClient extends AutoCloseable {
     /** Called inside {@link #poll} and {@link #close}, with ASSIGNED, REVOKED or LOST. */
     interface Listener {
-        void changed(GroupEvent.Type type, Collection<TopicPartition> partitions);
+        void changed(GroupEvent.EventType type, Collection<TopicPartition> partitions);
     }
 
     /** @param type COMMIT_OK, COMMIT_FAILED or COMMIT_UNKNOWN */
-    record Outcome(GroupEvent.Type type, String detail) {
-        static final Outcome OK = new Outcome(GroupEvent.Type.COMMIT_OK, "");
+    record Outcome(GroupEvent.EventType type, String detail) {
+        static final Outcome OK = new Outcome(GroupEvent.EventType.COMMIT_OK, "");
     }
 
     List<ConsumerClient.Fetched> poll(Duration timeout);

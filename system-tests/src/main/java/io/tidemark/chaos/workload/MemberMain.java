@@ -1,7 +1,7 @@
 package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.GroupEvent;
-import io.tidemark.chaos.model.GroupEvent.Type;
+import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.chaos.model.GroupJournal;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.GroupPlan.MemberKind;
@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -32,7 +31,7 @@ public final class MemberMain {
     private final String name;
     private final GroupJournal journal;
     private final List<TopicPartition> partitions;
-    private final SortedMap<TopicPartition, Long> uncommitted = new TreeMap<>();
+    private final Map<TopicPartition, Long> uncommitted = new TreeMap<>();
     private final MemberClient client;
 
     /** The process's only argument, as JSON. */
@@ -43,8 +42,8 @@ public final class MemberMain {
         RunFolder folder = new RunFolder(Path.of(settings.folder()));
         WorkloadPlan plan = folder.run().workload();
         name = settings.name();
-        journal = new GroupJournal(
-                folder.groupJournal(name), settings.group(), new SystemClock(), settings.startNanos());
+        journal =
+                new GroupJournal(folder.groupJournal(name), settings.group(), new SystemClock(), settings.startNanos());
         partitions = plan.partitions();
         client = settings.kind() == MemberKind.NATIVE
                 ? new NativeMemberClient(settings.bootstrap(), settings.group(), plan.topics(), this::changed)
@@ -65,7 +64,7 @@ public final class MemberMain {
             guarded(this::poll);
             command = System.in.available() > 0 ? System.in.read() : 0;
             if (command == STALL) {
-                journal.add(name, Type.STALLED, "");
+                journal.add(name, EventType.STALLED, "");
                 Pause.rest(STALL_TIME);
             }
             // Most kills and freezes strike here, between a delivery and its commit.
@@ -73,7 +72,7 @@ public final class MemberMain {
             guarded(this::commit);
         }
         guarded(client::close);
-        journal.add(name, Type.CLOSED, "");
+        journal.add(name, EventType.CLOSED, "");
     }
 
     private void poll() {
@@ -95,27 +94,28 @@ public final class MemberMain {
         }
         Map<Integer, Long> offsets = new TreeMap<>();
         uncommitted.forEach((partition, offset) -> offsets.put(partitions.indexOf(partition), offset));
-        journal.add(name, Type.COMMIT, offsets);
+        journal.add(name, EventType.COMMIT, offsets);
         MemberClient.Outcome outcome = client.commit(new TreeMap<>(uncommitted));
         journal.add(name, outcome.type(), outcome.detail());
-        if (outcome.type() == Type.COMMIT_OK) {
+        if (outcome.type() == EventType.COMMIT_OK) {
             uncommitted.clear();
         }
     }
 
-    private void changed(Type type, Collection<TopicPartition> changed) {
-        if (type == Type.REVOKED) {
+    private void changed(EventType type, Collection<TopicPartition> changed) {
+        if (type == EventType.REVOKED) {
             commit();
         }
         changed.forEach(uncommitted::remove);
-        journal.add(name, type, changed.stream().collect(Collectors.toMap(partitions::indexOf, any -> GroupEvent.NONE)));
+        journal.add(
+                name, type, changed.stream().collect(Collectors.toMap(partitions::indexOf, any -> GroupEvent.NONE)));
     }
 
     private void guarded(Runnable call) {
         try {
             call.run();
         } catch (RuntimeException e) {
-            journal.add(name, Type.ERROR, e + (e.getCause() == null ? "" : ", caused by " + e.getCause()));
+            journal.add(name, EventType.ERROR, e + (e.getCause() == null ? "" : ", caused by " + e.getCause()));
         }
     }
 }

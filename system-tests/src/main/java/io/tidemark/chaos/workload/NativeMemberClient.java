@@ -1,6 +1,6 @@
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.model.GroupEvent.Type;
+import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
@@ -25,17 +25,17 @@ final class NativeMemberClient implements MemberClient {
         consumer.subscribe(config, topics, new RebalanceListener() {
             @Override
             public void onAssigned(SortedSet<TopicPartition> partitions) {
-                listener.changed(Type.ASSIGNED, partitions);
+                listener.changed(EventType.ASSIGNED, partitions);
             }
 
             @Override
             public void onRevoked(SortedSet<TopicPartition> partitions) {
-                listener.changed(Type.REVOKED, partitions);
+                listener.changed(EventType.REVOKED, partitions);
             }
 
             @Override
             public void onLost(SortedSet<TopicPartition> partitions) {
-                listener.changed(Type.LOST, partitions);
+                listener.changed(EventType.LOST, partitions);
             }
         });
     }
@@ -44,7 +44,9 @@ final class NativeMemberClient implements MemberClient {
     public List<ConsumerClient.Fetched> poll(Duration timeout) {
         return consumer.poll(timeout).stream()
                 .map(read -> new ConsumerClient.Fetched(
-                        read.partition(), read.offset(), Payloads.valueOf(read.record().value())))
+                        read.partition(),
+                        read.offset(),
+                        Payloads.valueOf(read.record().value())))
                 .toList();
     }
 
@@ -54,9 +56,9 @@ final class NativeMemberClient implements MemberClient {
             consumer.commit(offsets);
             return Outcome.OK;
         } catch (TidemarkException e) {
-            Type type = switch (e.error()) {
-                case FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID -> Type.COMMIT_FAILED;
-                default -> Type.COMMIT_UNKNOWN;
+            EventType type = switch (e.error()) {
+                case FENCED_MEMBER_EPOCH, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID -> EventType.COMMIT_FAILED;
+                default -> EventType.COMMIT_UNKNOWN;
             };
             return new Outcome(type, e.toString());
         }

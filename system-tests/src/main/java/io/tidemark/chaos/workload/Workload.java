@@ -89,8 +89,7 @@ public final class Workload implements AutoCloseable {
 
     /** Throws {@link IllegalArgumentException} if a client's library is not on the class path. */
     public static void requireLibrary(WorkloadPlan plan) {
-        if (plan.usesKafka()
-                && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
+        if (plan.usesKafka() && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
             throw new IllegalArgumentException(
                     "--client kafka and --groups need system-tests/target/chaos-lib/kafka-clients.jar on the class path");
         }

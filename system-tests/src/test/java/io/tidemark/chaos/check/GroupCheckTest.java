@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.model.GroupEvent;
 import io.tidemark.chaos.model.GroupEvent.Delivery;
-import io.tidemark.chaos.model.GroupEvent.Type;
+import io.tidemark.chaos.model.GroupEvent.EventType;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,20 +23,21 @@ final class GroupCheckTest {
     private final List<GroupEvent> events = new ArrayList<>();
 
     GroupCheckTest() {
-        fetch(Type.FETCHED, NONE);
-        add("a", Type.ASSIGNED, NONE);
+        fetch(EventType.FETCHED, NONE);
+        add("a", EventType.ASSIGNED, NONE);
         deliver("a", 0, 1);
-        commit("a", 1, Type.COMMIT_OK);
+        commit("a", 1, EventType.COMMIT_OK);
     }
 
     @Test
     void shouldPassAHistoryInWhichEverythingHappened() {
-        List.of(Type.STARTED, Type.STALLED, Type.FROZEN, Type.KILLED).forEach(type -> add("a", type, NONE));
-        add("b", Type.ASSIGNED, NONE);
+        List.of(EventType.STARTED, EventType.STALLED, EventType.FROZEN, EventType.KILLED)
+                .forEach(type -> add("a", type, NONE));
+        add("b", EventType.ASSIGNED, NONE);
         deliver("b", 1, 2, 5);
-        commit("b", 6, Type.COMMIT_OK);
-        add("b", Type.CLOSED, NONE);
-        fetch(Type.FETCHED_FINAL, 6);
+        commit("b", 6, EventType.COMMIT_OK);
+        add("b", EventType.CLOSED, NONE);
+        fetch(EventType.FETCHED_FINAL, 6);
 
         GroupCheck.Result result = GroupCheck.check("g", events, List.of(LOG), 1);
 
@@ -48,86 +49,87 @@ final class GroupCheckTest {
 
     @Test
     void shouldNameWhatNeverHappened() {
-        assertThat(String.join("\n", GroupCheck.check("g", events, List.of(LOG), 0).shortfalls()))
+        assertThat(String.join(
+                        "\n", GroupCheck.check("g", events, List.of(LOG), 0).shortfalls()))
                 .contains("closed", "killed", "stalled", "frozen", "rebalances", "coordinator faults", "final offsets");
     }
 
     @Test
     void shouldFindARecordThatWasNeverDelivered() {
         deliver("a", 2);
-        fetch(Type.FETCHED_FINAL, 1);
+        fetch(EventType.FETCHED_FINAL, 1);
         assertThat(kinds()).containsExactly("group-undelivered");
     }
 
     @Test
     void shouldCountNeitherAnotherValueNorAnotherGroupAsADelivery() {
         deliver("a", 2);
-        events.add(event("g", "a", Type.DELIVERED, Map.of(), List.of(new Delivery(0, 5, 99))));
-        events.add(event("other", "x", Type.DELIVERED, Map.of(), List.of(new Delivery(0, 5, 5))));
-        fetch(Type.FETCHED_FINAL, 1);
+        events.add(event("g", "a", EventType.DELIVERED, Map.of(), List.of(new Delivery(0, 5, 99))));
+        events.add(event("other", "x", EventType.DELIVERED, Map.of(), List.of(new Delivery(0, 5, 5))));
+        fetch(EventType.FETCHED_FINAL, 1);
         assertThat(kinds()).containsExactly("group-undelivered");
     }
 
     @Test
     void shouldFindAnOffsetThatDisappeared() {
-        fetch(Type.FETCHED, NONE);
+        fetch(EventType.FETCHED, NONE);
         assertThat(kinds()).containsExactly("group-commit-lost");
     }
 
     @Test
     void shouldFindACommitThatIsLostAtTheEnd() {
         deliver("a", 2, 5);
-        commit("a", 6, Type.COMMIT_OK);
-        fetch(Type.FETCHED_FINAL, 1);
+        commit("a", 6, EventType.COMMIT_OK);
+        fetch(EventType.FETCHED_FINAL, 1);
         assertThat(kinds()).containsExactly("group-commit-lost");
     }
 
     @Test
     void shouldAllowTheOldOffsetToAFetchThatOverlapsACommit() {
-        add("", Type.FETCH, NONE);
-        commit("a", 2, Type.COMMIT_OK);
-        add("", Type.FETCHED, 1);
+        add("", EventType.FETCH, NONE);
+        commit("a", 2, EventType.COMMIT_OK);
+        add("", EventType.FETCHED, 1);
         assertThat(kinds()).isEmpty();
     }
 
     @Test
     void shouldAllowAnUnknownCommitUntilAnotherMemberCommits() {
-        commit("a", 2, Type.COMMIT_UNKNOWN);
-        fetch(Type.FETCHED, 1);
+        commit("a", 2, EventType.COMMIT_UNKNOWN);
+        fetch(EventType.FETCHED, 1);
         deliver("a", 2);
-        commit("a", 3, Type.COMMIT_OK);
-        fetch(Type.FETCHED, 2);
+        commit("a", 3, EventType.COMMIT_OK);
+        fetch(EventType.FETCHED, 2);
         assertThat(kinds()).isEmpty();
 
-        commit("b", 3, Type.COMMIT_OK);
-        fetch(Type.FETCHED, 2);
+        commit("b", 3, EventType.COMMIT_OK);
+        fetch(EventType.FETCHED, 2);
         assertThat(kinds()).containsExactly("group-commit-lost");
     }
 
     @Test
     void shouldFindAnAcknowledgedCommitBeyondTheDeliveries() {
-        commit("a", 3, Type.COMMIT_OK);
+        commit("a", 3, EventType.COMMIT_OK);
         deliver("a", 2);
         assertThat(kinds()).containsExactly("group-commit-ahead");
     }
 
     @Test
     void shouldFindAFetchedOffsetBeyondTheDeliveries() {
-        commit("a", 3, Type.COMMIT_UNKNOWN);
-        fetch(Type.FETCHED, 3);
+        commit("a", 3, EventType.COMMIT_UNKNOWN);
+        fetch(EventType.FETCHED, 3);
         assertThat(kinds()).containsExactly("group-commit-ahead");
     }
 
     @Test
     void shouldFindANewOwnerThatStartsTooEarly() {
-        add("b", Type.ASSIGNED, NONE);
+        add("b", EventType.ASSIGNED, NONE);
         deliver("b", 0);
         assertThat(kinds()).containsExactly("group-wrong-start");
     }
 
     @Test
     void shouldFindANewOwnerThatStartsTooLate() {
-        add("b", Type.ASSIGNED, NONE);
+        add("b", EventType.ASSIGNED, NONE);
         deliver("b", 2);
         assertThat(kinds()).containsExactly("group-wrong-start");
     }
@@ -135,15 +137,15 @@ final class GroupCheckTest {
     @Test
     void shouldAllowANewOwnerToSkipCompactedOffsets() {
         deliver("a", 2);
-        commit("a", 3, Type.COMMIT_OK);
-        add("b", Type.ASSIGNED, NONE);
+        commit("a", 3, EventType.COMMIT_OK);
+        add("b", EventType.ASSIGNED, NONE);
         deliver("b", 5);
         assertThat(kinds()).isEmpty();
     }
 
     @Test
     void shouldFindAMembersError() {
-        add("a", Type.ERROR, NONE);
+        add("a", EventType.ERROR, NONE);
         assertThat(kinds()).containsExactly("group-member-error");
     }
 
@@ -158,25 +160,25 @@ final class GroupCheckTest {
         List<Delivery> records = LongStream.of(offsets)
                 .mapToObj(offset -> new Delivery(0, offset, offset))
                 .toList();
-        events.add(event("g", member, Type.DELIVERED, Map.of(), records));
+        events.add(event("g", member, EventType.DELIVERED, Map.of(), records));
     }
 
-    private void commit(String member, long offset, Type outcome) {
-        add(member, Type.COMMIT, offset);
+    private void commit(String member, long offset, EventType outcome) {
+        add(member, EventType.COMMIT, offset);
         add(member, outcome, NONE);
     }
 
-    private void fetch(Type result, long offset) {
-        add("", Type.FETCH, NONE);
+    private void fetch(EventType result, long offset) {
+        add("", EventType.FETCH, NONE);
         add("", result, offset);
     }
 
-    private void add(String member, Type type, long offset) {
+    private void add(String member, EventType type, long offset) {
         events.add(event("g", member, type, Map.of(0, offset), List.of()));
     }
 
     private GroupEvent event(
-            String group, String member, Type type, Map<Integer, Long> offsets, List<Delivery> records) {
+            String group, String member, EventType type, Map<Integer, Long> offsets, List<Delivery> records) {
         return new GroupEvent(events.size(), group, member, type, offsets, records, "");
     }
 }

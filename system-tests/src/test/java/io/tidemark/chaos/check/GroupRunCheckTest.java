@@ -35,7 +35,7 @@ final class GroupRunCheckTest {
         ScriptedRun run = runWithGroups();
         run.send(new SendMode(SendMode.Acks.LEADER, SendMode.Idempotence.OFF), Phase.OK);
         GroupJournal journal = run.recording.groupJournal("chaos-mixed");
-        journal.add("", GroupEvent.Type.FETCHED_FINAL, Map.of(0, GroupEvent.NONE));
+        journal.add("", GroupEvent.EventType.FETCHED_FINAL, Map.of(0, GroupEvent.NONE));
         run.recording.history().note(Recording.GROUPS_CLOSED, List.of());
 
         RunVerdict verdict = run.finish();
@@ -50,7 +50,13 @@ final class GroupRunCheckTest {
         RunInfo info = run.recording.info();
         RunFolder.write(
                 directory.resolve("run.json"),
-                new RunInfo("groups", 7, info.durationMs(), Map.of(), info.workload().withGroups(true), info.promises()));
+                new RunInfo(
+                        "groups",
+                        7,
+                        info.durationMs(),
+                        Map.of(),
+                        info.workload().withGroups(true),
+                        info.promises()));
         return run;
     }
 }
