@@ -67,6 +67,13 @@ final class GroupOutputTest {
     }
 
     @Test
+    void shouldShowNoAgeWhereTheLeaderKnowsNone() {
+        LagReport report = LagReport.of(group("g"), List.of(new PartitionLag(FIRST, ErrorCode.NONE, 5, 0, 12, 7, -1)));
+
+        assertThat(report.rows().get(0)).extracting("records", "ms").containsExactly(7L, null);
+    }
+
+    @Test
     void shouldSumRecordsTakeTheOldestAgeAndMarkWhatIsUnknown() {
         LagReport report = LagReport.of(
                 group("g"),
@@ -88,5 +95,13 @@ final class GroupOutputTest {
         assertThat(printed(Output.Format.json, out -> LagReport.print(out, List.of(report))))
                 .contains("\"lagRecords\":10,\"lagMs\":9000,\"complete\":false", "\"lagRecords\":null");
         assertThat(report.failures()).isOne();
+    }
+
+    @Test
+    void shouldShowAnUnknownAgeAsUnknown() {
+        LagReport report = LagReport.of(group("g"), List.of(new PartitionLag(FIRST, ErrorCode.NONE, 5, 0, 12, 7, -1)));
+
+        assertThat(printed(Output.Format.json, out -> LagReport.print(out, List.of(report))))
+                .contains("\"lagRecords\":7,\"lagMs\":null,\"complete", "\"lagRecords\":7,\"lagMs\":null,\"memberId");
     }
 }
