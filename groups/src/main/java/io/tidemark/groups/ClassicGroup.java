@@ -18,6 +18,7 @@ import io.tidemark.groups.Response.Left;
 import io.tidemark.groups.Response.MemberIdRequired;
 import io.tidemark.groups.Response.Synced;
 import io.tidemark.groups.Timers.Timer;
+import io.tidemark.model.SafetyRule;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -90,6 +91,9 @@ final class ClassicGroup extends Group {
         stored.classicMembers().forEach((id, value) -> members.put(id, new Member(id, value)));
         members.values().forEach(this::renewSession);
         state = members.isEmpty() ? GroupState.EMPTY : GroupState.STABLE;
+        if (!members.isEmpty() && !shard.rules.keeps(SafetyRule.LOAD_KEEPS_GENERATION)) {
+            prepareRebalance();
+        }
     }
 
     @Override

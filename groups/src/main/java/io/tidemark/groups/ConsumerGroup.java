@@ -16,6 +16,7 @@ import io.tidemark.groups.Response.Left;
 import io.tidemark.groups.Timers.Timer;
 import io.tidemark.groups.Topics.Topic;
 import io.tidemark.groups.assign.Assignor;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
@@ -45,7 +46,9 @@ final class ConsumerGroup extends Group {
 
     @Override
     void resume() {
-        stored.consumerMembers().forEach((id, member) -> renewTimers(id, Ownership.NONE, member));
+        if (shard.rules.keeps(SafetyRule.LOAD_STARTS_SESSIONS)) {
+            stored.consumerMembers().forEach((id, member) -> renewTimers(id, Ownership.NONE, member));
+        }
     }
 
     Response heartbeat(ConsumerHeartbeat request) {
@@ -101,7 +104,7 @@ final class ConsumerGroup extends Group {
             return advance(id, id, known, request);
         }
         Map.Entry<String, ConsumerMember> predecessor = byInstance(instanceId);
-        if (predecessor != null) {
+        if (predecessor != null && shard.rules.keeps(SafetyRule.INSTANCE_HAS_ONE_MEMBER)) {
             Refusal.unless(
                     predecessor.getValue().ownership().epoch() == ConsumerHeartbeat.LEAVE_TEMPORARILY,
                     GroupError.UNRELEASED_INSTANCE_ID,
@@ -137,7 +140,7 @@ final class ConsumerGroup extends Group {
             head = retarget(changed, isChanged);
             member = Objects.requireNonNull(changed.get(id));
         }
-        Ownership next = Reconciliation.next(member, head.targetEpoch(), request, stored::isOwned);
+        Ownership next = Reconciliation.next(member, head.targetEpoch(), request, stored::isOwned, shard.rules);
         member = member.with(member.target(), next);
         changed.put(id, member);
         store(head, changed, id.equals(oldId) ? null : oldId);

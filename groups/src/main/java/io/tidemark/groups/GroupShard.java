@@ -27,6 +27,7 @@ import io.tidemark.groups.Response.Listed;
 import io.tidemark.groups.Response.Listing;
 import io.tidemark.groups.Timers.Timer;
 import io.tidemark.groups.assign.Assignor;
+import io.tidemark.model.SafetyRules;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,7 +61,19 @@ public final class GroupShard {
             SortedMap<RecordKey, Value> values,
             Topics topics,
             Now now) {
+        return load(settings, assignors, values, topics, now, SafetyRules.ALL);
+    }
+
+    /** The same under these safety rules. */
+    public static GroupShard load(
+            GroupSettings settings,
+            List<Assignor> assignors,
+            SortedMap<RecordKey, Value> values,
+            Topics topics,
+            Now now,
+            SafetyRules rules) {
         GroupShard loaded = new GroupShard(settings, assignors);
+        loaded.shard.rules = rules;
         loaded.shard.now = now;
         loaded.shard.topics = topics;
         SortedMap<String, StoredGroup> stored = new TreeMap<>();

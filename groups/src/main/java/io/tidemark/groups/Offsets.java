@@ -9,6 +9,7 @@ import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.Response.Fetched;
 import io.tidemark.groups.Response.PartitionResults;
 import io.tidemark.groups.Topics.Topic;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicPartition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,7 +29,9 @@ final class Offsets {
     }
 
     Response commit(Group group, CommitOffsets request) {
-        group.admitCommit(request);
+        if (shard.rules.keeps(SafetyRule.COMMIT_CHECKS_MEMBER)) {
+            group.admitCommit(request);
+        }
         SortedMap<TopicPartition, GroupError> errors = new TreeMap<>();
         List<GroupRecord> records = new ArrayList<>();
         request.offsets().forEach((partition, commit) -> {

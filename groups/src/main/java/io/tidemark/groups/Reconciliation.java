@@ -3,6 +3,8 @@ package io.tidemark.groups;
 import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Ownership;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -16,7 +18,11 @@ final class Reconciliation {
 
     /** The member's ownership after this heartbeat. {@code isOwned} says whether any member held a partition before it. */
     static Ownership next(
-            ConsumerMember member, int targetEpoch, ConsumerHeartbeat request, Predicate<PartitionId> isOwned) {
+            ConsumerMember member,
+            int targetEpoch,
+            ConsumerHeartbeat request,
+            Predicate<PartitionId> isOwned,
+            SafetyRules rules) {
         Ownership current = member.ownership();
         if (mayHoldAny(request, current.revoking())) {
             return current;
@@ -31,11 +37,13 @@ final class Reconciliation {
         current.assigned()
                 .forEach((partition, since) ->
                         (member.target().contains(partition) ? assigned : revoking).put(partition, since));
-        if (mayHoldAny(request, revoking)) {
+        if (mayHoldAny(request, revoking) && rules.keeps(SafetyRule.REVOCATION_IS_CONFIRMED)) {
             return new Ownership(current.epoch(), current.previousEpoch(), assigned, revoking);
         }
         for (PartitionId partition : member.target()) {
-            if (!isOwned.test(partition) || current.revoking().containsKey(partition)) {
+            if (!isOwned.test(partition)
+                    || current.revoking().containsKey(partition)
+                    || !rules.keeps(SafetyRule.ASSIGNED_WHEN_RELEASED)) {
                 assigned.putIfAbsent(partition, targetEpoch);
             }
         }

@@ -2,6 +2,7 @@ package io.tidemark.groups;
 
 import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.assign.Assignor;
+import io.tidemark.model.SafetyRules;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,7 @@ final class ShardContext {
 
     Topics topics = new Topics(Collections.emptySortedMap());
     long topicsVersion;
+    SafetyRules rules = SafetyRules.ALL;
     Now now = new Now(0, 0, () -> "");
 
     /** The {@link Footprint} of this shard, and of the broker's other shards. */

@@ -163,7 +163,40 @@ public enum SafetyRule {
     UNRESPONSIVE_LEADER_REPLACED("I24", "leader that cannot serve stays"),
 
     /** A log is deleted by a command that names it. Without it a broker deletes the logs that a push does not name. */
-    ABSENCE_DELETES_NOTHING("I1", "absence deletes data");
+    ABSENCE_DELETES_NOTHING("I1", "absence deletes data"),
+
+    /** A response about a group waits until the last write of that group is committed. Without it a failover loses an acknowledged commit. */
+    RESPONSE_WHEN_COMMITTED("G1", "group response before its write is committed"),
+
+    /** A fetch of offsets waits for a write that begins after it. Without it a deposed coordinator returns overwritten offsets. */
+    FETCH_PROVES_LEADERSHIP("G1", "offsets fetched from a deposed coordinator"),
+
+    /** A load removes what a tombstone names. Without it deleted groups and former members return. */
+    LOAD_APPLIES_TOMBSTONES("G2", "load skips tombstones"),
+
+    /** A shard is loaded again after a failed write. Without it the shard keeps, and acknowledges, what its log lacks. */
+    FAILED_WRITE_DROPS_SHARD("G2", "shard goes on after a failed write"),
+
+    /** A KIP-848 member gets a partition only when no other holds it. Without it two members read it. */
+    ASSIGNED_WHEN_RELEASED("G3", "partition assigned while another member holds it"),
+
+    /** A KIP-848 member holds a partition until it confirms that it gave it up. Without it the next owner starts while it still reads. */
+    REVOCATION_IS_CONFIRMED("G3", "partition released without its owner"),
+
+    /** A commit must come from a current member. Without it a fenced member overwrites the offsets of its successor. */
+    COMMIT_CHECKS_MEMBER("G4", "commit of a fenced member accepted"),
+
+    /** A static KIP-848 member replaces the one with its instance id, or is refused. Without it both are members. */
+    INSTANCE_HAS_ONE_MEMBER("G4", "second member with one instance id"),
+
+    /** A shard that is dropped fails the joins and syncs that wait. Without it they never get a response. */
+    UNLOAD_RESPONDS_TO_ALL("G5", "waiting joins forgotten at an unload"),
+
+    /** A load starts the session of each KIP-848 member. Without it one that died before the failover keeps its partitions forever. */
+    LOAD_STARTS_SESSIONS("G6", "no sessions after a load"),
+
+    /** A loaded classic group is stable in its stored generation. Without it each failover stops all members for a rebalance. */
+    LOAD_KEEPS_GENERATION("G6", "rebalance after each load");
 
     private final String rule;
     private final String fault;
@@ -179,7 +212,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I25). */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I25, G1 to G6). */
     public String rule() {
         return rule;
     }

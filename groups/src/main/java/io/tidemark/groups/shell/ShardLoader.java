@@ -5,6 +5,8 @@ import io.tidemark.groups.GroupRecord;
 import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.groups.store.RecordCodec;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
@@ -23,13 +25,15 @@ final class ShardLoader {
 
     private final GroupLog log;
     private final long endOffset;
+    private final SafetyRules rules;
     private final SortedMap<RecordKey, Value> values = new TreeMap<>();
     private long offset;
     private long heapBytes;
     private boolean hasSkipped;
 
     /** @param endOffset everything below it is committed */
-    ShardLoader(GroupLog log, long endOffset) {
+    ShardLoader(GroupLog log, long endOffset, SafetyRules rules) {
+        this.rules = rules;
         this.log = log;
         this.endOffset = endOffset;
         this.offset = log.startOffset();
@@ -76,7 +80,7 @@ final class ShardLoader {
 
     private void apply(ByteBuffer keyBytes, @Nullable ByteBuffer valueBytes) {
         GroupRecord record = RecordCodec.decode(keyBytes, valueBytes);
-        if (record != null) {
+        if (record != null && (valueBytes != null || rules.keeps(SafetyRule.LOAD_APPLIES_TOMBSTONES))) {
             RecordKey key = record.key();
             Value old = record.value() == null ? values.remove(key) : values.put(key, record.value());
             heapBytes += Footprint.of(key, record.value()) - Footprint.of(key, old);

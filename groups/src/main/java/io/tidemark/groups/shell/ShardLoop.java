@@ -11,8 +11,10 @@ import io.tidemark.groups.GroupEvent.ListGroups;
 import io.tidemark.groups.GroupEvent.Request;
 import io.tidemark.groups.GroupEvent.Sync;
 import io.tidemark.groups.GroupEvent.TopicsChanged;
+import io.tidemark.groups.GroupRecord;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.GroupSettings;
+import io.tidemark.groups.GroupShard;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.Response.Deleted;
 import io.tidemark.groups.Response.Done;
@@ -235,6 +237,14 @@ public final class ShardLoop implements GroupCoordinator {
         return partitionCount == 0
                 ? Optional.empty()
                 : Optional.ofNullable(terms.get(partitionOf(group, partitionCount)));
+    }
+
+    /** For the simulator, which has one thread: what a loaded shard stores, unless it waits for a write. Confined to the loop. */
+    public Optional<SortedMap<GroupRecord.RecordKey, GroupRecord.Value>> committedState(int partition) {
+        return Optional.ofNullable(terms.get(partition))
+                .filter(ShardTerm::isIdle)
+                .flatMap(ShardTerm::shard)
+                .map(GroupShard::snapshot);
     }
 
     /** Stops the loops, and fails open and later requests with NOT_COORDINATOR. */

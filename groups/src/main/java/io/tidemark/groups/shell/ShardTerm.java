@@ -18,6 +18,7 @@ import io.tidemark.groups.Topics;
 import io.tidemark.groups.assign.Assignor;
 import io.tidemark.groups.assign.RangeAssignor;
 import io.tidemark.groups.assign.UniformAssignor;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.runtime.Cancellable;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,7 +77,7 @@ final class ShardTerm {
                 ShardWriter.barrier(context.clock.wallMs()),
                 outcome -> resume(started, () -> {
                     if (outcome instanceof GroupLog.Committed barrier) {
-                        read(new ShardLoader(log, barrier.offset()));
+                        read(new ShardLoader(log, barrier.offset(), context.rules));
                     } else {
                         unavailable(((GroupLog.NotCommitted) outcome).reason(), WRITE_RETRY);
                     }
@@ -99,7 +100,7 @@ final class ShardTerm {
             try {
                 loader.step();
                 GroupShard shard = loader.isDone()
-                        ? GroupShard.load(settings, ASSIGNORS, loader.values(), topics, context.now())
+                        ? GroupShard.load(settings, ASSIGNORS, loader.values(), topics, context.now(), context.rules)
                         : null;
                 resume(started, () -> afterStep(loader, shard, settings));
             } catch (IOException | IllegalArgumentException e) {
@@ -194,7 +195,11 @@ final class ShardTerm {
             charge(shard.heapBytes());
             context.metrics.rebalanced(shard.rebalances() - rebalances);
             // Without that proof a deposed coordinator could return offsets that its successor has overwritten.
-            loaded.writer().submit(decision, event instanceof FetchOffsets, now.wallMs());
+            loaded.writer()
+                    .submit(
+                            decision,
+                            event instanceof FetchOffsets && context.rules.keeps(SafetyRule.FETCH_PROVES_LEADERSHIP),
+                            now.wallMs());
             decision.nextDeadlineMs().ifPresent(atMs -> scheduleTick(atMs, now));
         } catch (RuntimeException e) {
             if (event instanceof Request request) {
@@ -229,13 +234,19 @@ final class ShardTerm {
         loaded = null;
         if (dropped != null) {
             dropped.writer().close(NOT_COORDINATOR);
-            dropped.shard().unload().forEach(reply -> context.respond(reply.token(), NOT_COORDINATOR));
+            if (context.rules.keeps(SafetyRule.UNLOAD_RESPONDS_TO_ALL)) {
+                dropped.shard().unload().forEach(reply -> context.respond(reply.token(), NOT_COORDINATOR));
+            }
         }
     }
 
     private void charge(long bytes) {
         context.heapBytes += bytes - heapBytes;
         heapBytes = bytes;
+    }
+
+    boolean isIdle() {
+        return loaded != null && loaded.writer().isIdle();
     }
 
     Optional<GroupShard> shard() {

@@ -14,6 +14,7 @@ import io.tidemark.groups.Response.Failed;
 import io.tidemark.groups.Response.Fetched;
 import io.tidemark.groups.Response.Listed;
 import io.tidemark.groups.store.RecordCodec;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatchBuilder;
@@ -88,6 +89,10 @@ final class ShardWriter {
                 Codec.NONE, RecordBatchBuilder.MAX_BATCH_BYTES, RecordBatchBuilder.MAX_BATCH_BYTES);
     }
 
+    boolean isIdle() {
+        return writes.isEmpty();
+    }
+
     boolean isFull() {
         return backlogBytes > SMALL_BACKLOG_BYTES && context.backlogBytes > context.maxBacklogBytes();
     }
@@ -142,6 +147,9 @@ final class ShardWriter {
     }
 
     private @Nullable Write awaited(Reply reply) {
+        if (!context.rules.keeps(SafetyRule.RESPONSE_WHEN_COMMITTED)) {
+            return null;
+        }
         if (reply.awaitsAllGroups() || reply.groups().size() > 1) {
             return writes.peekLast();
         }
@@ -188,7 +196,8 @@ final class ShardWriter {
         if (!write.equals(writes.peek())) {
             return;
         }
-        if (outcome instanceof GroupLog.NotCommitted failure) {
+        if (outcome instanceof GroupLog.NotCommitted failure
+                && context.rules.keeps(SafetyRule.FAILED_WRITE_DROPS_SHARD)) {
             onFailure.accept(failure.reason());
             return;
         }
