@@ -63,6 +63,9 @@ public enum MessageKind {
     /** An operator's request. */
     ADMIN(Way.CALL),
     ADMIN_ANSWER(Way.ANSWER),
+    /** A request to a group coordinator, or for its address. */
+    GROUP(Way.CALL),
+    GROUP_ANSWER(Way.ANSWER),
     /** A broker that ends tells the controller that its disk failed; nobody answers. */
     STORAGE_FAILED(Way.NOTICE),
     /** A host breaks a connection. */

@@ -39,7 +39,7 @@ public final class Reassigner {
 
     /** Asks for a move of {@link SimCluster#PARTITION} from where it is now. */
     public void reassign(List<Integer> to, long bytesPerSecond) {
-        start(recorded().limit(1), to, bytesPerSecond);
+        start(ofTopic().limit(1), to, bytesPerSecond);
     }
 
     /** Asks for moves of all partitions, one at a time. */
@@ -71,7 +71,7 @@ public final class Reassigner {
 
     /** Asks for one more partition. No client writes to it. */
     public void addPartition() {
-        int total = (int) recorded().count() + 1;
+        int total = (int) ofTopic().count() + 1;
         cluster.ask(token -> new ClusterEvent.PartitionsRequested(
                 token, SimCluster.PARTITION.topic(), total, List.of(), Effect.APPLIED));
     }
@@ -129,6 +129,12 @@ public final class Reassigner {
     }
 
     private Stream<PartitionState> recorded() {
+        return cluster.checks().partitions().stream()
+                .map(cluster.checks()::recorded)
+                .filter(Objects::nonNull);
+    }
+
+    private Stream<PartitionState> ofTopic() {
         return Stream.iterate(0, number -> number + 1)
                 .map(number -> cluster.checks().recorded(new TopicPartition(SimCluster.PARTITION.topic(), number)))
                 .takeWhile(Objects::nonNull);

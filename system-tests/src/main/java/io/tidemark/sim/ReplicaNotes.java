@@ -1,5 +1,6 @@
 package io.tidemark.sim;
 
+import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.RecordMark;
@@ -40,6 +41,9 @@ final class ReplicaNotes {
     }
 
     private static String content(ReplicaMirror mirror) {
+        if (mirror.partition().topic().equals(GroupCoordinator.OFFSETS_TOPIC)) {
+            return mirror.partition() + " up to " + mirror.logEnd();
+        }
         StringBuilder text = new StringBuilder("[");
         for (BatchMark batch : mirror.batches()) {
             for (RecordMark record : batch.records()) {

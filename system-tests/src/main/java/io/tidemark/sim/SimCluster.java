@@ -4,6 +4,7 @@ import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.TopicSpec;
+import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class SimCluster {
     /** The one topic of a run. */
     public static final TopicPartition PARTITION = new TopicPartition("sim", 0);
+
+    /** Of the offsets topic. */
+    static final int OFFSETS_PARTITIONS = 2;
 
     private static final int CLIENT = 0;
     private static final int PRODUCE_TIMEOUT_MS = 2_000;
@@ -81,7 +85,8 @@ public final class SimCluster {
                         settings.flushMode(),
                         settings.replica().truncation(),
                         CheckSettings.Unclean.FORBIDDEN,
-                        partition -> cleanup),
+                        partition ->
+                                partition.topic().equals(GroupCoordinator.OFFSETS_TOPIC) ? Cleanup.COMPACT : cleanup),
                 notes::changed);
         this.acked = new AckedRecords((offset, value) -> checks.isExcused(PARTITION, offset, value));
         zooKeeper.observe(checks.zooKeeperChanges());
@@ -341,10 +346,21 @@ public final class SimCluster {
 
     /** The running broker that leads in the highest leader epoch, if any does. */
     public Optional<Integer> leader() {
+        return leader(PARTITION);
+    }
+
+    /** The partition of the offsets topic that stores the group. */
+    public static TopicPartition offsetsOf(String group) {
+        return new TopicPartition(
+                GroupCoordinator.OFFSETS_TOPIC, (group.hashCode() & Integer.MAX_VALUE) % OFFSETS_PARTITIONS);
+    }
+
+    /** The running broker that leads that partition in the highest leader epoch, if any does. */
+    public Optional<Integer> leader(TopicPartition of) {
         int leader = -1;
         int epoch = -1;
         for (SimHost host : hosts.values()) {
-            Partition partition = partitionOf(host.id()).orElse(null);
+            Partition partition = partitionOf(host.id(), of).orElse(null);
             if (partition != null && partition.view().leadsIn(partition.view().leaderEpoch())) {
                 if (partition.view().leaderEpoch() > epoch) {
                     leader = host.id();
@@ -357,10 +373,15 @@ public final class SimCluster {
 
     /** The replica on a running broker. */
     public Optional<Partition> partitionOf(int id) {
+        return partitionOf(id, PARTITION);
+    }
+
+    /** The replica of that partition on a running broker. */
+    public Optional<Partition> partitionOf(int id, TopicPartition partition) {
         SimProcess process = host(id).process();
         return process == null
                 ? Optional.empty()
-                : process.replication().replicas().find(PARTITION);
+                : process.replication().replicas().find(partition);
     }
 
     /** By running broker: how often its process cut a log below the high watermark. */

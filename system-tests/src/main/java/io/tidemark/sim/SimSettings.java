@@ -33,6 +33,11 @@ public record SimSettings(
         SimUpkeep upkeep,
         Detection detection,
         Duration unresponsiveTimeout) {
+    /** Of members of groups, under both protocols. */
+    public static final int GROUP_SESSION_MS = 1_000;
+
+    public static final int GROUP_HEARTBEAT_MS = 200;
+
     private static final long LONGEST_TICK_MS = 500;
 
     /** With detection by sessions. */
@@ -116,11 +121,24 @@ public record SimSettings(
                 maintenance.retentionCheckInterval().toMillis());
         set.accept("log.scrub.bytes.per.second", maintenance.scrubBytesPerSecond());
         set.accept("log.scrub.start.bytes", maintenance.scrubStartBytes());
+        setGroups(set);
         ConfigOutcome<BrokerConfig> parsed = BrokerConfig.parse(file);
         if (parsed instanceof ConfigOutcome.Valid<BrokerConfig> valid) {
             return valid.config();
         }
         throw new IllegalArgumentException("no broker starts with these settings: " + parsed);
+    }
+
+    /** Short times, and segments so small that the offsets topic is compacted within a run. */
+    private static void setGroups(BiConsumer<String, Object> set) {
+        set.accept("offsets.topic.num.partitions", SimCluster.OFFSETS_PARTITIONS);
+        set.accept("offsets.topic.segment.bytes", 1_024);
+        set.accept("offsets.commit.timeout.ms", 600);
+        set.accept("offsets.retention.check.interval.ms", 1_000);
+        set.accept("group.min.session.timeout.ms", GROUP_SESSION_MS);
+        set.accept("group.initial.rebalance.delay.ms", 50);
+        set.accept("group.consumer.session.timeout.ms", GROUP_SESSION_MS);
+        set.accept("group.consumer.heartbeat.interval.ms", GROUP_HEARTBEAT_MS);
     }
 
     private static String word(Enum<?> value) {

@@ -55,6 +55,7 @@ public final class LogContents {
         }
         byte[] copy = new byte[bytes.remaining()];
         bytes.get(bytes.position(), copy);
-        return new String(copy, StandardCharsets.UTF_8);
+        // One character for each byte, because the records of the offsets topic are binary.
+        return new String(copy, StandardCharsets.ISO_8859_1);
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.sim.check;
 import io.tidemark.coordination.zookeeper.testkit.ZkTree;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
+import io.tidemark.core.log.Log;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
@@ -15,6 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,6 +208,35 @@ public final class RunChecks {
     /** How many batches were committed. */
     public int committed() {
         return accountable.values().stream().mapToInt(Accountable::size).sum();
+    }
+
+    /** The batches that were committed in the partition, in that order, without the first {@code skipped}; never compacted. */
+    public List<BatchMark> committed(TopicPartition partition, int skipped) {
+        Accountable each = accountable.get(partition);
+        return each == null || each.size() == skipped
+                ? List.of()
+                : IntStream.range(skipped, each.size()).mapToObj(each::batch).toList();
+    }
+
+    /** What a running broker's disk has of the partition now, with the cleaner's work; null if it cannot be read. */
+    public @Nullable List<BatchMark> reread(TopicPartition partition, int brokerId) {
+        RunningBroker process = observed.running(brokerId);
+        Log log = process == null ? null : process.log(partition);
+        return process == null || log == null ? null : new LiveReplica(observed, process, partition, log).read(0);
+    }
+
+    /** The offset behind the batch that was committed last in the partition. */
+    public long committedEnd(TopicPartition partition) {
+        Accountable each = accountable.get(partition);
+        return each == null || each.size() == 0
+                ? 0
+                : each.batch(each.size() - 1).lastOffset() + 1;
+    }
+
+    /** Whether no disaster and no unclean election excuses the loss of anything that was committed in the partition. */
+    public boolean isIntact(TopicPartition partition) {
+        Accountable each = accountable.get(partition);
+        return (each == null || each.excusedBatches() == 0) && !states.hadUnclean(partition);
     }
 
     /** Whether each replica of each partition runs in the recorded epoch, is in sync and sound, and knows all of its leader's log to be committed. */

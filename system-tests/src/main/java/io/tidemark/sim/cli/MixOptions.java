@@ -51,12 +51,22 @@ final class MixOptions {
             description = "leader-epoch, or high-watermark, which loses records; default: leader-epoch")
     private String truncation = word(TruncationMode.LEADER_EPOCH);
 
+    @Option(
+            names = "--groups-one-in",
+            paramLabel = "N",
+            description = "one run in N has consumer groups; 0 for none; default: 10")
+    private int groupsOneIn = Mix.ORDINARY.groupsOneIn();
+
     /** The mix that was asked for. */
     Mix mix() {
         if (steps < 0) {
             throw new ParameterException(command.commandLine(), "--steps must not be negative");
         }
-        return new Mix(families(), steps, SafetyRules.without(waived.toArray(new SafetyRule[0])), truncation());
+        if (groupsOneIn < 0) {
+            throw new ParameterException(command.commandLine(), "--groups-one-in must not be negative");
+        }
+        return new Mix(
+                families(), steps, SafetyRules.without(waived.toArray(new SafetyRule[0])), truncation(), groupsOneIn);
     }
 
     /** True if nobody asked for anything else than the ordinary mix. */
@@ -73,6 +83,9 @@ final class MixOptions {
         }
         if (!mix.families().equals(Mix.ORDINARY.families())) {
             words.add("--faults " + (mix.families().isEmpty() ? NONE : familyWords(mix)));
+        }
+        if (groupsOneIn != Mix.ORDINARY.groupsOneIn()) {
+            words.add("--groups-one-in " + groupsOneIn);
         }
         mix.rules().waived().forEach(rule -> words.add("--without " + rule.name()));
         if (mix.truncation() != TruncationMode.LEADER_EPOCH) {

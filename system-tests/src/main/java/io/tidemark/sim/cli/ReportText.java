@@ -2,6 +2,7 @@ package io.tidemark.sim.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.tidemark.sim.groups.Coverage;
 import io.tidemark.sim.run.RunCounts;
 import io.tidemark.sim.run.RunReport;
 import io.tidemark.sim.run.RunResult;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What came of many runs, for people and for programs. */
 final class ReportText {
@@ -45,6 +48,12 @@ final class ReportText {
                 report.mean(sum.leaderChanges())));
         lines.add((report.runs() - sum.unjudged())
                 + " histories checked; the other runs lost a last replica, so only their invariants were checked");
+        if (!sum.groups().isEmpty()) {
+            lines.add("in all: "
+                    + Stream.of(Coverage.values())
+                            .map(what -> sum.groups().getOrDefault(what, 0L) + " " + what.text())
+                            .collect(Collectors.joining(", ")));
+        }
         missed.forEach(floor -> lines.add("too little: " + floor));
         return lines;
     }
@@ -58,6 +67,9 @@ final class ReportText {
         JsonObject means = new JsonObject();
         sums(report.sum()).forEach((name, sum) -> means.addProperty(name, report.mean(sum)));
         json.add("means", means);
+        JsonObject groups = new JsonObject();
+        report.sum().groups().forEach((what, count) -> groups.addProperty(what.name(), count));
+        json.add("groups", groups);
         JsonArray violations = new JsonArray();
         report.violations().forEach(found -> violations.add(violation(found)));
         json.add("violations", violations);

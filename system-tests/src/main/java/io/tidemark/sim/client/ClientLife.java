@@ -10,21 +10,25 @@ import java.time.Duration;
  * A client's process from its start to its death. Producers and consumers that run on it are never closed, since that would block
  * the one thread of the simulator: they end with it.
  */
-final class ClientLife {
+public final class ClientLife {
     private final ClientSite site;
     private final ProcessThreads threads;
     private final EventLoops.Loop loop;
 
     /** @param number tells the lives of one client apart, each with a randomness of its own */
-    ClientLife(ClientSite site, int clientId, int number) {
+    public ClientLife(ClientSite site, int clientId, int number) {
         this.site = site;
         this.threads = new ProcessThreads(site.world(), clientId, "client/" + clientId + "/" + number);
         this.loop = threads.open("client-" + clientId);
     }
 
     /** What a producer or a consumer runs on. */
-    ClientRuntime runtime() {
+    public ClientRuntime runtime() {
         return new ClientRuntime(loop, threads.clock(), threads.randomness());
+    }
+
+    public ProcessThreads threads() {
+        return threads;
     }
 
     /** How they reach brokers. */
@@ -33,17 +37,17 @@ final class ClientLife {
     }
 
     /** Runs the task in this process, later in this moment. */
-    void soon(Runnable task) {
+    public void soon(Runnable task) {
         loop.execute(task);
     }
 
     /** Runs the task in this process. */
-    Cancellable after(Duration delay, Runnable task) {
+    public Cancellable after(Duration delay, Runnable task) {
         return loop.schedule(delay, task);
     }
 
     /** Nothing of it runs any more, and no answer reaches it. Idempotent. */
-    void die() {
+    public void die() {
         if (threads.isAlive()) {
             threads.die();
             loop.close();

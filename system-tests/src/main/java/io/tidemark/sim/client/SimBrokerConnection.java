@@ -17,6 +17,7 @@ import io.tidemark.sim.SimStream;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,15 +39,22 @@ final class SimBrokerConnection implements BrokerConnection {
     private final ProcessThreads threads;
     private final SimHost broker;
     private final SimClientListener listener;
+    private final @Nullable GroupListener groups;
     private final SimStream produces;
     private final Set<Lane> lanes = new LinkedHashSet<>();
     private boolean closed;
 
-    SimBrokerConnection(SimNetwork network, ProcessThreads threads, SimHost broker, SimClientListener listener) {
+    SimBrokerConnection(
+            SimNetwork network,
+            ProcessThreads threads,
+            SimHost broker,
+            SimClientListener listener,
+            @Nullable GroupListener groups) {
         this.network = network;
         this.threads = threads;
         this.broker = broker;
         this.listener = listener;
+        this.groups = groups;
         this.produces = network.open(MessageKind.PRODUCE, threads, broker);
     }
 
@@ -105,6 +113,20 @@ final class SimBrokerConnection implements BrokerConnection {
                 reply -> listener.admin(request.method(), request.message(), reply),
                 told -> answer.accept(told == null ? unanswered() : request.reply(told, String.valueOf(broker.id()))),
                 answer);
+    }
+
+    @Override
+    public <Q, A extends Message, T> void group(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
+        if (!refusesWhenClosed(answer)) {
+            Objects.requireNonNull(groups, "the client is in no group")
+                    .call(
+                            broker,
+                            request,
+                            response -> answer.accept(
+                                    response == null
+                                            ? unanswered()
+                                            : request.reply(response, String.valueOf(broker.id()))));
+        }
     }
 
     /** Streams open themselves anew with the next request, whatever was before. */

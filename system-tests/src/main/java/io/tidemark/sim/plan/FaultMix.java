@@ -114,9 +114,10 @@ public final class FaultMix {
         SimPlan moving =
                 mix.families().contains(FaultFamily.REASSIGNMENT) ? MoveMix.over(plan, chance.fork("moves")) : plan;
         SimPlan restoring = RestoreMix.over(moving, mix, chance.fork("restores"));
-        return mix.families().containsAll(UnresponsiveMix.FAMILIES)
+        SimPlan monitored = mix.families().containsAll(UnresponsiveMix.FAMILIES)
                 ? UnresponsiveMix.over(restoring, chance.fork("unresponsive"))
                 : restoring;
+        return GroupMix.over(monitored, mix, chance.fork("groups"));
     }
 
     private static ClusterShape shape(SeededRandomness chance, Mix mix) {

@@ -14,14 +14,22 @@ import java.util.TreeSet;
  * @param steps moments at which something may go wrong, some tenths of a second apart
  * @param rules that brokers keep
  * @param truncation how followers find what to cut
+ * @param groupsOneIn one plan in so many has consumer groups; 0 for none
  */
-public record Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {
+public record Mix(
+        SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation, int groupsOneIn) {
     /** The ordinary mix: everything but damage, for some three seconds, under all rules. */
     public static final Mix ORDINARY = new Mix(
             new TreeSet<>(EnumSet.complementOf(EnumSet.of(FaultFamily.DAMAGE))),
             6,
             SafetyRules.ALL,
-            TruncationMode.LEADER_EPOCH);
+            TruncationMode.LEADER_EPOCH,
+            10);
+
+    /** Without groups. */
+    public Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {
+        this(families, steps, rules, truncation, 0);
+    }
 
     public Mix {
         families = Collections.unmodifiableSortedSet(new TreeSet<>(families));
@@ -32,11 +40,11 @@ public record Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules,
 
     /** The same under other rules. */
     public Mix with(SafetyRules otherRules) {
-        return new Mix(families, steps, otherRules, truncation);
+        return new Mix(families, steps, otherRules, truncation, groupsOneIn);
     }
 
     /** The same with another way to truncate. */
     public Mix with(TruncationMode otherTruncation) {
-        return new Mix(families, steps, rules, otherTruncation);
+        return new Mix(families, steps, rules, otherTruncation, groupsOneIn);
     }
 }

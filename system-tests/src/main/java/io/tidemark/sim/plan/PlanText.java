@@ -51,6 +51,7 @@ public final class PlanText {
         line(text, plan.shape().text());
         plan.rules().waived().forEach(rule -> line(text, "without " + rule.name()));
         plan.clients().forEach(client -> line(text, client(client)));
+        plan.members().forEach(member -> line(text, member.text()));
         line(text, "length " + plan.lengthMs() + "ms");
         plan.faults().forEach(fault -> line(text, fault.text()));
         return text.toString();
@@ -87,6 +88,7 @@ public final class PlanText {
     private static final class Draft {
         private final List<TimedFault> faults = new ArrayList<>();
         private final List<ClientPlan> clients = new ArrayList<>();
+        private final List<MemberPlan> members = new ArrayList<>();
         private final List<SafetyRule> waived = new ArrayList<>();
         private ClusterShape shape = ClusterShape.DEFAULT;
         private long seed = 1;
@@ -94,7 +96,7 @@ public final class PlanText {
 
         SimPlan plan() {
             SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
-            return new SimPlan(seed, shape, rules, faults, clients, lengthMs);
+            return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members);
         }
 
         void read(Words words) {
@@ -104,6 +106,8 @@ public final class PlanText {
                 waived.add(words.oneOf(SafetyRule.values(), SafetyRule::name));
             } else if (words.take("client")) {
                 clients.add(readClient(words));
+            } else if (words.take("member")) {
+                members.add(MemberPlan.read(words));
             } else if (words.take("length")) {
                 lengthMs = positive(words, "length");
             } else if (words.take("at")) {

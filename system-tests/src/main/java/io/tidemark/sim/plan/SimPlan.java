@@ -12,6 +12,7 @@ import java.util.List;
  * @param faults in any order; what strikes at one time strikes in the order of the list
  * @param clients that write from the beginning to the end
  * @param lengthMs from the topic's first leader until everything is healed
+ * @param members of consumer groups; without any, there is no offsets topic
  */
 public record SimPlan(
         long seed,
@@ -19,10 +20,23 @@ public record SimPlan(
         SafetyRules rules,
         List<TimedFault> faults,
         List<ClientPlan> clients,
-        long lengthMs) {
+        long lengthMs,
+        List<MemberPlan> members) {
+    /** Without groups. */
+    public SimPlan(
+            long seed,
+            ClusterShape shape,
+            SafetyRules rules,
+            List<TimedFault> faults,
+            List<ClientPlan> clients,
+            long lengthMs) {
+        this(seed, shape, rules, faults, clients, lengthMs, List.of());
+    }
+
     public SimPlan {
         faults = List.copyOf(faults);
         clients = List.copyOf(clients);
+        members = List.copyOf(members);
         if (lengthMs < 0) {
             throw new IllegalArgumentException("a run of " + lengthMs + " ms");
         }
@@ -30,16 +44,21 @@ public record SimPlan(
 
     /** The same with other faults. */
     public SimPlan withFaults(List<TimedFault> other) {
-        return new SimPlan(seed, shape, rules, other, clients, lengthMs);
+        return new SimPlan(seed, shape, rules, other, clients, lengthMs, members);
     }
 
     /** The same with other clients. */
     public SimPlan withClients(List<ClientPlan> other) {
-        return new SimPlan(seed, shape, rules, faults, other, lengthMs);
+        return new SimPlan(seed, shape, rules, faults, other, lengthMs, members);
     }
 
     /** The same, longer or shorter. */
     public SimPlan withLengthMs(long otherMs) {
-        return new SimPlan(seed, shape, rules, faults, clients, otherMs);
+        return new SimPlan(seed, shape, rules, faults, clients, otherMs, members);
+    }
+
+    /** The same with other members. */
+    public SimPlan withMembers(List<MemberPlan> other) {
+        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, other);
     }
 }

@@ -20,7 +20,9 @@ public sealed interface Target {
         LEADER,
         CONTROLLER,
         /** The next running broker behind the leader, in the order of their numbers. */
-        FOLLOWER;
+        FOLLOWER,
+        /** Leads the partition of the offsets topic that has the group {@code a}. */
+        COORDINATOR;
 
         @Override
         public String text() {

@@ -76,7 +76,8 @@ public final class Words {
     /** A host or a role. */
     public Target target() {
         String word = next("a host or a role");
-        return Target.parse(word).orElseThrow(() -> expected("a host, leader, follower or controller", word));
+        return Target.parse(word)
+                .orElseThrow(() -> expected("a host, leader, follower, controller or coordinator", word));
     }
 
     /** True if the next word is a host or a role. */

@@ -25,6 +25,8 @@ public final class Roles {
             case LEADER -> leader();
             case CONTROLLER -> levers.controller();
             case FOLLOWER -> follower();
+            case COORDINATOR ->
+                cluster.leader(SimCluster.offsetsOf("a")).map(OptionalInt::of).orElseGet(OptionalInt::empty);
         };
     }
 

@@ -1,5 +1,9 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.groups.Coverage;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /**
  * What happened in a run, or in many.
  *
@@ -12,6 +16,7 @@ package io.tidemark.sim.run;
  * @param leaderChanges after the topic's first leader
  * @param excused committed batches that disasters took and nobody had promised to keep
  * @param unjudged runs whose history was not judged, since a disaster took last copies
+ * @param groups what happened to consumer groups; what never did is left out
  */
 public record RunCounts(
         long events,
@@ -22,12 +27,15 @@ public record RunCounts(
         long otherFaults,
         long leaderChanges,
         long excused,
-        long unjudged) {
+        long unjudged,
+        SortedMap<Coverage, Long> groups) {
     /** Nothing happened yet. */
-    public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>());
 
     /** Both together. */
     public RunCounts plus(RunCounts other) {
+        SortedMap<Coverage, Long> both = new TreeMap<>(groups);
+        other.groups.forEach((what, count) -> both.merge(what, count, Long::sum));
         return new RunCounts(
                 events + other.events,
                 sent + other.sent,
@@ -37,6 +45,7 @@ public record RunCounts(
                 otherFaults + other.otherFaults,
                 leaderChanges + other.leaderChanges,
                 excused + other.excused,
-                unjudged + other.unjudged);
+                unjudged + other.unjudged,
+                both);
     }
 }

@@ -1,9 +1,11 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.groups.Coverage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * What came of many runs.
@@ -15,6 +17,9 @@ import java.util.Locale;
  */
 public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, Duration elapsed) {
     private static final double NS_PER_S = 1e9;
+
+    /** So many runs with groups show everything that is counted of them. */
+    private static final int GROUP_RUNS_FOR_COVERAGE = 50;
 
     /**
      * What runs have to show on average, lest many runs show nothing.
@@ -47,6 +52,11 @@ public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, D
         compare(missed, "acknowledged records", sum.acknowledged(), floors.acknowledged());
         compare(missed, "crashes or cuts", sum.crashes() + sum.cuts(), floors.crashesOrCuts());
         compare(missed, "leader changes", sum.leaderChanges(), floors.leaderChanges());
+        if (sum.groups().getOrDefault(Coverage.RUNS, 0L) >= GROUP_RUNS_FOR_COVERAGE) {
+            Stream.of(Coverage.values())
+                    .filter(what -> what != Coverage.EXCUSED && !sum.groups().containsKey(what))
+                    .forEach(what -> missed.add("no " + what.text()));
+        }
         return missed;
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.sim.run;
 
 import io.tidemark.sim.plan.ClientPlan;
+import io.tidemark.sim.plan.MemberPlan;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.TimedFault;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class Shrinker {
     private void pass() {
         dropFaults();
         dropClients();
+        dropMembers();
         cutLength();
         eachFault(Shrinker::shorter);
         eachFault(Shrinker::rounder);
@@ -97,6 +99,14 @@ public final class Shrinker {
         for (ClientPlan client : best.clients()) {
             attempt(best.withClients(best.clients().stream()
                     .filter(other -> !other.equals(client))
+                    .toList()));
+        }
+    }
+
+    private void dropMembers() {
+        for (MemberPlan member : best.members()) {
+            attempt(best.withMembers(best.members().stream()
+                    .filter(other -> !other.equals(member))
                     .toList()));
         }
     }

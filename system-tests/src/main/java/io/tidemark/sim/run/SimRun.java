@@ -21,6 +21,7 @@ import io.tidemark.sim.client.Workload;
 import io.tidemark.sim.client.WorkloadCounts;
 import io.tidemark.sim.client.WorkloadSettings;
 import io.tidemark.sim.client.WorkloadSettings.Keys;
+import io.tidemark.sim.groups.GroupWorkload;
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.ClusterShape;
 import io.tidemark.sim.plan.SimPlan;
@@ -48,15 +49,20 @@ public final class SimRun {
     private final SimCluster cluster;
     private final FaultStriker striker;
     private final Workload workload;
+    private final GroupWorkload groups;
     private boolean isJudged;
 
     public SimRun(SimPlan plan, Trace trace) {
         this.plan = plan;
         this.world = new SimWorld(plan.seed(), trace);
         world.clock().shiftWall(INTO_CLOCK_FLOORS);
-        this.cluster = new SimCluster(world, plan.shape().brokers(), settings(plan.shape(), plan.rules()));
+        SimSettings settings = settings(plan.shape(), plan.rules());
+        this.cluster = new SimCluster(
+                world, plan.shape().brokers(), plan.members().isEmpty() ? settings : settings.withUpkeep(CLEANING));
         this.striker = new FaultStriker(world, cluster);
-        this.workload = workload(plan.clients());
+        ClientSite site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging);
+        this.workload = workload(site, plan.clients());
+        this.groups = new GroupWorkload(cluster, site, plan.members());
     }
 
     /** What brokers of such a cluster are configured with. */
@@ -82,8 +88,10 @@ public final class SimRun {
                     partitions(plan.clients()),
                     plan.shape().minInsyncReplicas(),
                     configs(plan.shape().logs()));
+            groups.prepare();
             striker.begin(plan.faults());
             workload.start();
+            groups.start();
             cluster.run(Duration.ofMillis(plan.lengthMs()));
             workload.stop();
             striker.end();
@@ -103,8 +111,7 @@ public final class SimRun {
                         process -> process != null && process.metadata().view().controllerId() >= 0);
     }
 
-    private Workload workload(List<ClientPlan> clients) {
-        ClientSite site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging);
+    private Workload workload(ClientSite site, List<ClientPlan> clients) {
         WorkloadSettings settings = WorkloadSettings.of(SimCluster.PARTITION.topic(), partitions(clients))
                 .withConsumers(1);
         WorkloadSettings keyed = plan.shape().logs().cleanup().compacts() ? settings.withKeys(Keys.FEW) : settings;
@@ -135,6 +142,7 @@ public final class SimRun {
             // Nobody gets past the damage until an operator acts.
             return;
         }
+        groups.finish(checks::isAtRest);
         checks.compareReplicas();
         // What was excused is missing in the history, too; the invariants have seen to it that nothing else is.
         if (checks.excused() == 0) {
@@ -179,6 +187,7 @@ public final class SimRun {
                 striker.others(),
                 cluster.leaderChanges(),
                 cluster.checks().excused(),
-                isJudged ? 0 : 1);
+                isJudged ? 0 : 1,
+                groups.counts());
     }
 }

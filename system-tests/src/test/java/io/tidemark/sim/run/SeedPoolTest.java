@@ -7,6 +7,7 @@ import io.tidemark.core.testkit.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -110,7 +111,7 @@ final class SeedPoolTest {
     void shouldSayWhatRunsShowedTooLittleOf() {
         // given
         RunReport.Floors floors = new RunReport.Floors(10, 5, 3, 2);
-        RunCounts sum = new RunCounts(20, 30, 9, 2, 4, 0, 4, 0, 0);
+        RunCounts sum = new RunCounts(20, 30, 9, 2, 4, 0, 4, 0, 0, new TreeMap<>());
 
         // then
         assertThat(new RunReport(2, sum, List.of(), Duration.ofSeconds(1)).missed(floors))
@@ -139,7 +140,7 @@ final class SeedPoolTest {
     }
 
     private static RunResult clean(long seed) {
-        return new RunResult.Clean(new RunCounts(10, 0, 0, 0, 0, 0, 0, 0, 0), seed);
+        return new RunResult.Clean(new RunCounts(10, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>()), seed);
     }
 
     private static RunResult everyTenthViolates(long seed) {

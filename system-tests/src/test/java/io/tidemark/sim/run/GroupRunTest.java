@@ -1,0 +1,67 @@
+package io.tidemark.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.core.config.TruncationMode;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.runtime.SystemClock;
+import io.tidemark.sim.Trace;
+import io.tidemark.sim.groups.Coverage;
+import io.tidemark.sim.plan.FaultMix;
+import io.tidemark.sim.plan.Mix;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs of the ordinary mix that all have consumer groups. */
+final class GroupRunTest {
+    private static final Mix GROUPS =
+            new Mix(Mix.ORDINARY.families(), Mix.ORDINARY.steps(), SafetyRules.ALL, TruncationMode.LEADER_EPOCH, 1);
+
+    // Fails if: ShardWriter.awaited() returns null; GroupMix.over() adds no members
+    @Test
+    void shouldViolateNothingAndShowAllThatIsCounted() {
+        RunReport report = new SeedPool(new SystemClock(), new SeedPool.Limits(2, 1))
+                .run(Seeds.from(1, 30), seed -> run(seed, GROUPS, Trace.OFF), result -> {});
+
+        assertThat(report.violations())
+                .as("replay with ./tidemark-sim replay SEED --groups-one-in 1")
+                .isEmpty();
+        assertThat(report.sum().groups()).containsOnlyKeys(Coverage.values());
+    }
+
+    // Fails if: the named check is removed. The planted faults that take more runs are left to ./tidemark-sim faults.
+    @ParameterizedTest
+    @CsvSource({
+        "FAILED_WRITE_DROPS_SHARD, CommitsKept",
+        "LOAD_APPLIES_TOMBSTONES, ShardEqualsLog",
+        "RESPONSE_WHEN_COMMITTED, OneAssignment",
+        "REVOCATION_IS_CONFIRMED, OneOwner",
+        "COMMIT_CHECKS_MEMBER, FencedCommits",
+        "INSTANCE_HAS_ONE_MEMBER, OneInstance",
+        "UNLOAD_RESPONDS_TO_ALL, RespondedOnce",
+        "LOAD_STARTS_SESSIONS, GroupsSettle",
+        "LOAD_KEEPS_GENERATION, QuietFailover"
+    })
+    void shouldFindAPlantedFault(SafetyRule waived, String check) {
+        Mix planted = GROUPS.with(SafetyRules.without(waived));
+
+        boolean isFound = LongStream.rangeClosed(1, 100)
+                .anyMatch(seed -> run(seed, planted, Trace.OFF).violated().equals(Optional.of(check)));
+
+        assertThat(isFound).as("%s in seeds 1..100", check).isTrue();
+    }
+
+    // Fails if: a member draws from anything but the run's randomness
+    @Test
+    void shouldRepeatARunWithAndWithoutATrace() {
+        assertThat(run(3, GROUPS, Trace.lastLines(1))).isEqualTo(run(3, GROUPS, Trace.OFF));
+    }
+
+    private static RunResult run(long seed, Mix mix, Trace trace) {
+        return new SimRun(FaultMix.draw(seed, mix), trace).run();
+    }
+}
