@@ -6,6 +6,7 @@ readonly kafka_versions=(3.9.1 4.4.0) kafkajs_version=2.2.4
 readonly kafka_packages=(kcat python3-kafka python3-confluent-kafka python3-lz4 python3-snappy python3-xxhash python3-zstandard)
 
 # Exports TIDEMARK_KAFKA_CLIENTS: a directory with the jars of each kafka-VERSION, and kafkajs-VERSION.
+# With -Pslow it also has kafka-apps-VERSION, which adds Streams and a logger.
 # Outside continuous integration, tests whose client is missing are skipped and counted so.
 offer_kafka_clients() {
   local version complete=true
@@ -13,6 +14,9 @@ offer_kafka_clients() {
   for version in "${kafka_versions[@]}"; do
     cached "kafka-$version" download_kafka "$version" || complete=false
   done
+  if [[ ${maven_options[*]:-} = *-P*slow* ]]; then
+    cached "kafka-apps-${kafka_versions[-1]}" download_kafka "${kafka_versions[-1]}" -Papps || complete=false
+  fi
   install_kafka_packages || complete=false
   cached "kafkajs-$kafkajs_version" download_kafkajs || complete=false
   "$complete" && return 0
@@ -33,8 +37,9 @@ cached() {
   [ -d "$target" ]
 }
 
+# download_kafka VERSION [OPTION...] DIRECTORY
 download_kafka() {
-  mvn -B -ntp -f "$root/build-tools/kafka/pom.xml" dependency:copy-dependencies "-Dkafka.version=$1" "-DoutputDirectory=$2" 9<&-
+  mvn -B -ntp -f "$root/build-tools/kafka/pom.xml" dependency:copy-dependencies "-Dkafka.version=$1" "${@:2:$#-2}" "-DoutputDirectory=${!#}" 9<&-
 }
 
 download_kafkajs() {

@@ -26,4 +26,22 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- For the slow tests of Streams and Connect. RocksDB alone is 70 MB. -->
+    <profile>
+      <id>apps</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-streams</artifactId>
+          <version>${kafka.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-simple</artifactId>
+          <version>1.7.36</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
