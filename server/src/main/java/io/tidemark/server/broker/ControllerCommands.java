@@ -48,7 +48,7 @@ public final class ControllerCommands {
                 readiness.refusesToLead(refusals.observe(update));
                 context.observer().applied(before, update);
                 readiness.stateReceived(inSync.observe(update));
-                groups.onApplied(before);
+                groups.onApplied(before, update);
             }
         };
         this.pushes = new PushApplication(

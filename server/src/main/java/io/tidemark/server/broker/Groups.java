@@ -3,9 +3,9 @@ package io.tidemark.server.broker;
 import io.tidemark.core.config.GroupsConfig;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupSettings;
-import io.tidemark.groups.Topics;
 import io.tidemark.groups.shell.GroupLog;
 import io.tidemark.groups.shell.ShardLoop;
+import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicState;
 import io.tidemark.replication.ReplicationAssembly;
@@ -23,6 +23,7 @@ final class Groups {
     private final TopicSettings settings;
     private final OffsetsTopic offsetsTopic;
     private final ShardLoop coordinator;
+    private final GroupTopics topics = new GroupTopics();
 
     Groups(BrokerContext context, Replicas replicas, Transport.Peers peers) {
         BrokerEnvironment environment = context.environment();
@@ -63,7 +64,7 @@ final class Groups {
     }
 
     /** Called after each push, once the replicas have their roles. Does nothing in a cluster that uses no groups. */
-    void onApplied(ClusterView before) {
+    void onApplied(ClusterView before, ClusterUpdate update) {
         ClusterView view = metadata.view();
         TopicState topic = view.topics().get(GroupCoordinator.OFFSETS_TOPIC);
         if (topic == null && !before.topics().containsKey(GroupCoordinator.OFFSETS_TOPIC)) {
@@ -75,11 +76,7 @@ final class Groups {
             partitions = topic.partitions().size();
             topic.partitions().forEach((index, state) -> leadership(state).ifPresent(log -> led.put(index, log)));
         }
-        SortedMap<String, Topics.Topic> topics = new TreeMap<>();
-        view.topics()
-                .forEach((name, each) -> topics.put(
-                        name, new Topics.Topic(each.id(), each.partitions().size())));
-        coordinator.update(new Topics(topics), partitions, led);
+        coordinator.update(topics.after(view, update.topics()), partitions, led);
     }
 
     private Optional<GroupLog> leadership(PartitionState state) {
