@@ -28,6 +28,9 @@ interface Contender {
     /** How long after a broker's death another one of it is handled like a first, which is what is measured. */
     Duration betweenDeaths();
 
+    /** Where Kafka's clients connect. */
+    String kafkaBootstrap();
+
     /** Process ids by broker id. */
     SortedMap<Integer, Long> brokerPids();
 

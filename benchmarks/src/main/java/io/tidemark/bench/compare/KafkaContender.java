@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
-/** Kafka 3.9.1: brokers that are controllers too (KRaft), and the tools that come with it. */
+/** Kafka: brokers that are controllers too (KRaft), and the tools that come with it. */
 final class KafkaContender implements Contender {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final int READY_SECONDS = 90;
@@ -196,7 +196,7 @@ final class KafkaContender implements Contender {
                 "--throughput",
                 "-1",
                 "--producer-props",
-                "bootstrap.servers=" + bootstrap(),
+                "bootstrap.servers=" + kafkaBootstrap(),
                 "acks=all",
                 "linger.ms=5",
                 "batch.size=" + load.batchBytes());
@@ -207,7 +207,7 @@ final class KafkaContender implements Contender {
         return kafka(
                 "org.apache.kafka.tools.ConsumerPerformance",
                 "--bootstrap-server",
-                bootstrap(),
+                kafkaBootstrap(),
                 "--topic",
                 topic,
                 "--messages",
@@ -232,7 +232,7 @@ final class KafkaContender implements Contender {
     @Override
     public List<String> probeCommand(String command, Map<String, String> arguments) {
         Map<String, String> all = new LinkedHashMap<>();
-        all.put("bootstrap", bootstrap());
+        all.put("bootstrap", kafkaBootstrap());
         all.putAll(arguments);
         return JavaCommands.probe(clientFlags(), probeClassPath(), name(), command, all);
     }
@@ -265,7 +265,8 @@ final class KafkaContender implements Contender {
         return List.of("-Dlog4j.configuration=" + installation.peerLogging().toUri(), "-Dbench.log=" + file);
     }
 
-    private String bootstrap() {
+    @Override
+    public String kafkaBootstrap() {
         return String.join(",", brokerAddresses);
     }
 

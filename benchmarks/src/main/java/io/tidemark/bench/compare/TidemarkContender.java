@@ -30,6 +30,7 @@ final class TidemarkContender implements Contender {
     private final int zooKeepers;
     private final ZooKeeperEnsemble ensemble;
     private volatile String bootstrap = "";
+    private volatile String kafkaBootstrap = "";
     private volatile SortedMap<Integer, Long> brokers = new TreeMap<>();
     private volatile List<Long> coordination = List.of();
 
@@ -125,6 +126,7 @@ final class TidemarkContender implements Contender {
         }
         JsonObject cluster = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
         bootstrap = cluster.get("bootstrap").getAsString();
+        kafkaBootstrap = cluster.get("kafkaBootstrap").getAsString();
         coordination = zooKeepers > 1
                 ? ensemble.pids()
                 : List.of(cluster.get("zookeeperPid").getAsLong());
@@ -134,6 +136,11 @@ final class TidemarkContender implements Contender {
             found.put(broker.get("id").getAsInt(), broker.get("pid").getAsLong());
         }
         brokers = found;
+    }
+
+    @Override
+    public String kafkaBootstrap() {
+        return kafkaBootstrap;
     }
 
     @Override

@@ -1,0 +1,2 @@
+/** Consumer groups beside Kafka's, through Kafka's client: {@code benchmarks/groups}. */
+package io.tidemark.bench.groups;
