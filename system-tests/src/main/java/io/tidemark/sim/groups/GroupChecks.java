@@ -27,9 +27,9 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.check.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.EnumSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -294,7 +294,9 @@ final class GroupChecks {
                                     && stored.metadata().equals(asked.metadata()));
                 }
             });
-        } else if (exchange.response instanceof Failed failed && commit.epoch() >= 0 && FENCED.contains(failed.error())) {
+        } else if (exchange.response instanceof Failed failed
+                && commit.epoch() >= 0
+                && FENCED.contains(failed.error())) {
             count.accept(Coverage.FENCED_COMMITS);
         }
     }

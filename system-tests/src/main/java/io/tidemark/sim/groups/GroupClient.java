@@ -25,7 +25,6 @@ import io.tidemark.sim.client.GroupListener;
 import io.tidemark.wire.v1.GroupHeartbeatRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;

@@ -12,7 +12,6 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.SimCluster;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -56,8 +55,8 @@ final class Observer {
         if (random.oneIn(isEmpty ? 5 : 10)) {
             client.delete(response -> {});
         } else if (random.oneIn(isEmpty ? 2 : 10)) {
-            SortedMap<TopicPartition, Commit> beginning =
-                    new TreeMap<>(); beginning.put(SimCluster.PARTITION, new Commit(0, -1, "", null));
+            SortedMap<TopicPartition, Commit> beginning = new TreeMap<>();
+            beginning.put(SimCluster.PARTITION, new Commit(0, -1, "", null));
             client.submit(token -> new CommitOffsets(token, group.name, Identity.NONE, -1, beginning), response -> {});
         } else {
             client.assume(random.pick(List.copyOf(group.site.hosts().keySet())));

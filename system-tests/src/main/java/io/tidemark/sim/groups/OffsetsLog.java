@@ -1,6 +1,5 @@
 package io.tidemark.sim.groups;
 
-import java.util.TreeSet;
 import io.tidemark.groups.GroupRecord;
 import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.GroupRecord.Value;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
