@@ -124,13 +124,17 @@ final class GroupMix {
         };
     }
 
-    /** A coordinator whose session expires while it is paused or cut from ZooKeeper is deposed without knowing it. */
+    /** A coordinator whose session expires while it is paused, or cut from ZooKeeper and its peers, is deposed without knowing it. */
     private List<SimFault> onCoordinator() {
         int longMs = draw.between(LONGEST_PAUSE_MS / 2, LONGEST_PAUSE_MS);
         SimFault expire = new ZooKeeperFault.Expire(COORDINATOR);
         return switch (random.nextInt(4)) {
             case 0 -> List.of(new NetworkFault.Isolate(COORDINATOR, draw.lastsMs()));
-            case 1 -> List.of(new ZooKeeperFault.Cut(COORDINATOR, longMs), expire);
+            case 1 ->
+                List.of(
+                        new NetworkFault.Isolate(COORDINATOR, longMs),
+                        new ZooKeeperFault.Cut(COORDINATOR, longMs),
+                        expire);
             case 2 -> List.of(new ProcessFault.Pause(COORDINATOR, longMs), expire);
             default -> List.of(new ProcessFault.Crash(COORDINATOR, draw.downMs()));
         };
