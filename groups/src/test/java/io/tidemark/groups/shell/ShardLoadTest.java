@@ -13,6 +13,7 @@ import io.tidemark.groups.GroupEvent.Describe;
 import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.Response.Failed;
 import io.tidemark.groups.store.RecordCodec;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.record.Codec;
 import io.tidemark.record.Placeholder;
 import io.tidemark.record.ProducerStamp;
@@ -150,7 +151,7 @@ final class ShardLoadTest {
         for (String group : List.of("b", "a", "c")) {
             broker.send(t -> commitRequest(t, group, 100, 1, 0));
         }
-        ShardLoader loader = new ShardLoader(broker.log, broker.log.batches.lastKey() + 1);
+        ShardLoader loader = new ShardLoader(broker.log, broker.log.batches.lastKey() + 1, SafetyRules.ALL);
 
         loader.step();
 
