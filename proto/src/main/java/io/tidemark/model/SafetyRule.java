@@ -168,9 +168,6 @@ public enum SafetyRule {
     /** A response about a group waits until the last write of that group is committed. Without it a failover loses an acknowledged commit. */
     RESPONSE_WHEN_COMMITTED("G1", "group response before its write is committed"),
 
-    /** A fetch of offsets waits for a write that begins after it. Without it a deposed coordinator returns overwritten offsets. */
-    FETCH_PROVES_LEADERSHIP("G1", "offsets fetched from a deposed coordinator"),
-
     /** A load removes what a tombstone names. Without it deleted groups and former members return. */
     LOAD_APPLIES_TOMBSTONES("G2", "load skips tombstones"),
 

@@ -195,11 +195,7 @@ final class ShardTerm {
             charge(shard.heapBytes());
             context.metrics.rebalanced(shard.rebalances() - rebalances);
             // Without that proof a deposed coordinator could return offsets that its successor has overwritten.
-            loaded.writer()
-                    .submit(
-                            decision,
-                            event instanceof FetchOffsets && context.rules.keeps(SafetyRule.FETCH_PROVES_LEADERSHIP),
-                            now.wallMs());
+            loaded.writer().submit(decision, event instanceof FetchOffsets, now.wallMs());
             decision.nextDeadlineMs().ifPresent(atMs -> scheduleTick(atMs, now));
         } catch (RuntimeException e) {
             if (event instanceof Request request) {
