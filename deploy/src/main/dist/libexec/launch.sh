@@ -33,6 +33,12 @@ find_java() {
   fi
 }
 
+# Java decodes arguments and encodes file names by the locale, and no flag changes that: under C or POSIX, or a locale that is
+# not installed, it loses every character outside ASCII.
+use_utf8_locale() {
+  if [ "$(env LC_ALL=C.UTF-8 locale charmap 2>/dev/null)" = UTF-8 ]; then export LC_ALL=C.UTF-8; fi
+}
+
 # launch DEFAULT_HEAP MAIN_CLASS JVM_FLAGS... -- ARGUMENTS...
 # After find_java. The flags in the environment are lists of words, which is why they stand unquoted.
 launch() {
@@ -69,6 +75,8 @@ launch_server() {
   local name=$1 heap=$2 main=$3 logs=${TIDEMARK_LOG_DIR:-$TIDEMARK_HOME/logs}
   shift 3
   find_java
+  # A locale that works stays, because the names of existing data directories are in its charset.
+  case $(locale charmap 2>&1) in *ANSI_X3.4* | *locale:*) use_utf8_locale ;; esac
   mkdir -p "$logs"
   launch "$heap" "$main" "${server_tuning[@]}" \
     -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:+HeapDumpOnOutOfMemoryError \
@@ -96,6 +104,7 @@ launch_cli_main() {
   for fd in 0 1 2; do
     if [ -t "$fd" ]; then terminals+=$fd; fi
   done
+  use_utf8_locale
   launch -Xmx512m "$main" -XX:+UseSerialGC -XX:-UsePerfData -Xshare:auto -Xlog:disable -Xlog:all=error:stderr \
     -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false \
     -Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider -Dslf4j.internal.verbosity=WARN \

@@ -1,5 +1,6 @@
 package io.tidemark.cli.perf;
 
+import io.tidemark.cli.records.EncodingOption;
 import io.tidemark.cli.records.Pacer;
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
@@ -75,6 +76,9 @@ final class PerfProduce implements Callable<Integer> {
                     "file whose lines are used as values, in rotation; default: generated values of --record-size bytes")
     private @Nullable Path payloadFile;
 
+    @Mixin
+    private EncodingOption encoding = new EncodingOption();
+
     @Option(
             names = "--throughput",
             paramLabel = "R",
@@ -128,7 +132,9 @@ final class PerfProduce implements Callable<Integer> {
         try (Progress shown = progress.start(progress.mode(out), "acknowledged", measurement::sample);
                 Producer producer = Tidemark.producer(config, cluster.tls())) {
             shown.onInterrupt(measurement::tell);
-            ByteBuffer[] payloads = payloadFile == null ? Payloads.made(recordSize) : Payloads.linesOf(payloadFile);
+            ByteBuffer[] payloads = payloadFile == null
+                    ? Payloads.made(recordSize)
+                    : Payloads.linesOf(payloadFile, encoding, shown::note);
             run(producer, measurement, payloads, warmUp);
             measurement.begin();
             run(producer, measurement, payloads, records);

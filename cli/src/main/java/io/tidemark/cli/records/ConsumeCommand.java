@@ -49,6 +49,7 @@ import picocli.CommandLine.Spec;
             "Consume committed records from a topic.",
             "Records are in order within each partition. Ctrl-C stops and prints the record count.",
             "With --group, members share the partitions and continue at the group's offsets; records are committed once they are written to the output.",
+            "On a terminal, control characters in records are escaped, except tabs and line feeds; a pipe or file gets the bytes.",
             "Here -o sets the start offset; use --output for the output format."
         },
         footerHeading = "%nExamples:%n",
@@ -96,6 +97,13 @@ public final class ConsumeCommand implements Callable<Integer> {
     private boolean exitAtEnd;
 
     @Option(
+            names = "--until",
+            paramLabel = "OFFSET",
+            description =
+                    "stop each partition before this offset or time (as for -o), or at its current end if that comes first; default: no limit")
+    private @Nullable String until;
+
+    @Option(
             names = {"-p", "--partition"},
             paramLabel = "P",
             description = "read only this partition; default: all, including partitions added later")
@@ -106,16 +114,28 @@ public final class ConsumeCommand implements Callable<Integer> {
             paramLabel = "FORMAT",
             defaultValue = "%v\\n",
             description = {
-                "%%t topic, %%p partition, %%o offset, %%k key, %%v value, %%h headers, %%d date, %%T milliseconds,",
-                "\\n \\t \\r \\\\; default: the value and a line feed"
+                "%%t topic, %%p partition, %%o offset, %%k key, %%v or %%s value, %%h headers, %%d date, %%T milliseconds,",
+                "%%K and %%S key and value size (-1 for null), \\n \\t \\r \\\\ \\xNN; default: the value and a line feed"
             })
     private String format = "%v\\n";
+
+    @Option(
+            names = {"-K", "--key-delimiter"},
+            paramLabel = "TEXT",
+            description = "print the key and TEXT before each value; default: no key")
+    private @Nullable String delimiter;
+
+    @Option(
+            names = {"-Z", "--null"},
+            description = "print null keys and values as NULL; default: as nothing")
+    private boolean showNull;
 
     @Option(
             names = "--output",
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table (uses --format), or json or jsonl (one object per record); default ${DEFAULT-VALUE}")
+            description =
+                    "table (uses --format), or json or jsonl (one lossless object per record); default ${DEFAULT-VALUE}")
     private Choice choice = Choice.table;
 
     @Option(
@@ -142,7 +162,8 @@ public final class ConsumeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         StartOffset start = StartOffset.parse(offset, new SystemClock());
-        RecordFormat printer = printer();
+        StartOffset end = end();
+        ConsumeRun.Printer line = printer();
         if (limit < 0) {
             throw new CommandFailure(ExitCode.USAGE, "-n must be a non-negative number of records, not " + limit);
         }
@@ -150,9 +171,8 @@ public final class ConsumeCommand implements Callable<Integer> {
         Metadata.Topic found = findTopic();
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls());
                 OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
-            ConsumeRun.Printer line = choice == Choice.table ? printer::write : RecordJson::write;
             if (membership == null) {
-                consume(consumer, new ConsumeRun(limit, begin(consumer, start, found), line), out);
+                consume(consumer, new ConsumeRun(limit, begin(consumer, start, end, found), line), out);
             } else {
                 GroupRun run = new GroupRun(
                         consumer, new SystemClock(), limit, exitAtEnd ? ends(consumer, found) : null, line);
@@ -166,6 +186,19 @@ public final class ConsumeCommand implements Callable<Integer> {
             // Like head, it has read what it wanted.
         }
         return ExitCode.OK;
+    }
+
+    /** Null without --until. */
+    private @Nullable StartOffset end() {
+        if (until != null && group != null) {
+            throw new CommandFailure(ExitCode.USAGE, "--until cannot be combined with --group");
+        }
+        try {
+            return until == null ? null : StartOffset.parse(until, new SystemClock());
+        } catch (CommandFailure e) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, Printable.of("--until must be " + StartOffset.USAGE + ", not \"" + until + "\""));
+        }
     }
 
     /** Null without --group. */
@@ -239,28 +272,35 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
 
     private SortedMap<TopicPartition, ConsumeRun.Range> begin(
-            Consumer consumer, StartOffset start, Metadata.Topic found) {
+            Consumer consumer, StartOffset start, @Nullable StartOffset end, Metadata.Topic found) {
+        boolean bounded = exitAtEnd || end != null;
         SortedMap<Integer, Long> offsets = new TreeMap<>();
         SortedMap<TopicPartition, ConsumeRun.Range> ranges = new TreeMap<>();
         for (TopicPartition each : partitions(found)) {
-            LogPosition asked = start.position();
-            long first = asked == null ? start.offset() : consumer.endOf(each, asked, cluster.timeout());
-            long last = exitAtEnd ? consumer.endOf(each, LogPosition.LATEST, cluster.timeout()) : Long.MAX_VALUE;
+            long first = offsetOf(consumer, each, start);
+            long last = bounded ? consumer.endOf(each, LogPosition.LATEST, cluster.timeout()) : Long.MAX_VALUE;
             ConsumeRun.Range range = new ConsumeRun.Range(first, last);
-            if (asked == null && range.isBeyondTheEnd()) {
+            if (start.position() == null && range.isBeyondTheEnd()) {
                 // Nothing would be asked for, and nobody say that there is no such offset.
                 throw new OffsetOutOfRangeException(
                         each, first, consumer.endOf(each, LogPosition.EARLIEST, cluster.timeout()), last);
             }
             offsets.put(each.partition(), first);
-            ranges.put(each, range);
+            ranges.put(
+                    each,
+                    end == null ? range : new ConsumeRun.Range(first, Math.min(last, offsetOf(consumer, each, end))));
         }
-        if (partition == null && !exitAtEnd) {
+        if (partition == null && !bounded) {
             consumer.assignAll(topic, found.topicId(), offsets);
         } else {
             consumer.assign(topic, found.topicId(), offsets);
         }
         return ranges;
+    }
+
+    private long offsetOf(Consumer consumer, TopicPartition each, StartOffset given) {
+        LogPosition asked = given.position();
+        return asked == null ? given.offset() : consumer.endOf(each, asked, cluster.timeout());
     }
 
     private void consume(Consumer consumer, ConsumeRun run, OutputStream out) throws IOException {
@@ -319,12 +359,25 @@ public final class ConsumeCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private RecordFormat printer() {
+    private ConsumeRun.Printer printer() {
+        boolean terminal = Terminals.current().output();
+        if (delimiter != null
+                && (choice != Choice.table
+                        || spec.commandLine().getParseResult().hasMatchedOption("--format"))) {
+            throw new CommandFailure(ExitCode.USAGE, "-K cannot be combined with --format or --output json");
+        }
         try {
-            return new RecordFormat(format);
+            RecordFormat text = new RecordFormat(
+                    delimiter == null ? format : FormatString.keyAndValue(delimiter), showNull ? "NULL" : "", terminal);
+            if (choice == Choice.table) {
+                return text::write;
+            }
+            return terminal ? RecordJson::writeToTerminal : RecordJson::write;
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--format: " + e.getMessage(), "tidemark consume --help lists the placeholders");
+                    ExitCode.USAGE,
+                    Printable.of((delimiter == null ? "--format: " : "-K: ") + e.getMessage()),
+                    "tidemark consume --help lists the placeholders");
         }
     }
 }

@@ -1,92 +1,64 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.cli.support.Printable;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.record.Header;
+import io.tidemark.record.LogRecord;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How a record is printed: kcat's percent formats. {@code %t} topic, {@code %p} partition, {@code %o} offset, {@code %k}
- * key, {@code %v} value, {@code %h} headers, {@code %d} timestamp as a date, {@code %T} in milliseconds, {@code %%};
- * {@code \n}, {@code \t}, {@code \r}, {@code \\}.
- */
+/** Prints records by a {@link FormatString}. */
 final class RecordFormat {
-    /** Writes one piece of a record. */
-    private interface Piece {
-        void write(ConsumerRecord record, OutputStream out) throws IOException;
-    }
+    private static final Pattern BETWEEN_TABS_AND_LINE_FEEDS = Pattern.compile("[^\t\n]+");
 
-    private final List<Piece> pieces = new ArrayList<>();
+    private final FormatString format;
+    private final String nullText;
+    private final boolean forTerminal;
 
-    /** @throws IllegalArgumentException that names what cannot be understood */
-    RecordFormat(String text) {
-        StringBuilder literal = new StringBuilder();
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            boolean last = i == text.length() - 1;
-            if (c == '\\') {
-                literal.append(escape(last ? ' ' : text.charAt(++i)));
-            } else if (c == '%' && !last && text.charAt(i + 1) == '%') {
-                literal.append('%');
-                i++;
-            } else if (c == '%') {
-                flush(literal);
-                pieces.add(piece(last ? ' ' : text.charAt(++i)));
-            } else {
-                literal.append(c);
-            }
-        }
-        flush(literal);
+    /**
+     * @param nullText printed for a null key or value
+     * @param forTerminal whether to escape the control characters of records, except tabs and line feeds
+     * @throws IllegalArgumentException that names what cannot be understood
+     */
+    RecordFormat(String text, String nullText, boolean forTerminal) {
+        this.format = FormatString.parse(text, "tpokKvsShdT");
+        this.nullText = nullText;
+        this.forTerminal = forTerminal;
     }
 
     void write(ConsumerRecord record, OutputStream out) throws IOException {
-        for (Piece piece : pieces) {
-            piece.write(record, out);
+        out.write(format.literals().get(0));
+        for (int i = 0; i < format.fields().length(); i++) {
+            field(format.fields().charAt(i), record, out);
+            out.write(format.literals().get(i + 1));
         }
     }
 
-    private void flush(StringBuilder literal) {
-        if (literal.length() > 0) {
-            byte[] bytes = literal.toString().getBytes(StandardCharsets.UTF_8);
-            pieces.add((record, out) -> out.write(bytes));
-            literal.setLength(0);
+    private void field(char letter, ConsumerRecord consumed, OutputStream out) throws IOException {
+        LogRecord record = consumed.record();
+        switch (letter) {
+            case 't' -> text(consumed.partition().topic(), out);
+            case 'p' -> text(consumed.partition().partition(), out);
+            case 'o' -> text(consumed.offset(), out);
+            case 'k' -> bytes(record.key(), out);
+            case 'K' -> text(length(record.key()), out);
+            case 'v', 's' -> bytes(record.value(), out);
+            case 'S' -> text(length(record.value()), out);
+            case 'T' -> text(record.timestampMs(), out);
+            case 'd' -> text(Instant.ofEpochMilli(record.timestampMs()), out);
+            case 'h' -> headers(record.headers(), out);
+            default -> throw new IllegalStateException("%" + letter);
         }
     }
 
-    private static char escape(char c) {
-        return switch (c) {
-            case 'n' -> '\n';
-            case 't' -> '\t';
-            case 'r' -> '\r';
-            case '\\' -> '\\';
-            default -> throw new IllegalArgumentException("\\" + c + " is not a valid format placeholder");
-        };
-    }
-
-    private static Piece piece(char c) {
-        return switch (c) {
-            case 't' -> (record, out) -> text(record.partition().topic(), out);
-            case 'p' ->
-                (record, out) -> text(Integer.toString(record.partition().partition()), out);
-            case 'o' -> (record, out) -> text(Long.toString(record.offset()), out);
-            case 'k' -> (record, out) -> bytes(record.record().key(), out);
-            case 'v' -> (record, out) -> bytes(record.record().value(), out);
-            case 'T' -> (record, out) -> text(Long.toString(record.record().timestampMs()), out);
-            case 'd' ->
-                (record, out) ->
-                        text(Instant.ofEpochMilli(record.record().timestampMs()).toString(), out);
-            case 'h' -> (record, out) -> headers(record.record().headers(), out);
-            default -> throw new IllegalArgumentException("%" + c + " is not a valid format placeholder");
-        };
-    }
-
-    private static void headers(List<Header> headers, OutputStream out) throws IOException {
+    private void headers(List<Header> headers, OutputStream out) throws IOException {
         String gap = "";
         for (Header header : headers) {
             text(gap + header.key() + "=", out);
@@ -95,15 +67,27 @@ final class RecordFormat {
         }
     }
 
-    private static void text(String text, OutputStream out) throws IOException {
+    private static int length(@Nullable ByteBuffer bytes) {
+        return bytes == null ? -1 : bytes.remaining();
+    }
+
+    private void text(Object value, OutputStream out) throws IOException {
+        String text = value.toString();
+        if (forTerminal) {
+            text = BETWEEN_TABS_AND_LINE_FEEDS
+                    .matcher(text)
+                    .replaceAll(run -> Matcher.quoteReplacement(Printable.of(run.group())));
+        }
         out.write(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void bytes(@Nullable ByteBuffer bytes, OutputStream out) throws IOException {
-        if (bytes != null) {
-            byte[] copy = new byte[bytes.remaining()];
-            bytes.duplicate().get(copy);
-            out.write(copy);
+    private void bytes(@Nullable ByteBuffer bytes, OutputStream out) throws IOException {
+        if (bytes == null) {
+            text(nullText, out);
+        } else if (forTerminal) {
+            text(Bytes.text(bytes), out);
+        } else {
+            out.write(Bytes.copy(bytes));
         }
     }
 }

@@ -3,18 +3,25 @@ package io.tidemark.cli.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.cli.records.EncodingOption;
 import io.tidemark.cli.support.CommandFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 final class PayloadsTest {
     @TempDir
     private Path directory;
+
+    private final List<String> warnings = new ArrayList<>();
 
     @Test
     void shouldTakeEachLineAsItIs() throws IOException {
@@ -23,7 +30,7 @@ final class PayloadsTest {
         Files.write(file, new byte[] {'a', (byte) 0xff, '\n', '\n', 'b', 'c', '\n'});
 
         // when
-        ByteBuffer[] lines = Payloads.linesOf(file);
+        ByteBuffer[] lines = Payloads.linesOf(file, new EncodingOption(), warnings::add);
 
         // then
         assertThat(lines)
@@ -31,6 +38,16 @@ final class PayloadsTest {
                         ByteBuffer.wrap(new byte[] {'a', (byte) 0xff}),
                         ByteBuffer.allocate(0),
                         ByteBuffer.wrap(new byte[] {'b', 'c'}));
+        assertThat(warnings).singleElement().asString().contains("line 1 is not UTF-8");
+    }
+
+    @Test
+    void shouldConvertWhenAsked() throws IOException {
+        Path file = Files.writeString(directory.resolve("payload"), "a\r\n", StandardCharsets.UTF_16);
+        EncodingOption auto = CommandLine.populateCommand(new EncodingOption(), "--encoding=auto");
+
+        assertThat(Payloads.linesOf(file, auto, warnings::add)).containsExactly(ByteBuffer.wrap(new byte[] {'a'}));
+        assertThat(warnings).isEmpty();
     }
 
     @Test
@@ -40,10 +57,10 @@ final class PayloadsTest {
         Path missing = directory.resolve("missing");
 
         // then
-        assertThatThrownBy(() -> Payloads.linesOf(empty))
+        assertThatThrownBy(() -> Payloads.linesOf(empty, new EncodingOption(), warnings::add))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining(empty.toString());
-        assertThatThrownBy(() -> Payloads.linesOf(missing))
+        assertThatThrownBy(() -> Payloads.linesOf(missing, new EncodingOption(), warnings::add))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining(missing.toString());
     }

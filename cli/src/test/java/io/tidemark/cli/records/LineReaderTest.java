@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,12 +18,9 @@ import org.junit.jupiter.api.Test;
 final class LineReaderTest {
     private static List<String> lines(InputStream in) throws IOException {
         List<String> lines = new ArrayList<>();
-        try (LineReader reader = new LineReader(in)) {
-            byte[] line = reader.next();
-            while (line != null) {
-                lines.add(new String(line, ISO_8859_1));
-                line = reader.next();
-            }
+        LineReader reader = new LineReader(in, 1 << 20);
+        for (byte[] line = reader.next(); line != null; line = reader.next()) {
+            lines.add(new String(line, ISO_8859_1));
         }
         return lines;
     }
@@ -93,15 +93,51 @@ final class LineReaderTest {
     @Test
     void shouldRefuseALineThatIsLongerThanAnyRecord() throws IOException {
         // given
-        InputStream in = new ByteArrayInputStream("1234\n12345\n".getBytes(ISO_8859_1));
+        InputStream in = new ByteArrayInputStream("1234\n12345\n\nlast".getBytes(ISO_8859_1));
 
         // when
-        try (LineReader reader = new LineReader(in, 4)) {
-            byte[] first = reader.next();
+        LineReader reader = new LineReader(in, 4);
+        byte[] first = reader.next();
 
-            // then
-            assertThat(first).hasSize(4);
-            assertThatThrownBy(reader::next).isInstanceOf(IOException.class).hasMessageContaining("line 2");
+        // then
+        assertThat(first).hasSize(4);
+        assertThatThrownBy(reader::next).isInstanceOf(LineReader.TooLongException.class);
+        assertThat(reader.lines()).isEqualTo(2);
+        reader.countRest(Duration.ofMinutes(1));
+        assertThat(reader.lines()).isEqualTo(4);
+        assertThat(reader.isAtEnd()).isTrue();
+    }
+
+    @Test
+    void shouldGiveUpOnAnEndlessLine() {
+        InputStream endless = new InputStream() {
+            @Override
+            public int read() {
+                return 'x';
+            }
+
+            @Override
+            public int read(byte[] target, int from, int length) {
+                return length;
+            }
+        };
+        LineReader reader = new LineReader(endless, 1 << 20);
+
+        assertThatThrownBy(reader::next).isInstanceOf(LineReader.TooLongException.class);
+        reader.countRest(Duration.ofMillis(20));
+
+        assertThat(reader.lines()).isOne();
+        assertThat(reader.isAtEnd()).isFalse();
+    }
+
+    @Test
+    void shouldGiveUpCountingAnIdlePipe() throws IOException {
+        try (PipedOutputStream writer = new PipedOutputStream()) {
+            LineReader reader = new LineReader(new PipedInputStream(writer), 4);
+
+            reader.countRest(Duration.ofMillis(20));
+
+            assertThat(reader.isAtEnd()).isFalse();
         }
     }
 }

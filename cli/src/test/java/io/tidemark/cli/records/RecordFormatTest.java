@@ -30,7 +30,7 @@ final class RecordFormatTest {
 
     private static String print(String format, ConsumerRecord record) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new RecordFormat(format).write(record, out);
+        new RecordFormat(format, "", false).write(record, out);
         return out.toString(UTF_8);
     }
 
@@ -41,6 +41,7 @@ final class RecordFormatTest {
         "%o, 42",
         "%k, k",
         "%v, v",
+        "%s%K%S\\x41, v11A",
         "%T, 1500",
         "%d, 1970-01-01T00:00:01.500Z",
         "%h, 'a=1,b='",
@@ -73,6 +74,16 @@ final class RecordFormatTest {
     }
 
     @Test
+    void shouldEscapeRecordsButNotTheFormatOnATerminal() throws IOException {
+        LogRecord record = new LogRecord(0, 0, null, bytes("\u001b[2J\r\t$1ü\n"), List.of(new Header("\u009b", null)));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+        new RecordFormat("\\x1b%k %K %v%h", "NULL", true).write(new ConsumerRecord(RECORD.partition(), record, 1), out);
+
+        assertThat(out.toString(UTF_8)).isEqualTo("\u001bNULL -1 \\u001b[2J\\u000d\t$1ü\n\\u009b=NULL");
+    }
+
+    @Test
     void shouldPrintBytesThatAreNoText() throws IOException {
         // given
         byte[] raw = {(byte) 0xff, 0, (byte) 0x80};
@@ -81,7 +92,7 @@ final class RecordFormatTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         // when
-        new RecordFormat("%v").write(record, out);
+        new RecordFormat("%v", "", false).write(record, out);
 
         // then
         assertThat(out.toByteArray()).isEqualTo(raw);
@@ -90,11 +101,11 @@ final class RecordFormatTest {
     @ParameterizedTest
     @ValueSource(strings = {"%x", "%", "a%", "\\q", "%%%"})
     void shouldRefuseWhatItDoesNotKnow(String format) {
-        assertThatThrownBy(() -> new RecordFormat(format)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new RecordFormat(format, "", false)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void shouldRefuseABackslashAtTheEnd() {
-        assertThatThrownBy(() -> new RecordFormat("a\\")).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new RecordFormat("a\\", "", false)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -1,0 +1,164 @@
+package io.tidemark.cli.records;
+
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Printable;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.record.Header;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code produce} that say how a line becomes a record. */
+final class InputOptions {
+    /** JSON grows most for an empty header, from 2 bytes to 24. */
+    private static final int JSON_GROWTH = 12;
+
+    /** Room in a line for what a record does not store: the topic, the offset, names and separators. */
+    private static final int FRAME_BYTES = 4 << 10;
+
+    @Option(
+            names = "--input",
+            paramLabel = "FORMAT",
+            defaultValue = "lines",
+            description =
+                    "lines, or json or jsonl (one object per line, as consume writes it); default ${DEFAULT-VALUE}")
+    private Form form = Form.lines;
+
+    @Option(
+            names = {"-K", "--key-delimiter"},
+            paramLabel = "TEXT",
+            description = "split each line into key and value at the first TEXT, such as : or \\t; default: no split")
+    private @Nullable String delimiter;
+
+    @Option(
+            names = {"-f", "--format"},
+            paramLabel = "FORMAT",
+            description =
+                    "layout of a line: %%k key, %%v value, %%h headers, %%p partition, %%T milliseconds, %%d date;"
+                            + " default: the value")
+    private @Nullable String format;
+
+    @Option(
+            names = {"-k", "--key"},
+            paramLabel = "KEY",
+            description = "key of every record that has none of its own; default: none")
+    private @Nullable String key;
+
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME=VALUE",
+            description = "add a header to every record; repeatable; NAME alone has a null value; default: none")
+    private List<String> headers = new ArrayList<>();
+
+    @Option(
+            names = {"-Z", "--null"},
+            description = "send empty keys and values as null, which makes tombstones; default: off")
+    private boolean emptyIsNull;
+
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "P",
+            description = "partition to write to; default: the line's, else chosen by key, or spread across partitions")
+    private @Nullable Integer partition;
+
+    @Option(
+            names = "--ignore",
+            paramLabel = "partition|timestamp",
+            split = ",",
+            description = "do not use this field of the input; default: use all")
+    private List<Field> ignored = new ArrayList<>();
+
+    /** The names that {@code --input} takes. */
+    enum Form {
+        lines,
+        json,
+        jsonl
+    }
+
+    /** The names that {@code --ignore} takes. */
+    enum Field {
+        partition,
+        timestamp
+    }
+
+    /** Makes the record of a line. */
+    interface Parser {
+        /**
+         * Null if the line has no record.
+         *
+         * @throws IllegalArgumentException that says what is wrong with the line
+         */
+        @Nullable
+        ProducerRecord parse(byte[] line);
+    }
+
+    boolean isJson() {
+        return form != Form.lines;
+    }
+
+    @Nullable
+    Integer partition() {
+        return partition;
+    }
+
+    /** No longer line can hold a record that fits in such a batch. */
+    long maxLineBytes(int maxBatchBytes) {
+        return isJson()
+                ? (long) JSON_GROWTH * maxBatchBytes + FRAME_BYTES
+                : maxBatchBytes + (format == null ? 0 : FRAME_BYTES);
+    }
+
+    /** @throws CommandFailure if the options are wrong */
+    Parser parser(String topic) {
+        Function<byte[], @Nullable InputRecord> reader = reader();
+        String keyText = key;
+        ByteBuffer defaultKey =
+                keyText == null ? null : option("--key", () -> ByteBuffer.wrap(Bytes.ofArgument(keyText)));
+        List<Header> added = headers.stream()
+                .map(header -> option("--header", () -> LineFormat.header(Bytes.ofArgument(header))))
+                .toList();
+        return line -> {
+            InputRecord record = reader.apply(line);
+            if (record == null) {
+                return null;
+            }
+            record.headers.addAll(added);
+            return new ProducerRecord(
+                    topic,
+                    partition != null || ignored.contains(Field.partition) ? partition : record.partition,
+                    ignored.contains(Field.timestamp) ? null : record.timestampMs,
+                    record.key == null ? defaultKey : record.key,
+                    record.value,
+                    record.headers);
+        };
+    }
+
+    private Function<byte[], @Nullable InputRecord> reader() {
+        String split = delimiter;
+        String layout = format == null ? "%v" : format;
+        if (isJson()) {
+            if (split != null || format != null || emptyIsNull) {
+                throw new CommandFailure(ExitCode.USAGE, "-K, -f and -Z cannot be combined with --input " + form);
+            }
+            return JsonLine::parse;
+        } else if (split == null) {
+            return option("--format", () -> new LineFormat(layout, emptyIsNull))::parse;
+        } else if (format != null) {
+            throw new CommandFailure(ExitCode.USAGE, "-K cannot be combined with --format");
+        }
+        return option("-K", () -> new LineFormat(FormatString.keyAndValue(split), emptyIsNull))::parseWithOptionalKey;
+    }
+
+    private static <T> T option(String name, Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, Printable.of(name + ": " + e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.tidemark.cli.records;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import io.tidemark.cli.support.Printable;
+import io.tidemark.record.Header;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a line that {@link RecordJson} wrote, strictly: a lenient reader would turn a mistyped key into a tombstone. */
+final class JsonLine {
+    private static final List<String> RECORD_KEYS = List.of(
+            "topic",
+            "partition",
+            "offset",
+            "leaderEpoch",
+            "timestampMs",
+            "key",
+            "keyBase64",
+            "value",
+            "valueBase64",
+            "headers");
+    private static final List<String> HEADER_KEYS = List.of("key", "value", "valueBase64");
+    private static final Pattern COLUMN = Pattern.compile(" column (\\d+)");
+    private static final Pattern TYPOGRAPHIC_QUOTE = Pattern.compile("[{\\[,:]\\s*+[\u2018-\u201f]");
+    private static final Pattern TRAILING_COMMA = Pattern.compile(",\\s*+([}\\]]|$)");
+    private static final int SHOWN_CHARS = 40;
+
+    private final JsonReader json;
+    private final InputRecord record = new InputRecord();
+
+    private JsonLine(byte[] line) {
+        json = new JsonReader(new InputStreamReader(new ByteArrayInputStream(line), StandardCharsets.UTF_8));
+        json.setStrictness(Strictness.STRICT);
+    }
+
+    /**
+     * The record, or null for a blank line.
+     *
+     * @throws IllegalArgumentException that names the cause
+     */
+    static @Nullable InputRecord parse(byte[] line) {
+        for (byte b : line) {
+            if (b != ' ' && b != '\t') {
+                try {
+                    return new JsonLine(line).read();
+                } catch (IOException e) {
+                    throw new IllegalArgumentException(syntaxError(line, e), e);
+                }
+            }
+        }
+        return null;
+    }
+
+    private InputRecord read() throws IOException {
+        Map<String, @Nullable String> texts = object(RECORD_KEYS, "each line");
+        expect(JsonToken.END_DOCUMENT, "each line must be one JSON object");
+        record.key = bytes(texts, "key");
+        record.value = value(texts);
+        return record;
+    }
+
+    /** Returns the object's keys, with the values of those that are strings. */
+    private Map<String, @Nullable String> object(List<String> known, String what) throws IOException {
+        expect(JsonToken.BEGIN_OBJECT, what + " must be one JSON object");
+        Map<String, @Nullable String> texts = new HashMap<>();
+        json.beginObject();
+        while (json.hasNext()) {
+            String name = json.nextName();
+            if (!known.contains(name)) {
+                String shown = name.length() > SHOWN_CHARS ? name.substring(0, SHOWN_CHARS) + "..." : name;
+                throw new IllegalArgumentException(
+                        "unknown key \"" + Printable.of(shown) + "\"; the keys are " + String.join(", ", known));
+            } else if (texts.containsKey(name)) {
+                throw new IllegalArgumentException("key \"" + name + "\" appears twice");
+            }
+            texts.put(name, member(name));
+        }
+        json.endObject();
+        return texts;
+    }
+
+    private @Nullable String member(String name) throws IOException {
+        if (json.peek() == JsonToken.NULL) {
+            json.nextNull();
+            return null;
+        }
+        switch (name) {
+            case "partition" -> record.setPartition(number(name));
+            case "timestampMs" -> record.setTimestampMs(number(name));
+            case "offset", "leaderEpoch" -> number(name);
+            case "headers" -> headers();
+            default -> {
+                return string(name);
+            }
+        }
+        return null;
+    }
+
+    private String number(String name) throws IOException {
+        expect(JsonToken.NUMBER, "\"" + name + "\" must be a number");
+        return json.nextString();
+    }
+
+    private String string(String name) throws IOException {
+        expect(JsonToken.STRING, "\"" + name + "\" must be a string or null");
+        String text = json.nextString();
+        if (text.codePoints().anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+            throw new IllegalArgumentException(
+                    "\"" + name + "\" has half of a surrogate pair, which UTF-8 cannot encode");
+        }
+        return text;
+    }
+
+    private void headers() throws IOException {
+        expect(JsonToken.BEGIN_ARRAY, "\"headers\" must be an array of objects with \"key\" and \"value\"");
+        json.beginArray();
+        while (json.hasNext()) {
+            Map<String, @Nullable String> texts = object(HEADER_KEYS, "each header");
+            String name = texts.get("key");
+            if (name == null) {
+                throw new IllegalArgumentException("a header has no \"key\"");
+            }
+            record.headers.add(new Header(name, value(texts)));
+        }
+        json.endArray();
+    }
+
+    private static @Nullable ByteBuffer value(Map<String, @Nullable String> texts) {
+        if (!texts.containsKey("value") && texts.get("valueBase64") == null) {
+            throw new IllegalArgumentException("\"value\" is missing; write \"value\":null for a null value");
+        }
+        return bytes(texts, "value");
+    }
+
+    private static @Nullable ByteBuffer bytes(Map<String, @Nullable String> texts, String name) {
+        String text = texts.get(name);
+        String base64 = texts.get(name + RecordJson.BASE64);
+        if (base64 == null) {
+            return text == null ? null : ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+        }
+        ByteBuffer bytes;
+        try {
+            bytes = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("\"" + name + "Base64\" is not valid base64", e);
+        }
+        // Otherwise an edit of the text would be dropped in silence.
+        if (texts.containsKey(name) && !Objects.equals(text, Bytes.text(bytes))) {
+            throw new IllegalArgumentException(
+                    "\"" + name + "\" and \"" + name + "Base64\" differ; remove one of them");
+        }
+        return bytes;
+    }
+
+    private void expect(JsonToken token, String problem) throws IOException {
+        if (json.peek() != token) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    /** Gson's own message quotes the input and gives advice for programmers. */
+    private static String syntaxError(byte[] line, IOException failure) {
+        Matcher column = COLUMN.matcher(String.valueOf(failure.getMessage()));
+        String text = new String(line, StandardCharsets.UTF_8);
+        String hint = "each line must be one complete object, as jq -c writes it";
+        if (TYPOGRAPHIC_QUOTE.matcher(text).find()) {
+            hint = "the line has typographic quotes";
+        } else if (TRAILING_COMMA.matcher(text).find()) {
+            hint = "the line has a trailing comma";
+        }
+        return "invalid JSON" + (column.find() ? " near column " + column.group(1) : "") + "; " + hint;
+    }
+}
