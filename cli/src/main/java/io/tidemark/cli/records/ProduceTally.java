@@ -107,6 +107,9 @@ final class ProduceTally {
                         + ", the last with " + lastFailure.getMessage()));
             }
             out.note("  next: " + Explanation.next(lastFailure.error()));
+            if (lastFailure.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+                out.note("  if the input names partitions that this topic lacks, use --ignore partition");
+            }
         }
     }
 }

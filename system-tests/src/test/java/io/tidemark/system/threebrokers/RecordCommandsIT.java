@@ -84,6 +84,7 @@ final class RecordCommandsIT extends CommandsIT {
         assertThat(run("produce usual --input json -o json", "", "\ufeff{\"value\":\"\"}\r\n\r\n{}\r\n{}")
                         .out())
                 .contains("\"acknowledged\":1,", "\"neverSent\":2,\"neverSentIsExact\":true,\"stoppedAtLine\":3,");
+        assertThat(run("produce usual -f %p:%v", "", "1:a").err()).contains("stopped at line 1", "--ignore partition");
     }
 
     private String ok(String command, String input) {
