@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The configuration of a broker, by subject. Immutable; made by {@link #parse} from what stands in its file. */
 public final class BrokerConfig {
@@ -37,8 +39,20 @@ public final class BrokerConfig {
 
     /** Reads texts by key; unknown keys are refused and all errors are collected. */
     public static ConfigOutcome<BrokerConfig> parse(Map<String, String> texts) {
+        return parse(texts, Optional::empty, warning -> {});
+    }
+
+    /**
+     * The same, with warnings, such as one for each key of Kafka that has no effect.
+     *
+     * @param hostName what a listener in Kafka's form without a host is advertised as
+     */
+    public static ConfigOutcome<BrokerConfig> parse(
+            Map<String, String> file, Supplier<Optional<String>> hostName, Consumer<String> warnings) {
         List<String> errors = new ArrayList<>();
-        Config values = BrokerKeys.ALL.parse(texts, errors);
+        FileTranslation translation = new FileTranslation(errors, warnings);
+        Map<String, String> texts = translation.translate(file, hostName);
+        Config values = BrokerKeys.ALL.suggesting(KafkaBrokerKeys.names()).parse(texts, errors);
         if (errors.isEmpty()) {
             BrokerConfig config = new BrokerConfig(values, texts);
             config.check(errors);
@@ -46,7 +60,8 @@ public final class BrokerConfig {
                 return new ConfigOutcome.Valid<>(config);
             }
         }
-        return new ConfigOutcome.Invalid<>(errors);
+        return new ConfigOutcome.Invalid<>(
+                errors.stream().map(translation::explain).toList());
     }
 
     private void check(List<String> errors) {
@@ -111,7 +126,7 @@ public final class BrokerConfig {
         }
     }
 
-    /** What the file says, by key. Clients are shown this: a secret stands in a file of its own, which a key names. */
+    /** What the file says, in Tidemark's keys and plain numbers. Clients are shown this: a secret stands in a file of its own, which a key names. */
     public SortedMap<String, String> texts() {
         return texts;
     }

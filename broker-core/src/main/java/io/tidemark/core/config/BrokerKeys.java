@@ -64,8 +64,8 @@ final class BrokerKeys {
             .withDefault("300000")
             .doc("Interval between automatic preferred leader elections.");
 
-    static final ConfigKey<Endpoint> LISTENERS =
-            listener("listeners", "client", 9092).doc("Where clients connect.");
+    static final ConfigKey<Endpoint> LISTENERS = listener("listeners", "client", 9092)
+            .doc("Where clients connect. Also takes Kafka's form, such as PLAINTEXT://host:port.");
     static final ConfigKey<Optional<Endpoint>> ADVERTISED_LISTENERS =
             advertised("advertised.listeners", "client").doc("The address that clients get in metadata.");
     static final ConfigKey<Endpoint> PEER_LISTENERS =

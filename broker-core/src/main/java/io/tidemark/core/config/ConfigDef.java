@@ -11,8 +11,14 @@ import java.util.TreeMap;
 /** The keys that belong together in one file or request. Immutable. */
 public final class ConfigDef {
     private final Map<String, ConfigKey<?>> keys = new TreeMap<>();
+    private final List<String> otherNames;
 
     ConfigDef(List<ConfigKey<?>> keys) {
+        this(keys, List.of());
+    }
+
+    private ConfigDef(List<ConfigKey<?>> keys, List<String> otherNames) {
+        this.otherNames = otherNames;
         keys.forEach(key -> this.keys.put(key.name(), key));
     }
 
@@ -31,6 +37,16 @@ public final class ConfigDef {
         List<ConfigKey<?>> all = new ArrayList<>(keys.values());
         more.forEach(key -> all.add(key.hidden()));
         return new ConfigDef(all);
+    }
+
+    /** The same keys, with more names to suggest for an unknown one. */
+    ConfigDef suggesting(List<String> names) {
+        return new ConfigDef(List.copyOf(keys.values()), names);
+    }
+
+    /** Whether there is such a key, and it accepts the text. */
+    public boolean accepts(String name, String text) {
+        return find(name).filter(key -> key.accepts(text)).isPresent();
     }
 
     /** Reads the values; adds a line to {@code errors} for each that is unknown, missing or wrong. */
@@ -69,14 +85,27 @@ public final class ConfigDef {
         try {
             values.put(key.name(), key.parse(text));
         } catch (IllegalArgumentException e) {
-            errors.add("\"" + key.name() + "\" is \"" + text + "\": " + e.getMessage());
+            errors.add("\"" + key.name() + "\" is \"" + text + "\": " + e.getMessage()
+                    + Quantities.hint(key.name(), text));
         }
     }
 
+    /** Never a key with another unit: with the same value, it could delete records. */
     private String suggestion(String unknown) {
+        String unit = Quantities.unitOfName(unknown);
         List<String> known = new ArrayList<>();
         keys().forEach(key -> known.add(key.name()));
-        Optional<String> closest = ClosestName.of(unknown, known);
-        return closest.map(name -> "; did you mean \"" + name + "\"?").orElse("");
+        known.addAll(otherNames);
+        known.removeIf(
+                name -> name.endsWith("*") || !Quantities.unitOfName(name).equals(unit));
+        boolean isSize = unit.matches(".*b(ytes?)?");
+        String sibling = unknown.substring(0, unknown.lastIndexOf('.') + 1) + (isSize ? "bytes" : "ms");
+        boolean isTypo = known.contains(unknown.substring(0, unknown.lastIndexOf('.') + 1) + unit);
+        if (!unit.isEmpty() && !isTypo && keys.containsKey(sibling)) {
+            return "; use \"" + sibling + "\" with a unit in the value, such as " + (isSize ? "512MiB" : "12h or 7d");
+        }
+        return ClosestName.of(unknown, known)
+                .map(name -> "; did you mean \"" + name + "\"?")
+                .orElse("");
     }
 }

@@ -50,11 +50,12 @@ public final class KafkaConfigs {
 
     /**
      * A topic's overrides as they are stored. Kafka's values for "never", "at once" and "no limit" become the nearest that the first
-     * release understands, and booleans lower case. Everything else stays, to be accepted or refused by {@link TopicConfig#parse}.
+     * release understands, booleans lower case, and times and sizes plain numbers. Everything else stays, to be
+     * accepted or refused by {@link TopicConfig#parse}.
      */
     public static SortedMap<String, String> nearest(Map<String, String> overrides) {
         SortedMap<String, String> stored = new TreeMap<>(overrides);
-        stored.replaceAll(KafkaConfigs::nearest);
+        stored.replaceAll((key, text) -> nearest(key, Quantities.plain(key, text)));
         return stored;
     }
 

@@ -101,9 +101,13 @@ final class SecurityKeys {
         return SecurityConfig.Protocol.PLAINTEXT;
     }
 
+    static boolean isLoopback(Endpoint bind) {
+        return LOOPBACK.matcher(bind.host()).matches();
+    }
+
     static void requireLoopback(Endpoint bind, ConfigKey<?> key) {
         require(
-                LOOPBACK.matcher(bind.host()).matches(),
+                isLoopback(bind),
                 key,
                 "tls.cert.file to listen beyond loopback, or security.protocol=plaintext to accept anyone who can connect");
     }

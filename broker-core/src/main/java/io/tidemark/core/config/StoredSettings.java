@@ -79,12 +79,12 @@ public final class StoredSettings {
 
     /** Whether this version understands that override of a topic. */
     public static boolean isTopicSetting(String key, String value) {
-        return accepts(TopicConfig.definition(), key, value);
+        return TopicConfig.definition().accepts(key, value);
     }
 
     /** Whether this version understands that override of a broker or of the cluster, and applies it without a restart. */
     public static boolean isBrokerSetting(String key, String value) {
-        return LiveConfig.scope(key) != Source.FILE && accepts(LiveConfig.OVERRIDES, key, value);
+        return LiveConfig.scope(key) != Source.FILE && LiveConfig.OVERRIDES.accepts(key, value);
     }
 
     /**
@@ -122,9 +122,5 @@ public final class StoredSettings {
         SortedMap<String, String> selected = new TreeMap<>(overrides);
         selected.keySet().removeIf(keys.negate());
         return selected;
-    }
-
-    private static boolean accepts(ConfigDef definition, String key, String value) {
-        return definition.find(key).filter(known -> known.accepts(value)).isPresent();
     }
 }

@@ -204,7 +204,7 @@ final class BrokerConfigTest {
                 "advertised.listeners | client://0.0.0.0:9092",
                 "advertised.listeners | client://host:0",
                 "peer.listeners | peer://127.0.0.1:9092",
-                "log.segment.bytes | 1GB",
+                "log.segment.bytes | 1G",
                 "log.segment.bytes | 2147483648",
                 "unclean.leader.election.enable | yes",
                 "log.flush.interval.ms | 0",

@@ -8,6 +8,7 @@ import io.tidemark.server.broker.StartFailure;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,13 +54,16 @@ public final class Main {
         }
         Path file = Path.of(arguments.get(at + 1));
         try {
-            BrokerConfig config = ConfigFile.read(file);
+            Consumer<String> warnings = checkOnly
+                    ? text -> System.err.println("tidemark-server: warning: " + text)
+                    : text -> LOG.warn("{}: {}", file, text);
+            BrokerConfig config = ConfigFile.read(file, warnings);
+            ZooKeeperConnection.settings(config.zooKeeper()).digestWarning().ifPresent(warnings);
             if (acceptEmpty) {
                 new NewDirectories(new DiskFiles()).accept(config.storage().logDirectories());
             }
             if (checkOnly) {
                 Security.readFiles(config);
-                ZooKeeperConnection.settings(config.zooKeeper());
                 System.out.println(file + " is valid for broker " + config.brokerId());
                 return ExitStatus.STOPPED;
             }

@@ -1,17 +1,15 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.broker.ExitStatus;
-import io.tidemark.server.broker.StartFailure;
+import io.tidemark.core.config.ConfigOutcome;
+import io.tidemark.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,25 +20,18 @@ final class Placeholders {
 
     private Placeholders() {}
 
-    /**
-     * Replaces each by what it names, which is not searched again.
-     *
-     * @throws StartFailure that names every key with a placeholder that is malformed or names nothing
-     */
-    static Properties resolve(Properties written, Map<String, String> environment) throws StartFailure {
-        Properties resolved = new Properties();
+    /** Replaces each by what it names, which is not searched again. The errors name every key with one that cannot be replaced. */
+    static ConfigOutcome<Map<String, String>> resolve(Map<String, String> written, Map<String, String> environment) {
+        Map<String, String> resolved = new TreeMap<>();
         List<String> errors = new ArrayList<>();
-        for (String key : new TreeSet<>(written.stringPropertyNames())) {
+        new TreeMap<>(written).forEach((key, value) -> {
             try {
-                resolved.setProperty(key, resolve(written.getProperty(key), environment));
+                resolved.put(key, resolve(value, environment));
             } catch (IllegalArgumentException e) {
                 errors.add("\"" + key + "\": " + e.getMessage());
             }
-        }
-        if (!errors.isEmpty()) {
-            throw new StartFailure(ExitStatus.CONFIGURATION, String.join(System.lineSeparator(), errors));
-        }
-        return resolved;
+        });
+        return errors.isEmpty() ? new ConfigOutcome.Valid<>(resolved) : new ConfigOutcome.Invalid<>(errors);
     }
 
     private static String resolve(String value, Map<String, String> environment) {
@@ -67,7 +58,9 @@ final class Placeholders {
             if (bytes.length > MAX_FILE_BYTES) {
                 throw new IllegalArgumentException(file + " is larger than " + MAX_FILE_BYTES + " bytes");
             }
-            return new String(bytes, StandardCharsets.UTF_8).strip();
+            return TextFile.decode(bytes).text().strip();
+        } catch (TextFile.MalformedException e) {
+            throw new IllegalArgumentException("cannot read " + file + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read " + file + ": " + e, e);
         }

@@ -78,10 +78,14 @@ final class KafkaEndpointIT {
     /** Returns the correlation id of the response. */
     private int apiVersions(Endpoint address, Optional<Path> identity) throws Exception {
         try (Socket socket = JdkTls.over(new Socket(address.host(), address.port()), authority, identity)) {
-            socket.setSoTimeout(20_000);
-            socket.getOutputStream().write(Frames.apiVersions(0, 42));
-            return (int) new DataInputStream(socket.getInputStream()).readLong();
+            return apiVersions(socket);
         }
+    }
+
+    private static int apiVersions(Socket socket) throws IOException {
+        socket.setSoTimeout(20_000);
+        socket.getOutputStream().write(Frames.apiVersions(0, 42));
+        return (int) new DataInputStream(socket.getInputStream()).readLong();
     }
 
     @Test
@@ -97,6 +101,27 @@ final class KafkaEndpointIT {
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> apiVersions(address, alice) == 42);
             assertThatThrownBy(() -> apiVersions(address, Optional.empty())).isInstanceOf(IOException.class);
+        } finally {
+            broker.stop();
+        }
+    }
+
+    @Test
+    void shouldServeKafkasClientsAtListenersInKafkasForm() throws Exception {
+        settings.keySet().removeIf(key -> key.endsWith("listeners") || key.startsWith("tls."));
+        settings.putAll(Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "num.io.threads", "8"));
+        Broker broker = start();
+        try {
+            Endpoint address = registeredAddress();
+
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> {
+                        try (Socket socket = new Socket(address.host(), address.port())) {
+                            return apiVersions(socket) == 42;
+                        }
+                    });
         } finally {
             broker.stop();
         }

@@ -1,0 +1,125 @@
+package io.tidemark.core.config;
+
+import io.tidemark.core.config.KafkaBrokerKeys.Equivalent;
+import io.tidemark.core.config.KafkaBrokerKeys.Ignored;
+import io.tidemark.core.config.KafkaBrokerKeys.Refused;
+import io.tidemark.core.config.KafkaBrokerKeys.Rule;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Rewrites a broker's file into Tidemark's keys and plain values. It changes nothing in a file that the first release accepts, and
+ * quotes no value that may be a secret. Pure.
+ */
+final class FileTranslation {
+    private static final String NEVER = Long.toString(Long.MAX_VALUE);
+
+    /** Kafka's defaults for "no limit" that are out of range here, and what replaces them. */
+    private static final Map<String, String> NO_LIMIT = Map.of(
+            "log.flush.interval.ms=" + NEVER,
+            "",
+            "log.cleaner.max.compaction.lag.ms=" + NEVER,
+            Long.toString(ConfigKey.LONGEST_AGE_MS),
+            "log.message.timestamp.after.max.ms=" + NEVER,
+            Long.toString(ConfigKey.LONGEST_AGE_MS),
+            "log.cleaner.io.max.bytes.per.second=" + Double.MAX_VALUE,
+            NEVER);
+
+    private final SortedMap<String, String> texts = new TreeMap<>();
+
+    /** By Tidemark's key, the key of the file that it was derived from. */
+    private final SortedMap<String, String> origins = new TreeMap<>();
+
+    private final List<String> errors;
+    private final Consumer<String> warnings;
+
+    FileTranslation(List<String> errors, Consumer<String> warnings) {
+        this.errors = errors;
+        this.warnings = warnings;
+    }
+
+    /** Unknown keys and wrong values remain, for {@link ConfigDef} to refuse. */
+    SortedMap<String, String> translate(Map<String, String> file, Supplier<Optional<String>> hostName) {
+        new TreeMap<>(file).forEach(this::sort);
+        for (String name : KafkaBrokerKeys.names()) {
+            String text = file.get(name);
+            if (text != null && KafkaBrokerKeys.rule(name).orElseThrow() instanceof Equivalent equivalent) {
+                equivalent.keys().forEach(key -> derive(key, name, text.trim()));
+            }
+        }
+        try {
+            new KafkaListeners(file, hostName, warnings).translate().forEach((key, text) -> {
+                texts.put(key, text);
+                if (key.endsWith("listeners") && !key.equals("listeners")) {
+                    origins.put(key, "listeners");
+                }
+            });
+        } catch (IllegalArgumentException e) {
+            errors.add(String.valueOf(e.getMessage()));
+            texts.keySet().removeAll(List.of("listeners", "advertised.listeners"));
+        }
+        return texts;
+    }
+
+    /** The error, with the file's own key beside each that was derived. */
+    String explain(String error) {
+        String explained = error;
+        for (Map.Entry<String, String> origin : origins.entrySet()) {
+            String key = "\"" + origin.getKey() + "\"";
+            explained = explained.replace(key, key + " (from \"" + origin.getValue() + "\")");
+        }
+        return explained;
+    }
+
+    private void sort(String key, String text) {
+        Rule rule = KafkaBrokerKeys.rule(key).orElse(null);
+        if (rule instanceof Ignored ignored) {
+            warnings.accept("\"" + key + "\" has no effect: " + ignored.reason());
+        } else if (rule instanceof Refused refused) {
+            if (text.isBlank() || text.trim().matches("(?i)" + refused.harmless())) {
+                warnings.accept("\"" + key + "\" has no effect with this value");
+            } else {
+                errors.add("\"" + key + "\" is not supported, and ignoring it would not be safe: " + refused.advice());
+            }
+        } else if (key.equals(BrokerKeys.QUEUED_MAX_REQUEST_BYTES.name())
+                && text.trim().equals("-1")) {
+            warnings.accept("\"" + key + "\" has no effect with -1: memory for requests is always limited");
+        } else if (rule == null) {
+            put(key, text);
+        }
+    }
+
+    private void put(String key, String text) {
+        String plain = KafkaConfigs.type(key) == KafkaConfigs.Type.BOOLEAN
+                ? text.toLowerCase(Locale.ROOT)
+                : Quantities.plain(key, text);
+        texts.put(key, NO_LIMIT.getOrDefault(key + "=" + text.trim(), plain));
+    }
+
+    private void derive(String key, String name, String text) {
+        if (texts.containsKey(key)) {
+            warnings.accept("\"" + name + "\" is overridden by \"" + origins.getOrDefault(key, key) + "\"");
+            return;
+        }
+        long factor = Quantities.millisPerUnit(name);
+        boolean isRetention = key.equals(BrokerKeys.LOG_RETENTION_MS.name());
+        String count = Quantities.plain(name, text);
+        origins.put(key, name);
+        if (factor <= 1) {
+            put(key, text);
+        } else if (isRetention && count.matches("-0*[1-9][0-9]*")) {
+            put(key, "-1");
+        } else if (count.matches("[0-9]{1,10}") && !(isRetention && Long.parseLong(count) == 0)) {
+            put(key, Long.toString(Long.parseLong(count) * factor));
+        } else {
+            errors.add("\"" + name + "\" is \"" + text + "\": expected a whole number of " + Quantities.unitOfName(name)
+                    + (isRetention ? ", at least 1, or -1 for no limit" : ""));
+        }
+    }
+}
