@@ -1,6 +1,7 @@
 package io.tidemark.coordination.zookeeper;
 
 import io.tidemark.model.TlsFiles;
+import io.tidemark.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ import org.apache.zookeeper.client.ConnectStringParser;
 public record ZkSettings(
         String connect, Duration sessionTimeout, SortedMap<String, String> clientProperties, String digest) {
     private static final int MAX_DIGEST_BYTES = 1_024;
+    private static final String DIGEST = "[^:\\s]+:.+";
 
     /** The chroot is part of every path in a request; with this much, those of a fixed number of paths stay below 1 MiB. */
     private static final int MAX_CHROOT_BYTES = 4_096;
@@ -78,11 +80,35 @@ public record ZkSettings(
             throw new IOException("cannot read the ZooKeeper credentials in " + file + ": " + e, e);
         }
         String digest = new String(content, StandardCharsets.UTF_8).strip();
-        if (content.length > MAX_DIGEST_BYTES || !digest.matches("[^:\\s]+:.+")) {
+        // What the first release accepts stays as it is, even with a byte order mark: the nodes belong to those
+        // credentials.
+        if (content.length <= MAX_DIGEST_BYTES && !digest.matches(DIGEST)) {
+            try {
+                digest = TextFile.decode(content).text().strip();
+            } catch (TextFile.MalformedException e) {
+                throw new IOException(file + " must hold one line, user:password: " + e.getMessage(), e);
+            }
+        }
+        if (content.length > MAX_DIGEST_BYTES || !digest.matches(DIGEST)) {
             throw new IOException(
                     file + " must hold one line, user:password, of at most " + MAX_DIGEST_BYTES + " bytes");
         }
         return digest;
+    }
+
+    /** What the credentials include that is probably not meant to be part of them. Quotes nothing. */
+    public Optional<String> digestWarning() {
+        String extra;
+        if (digest.matches(".*[\\x00\\x{feff}\\x{fffd}].*")) {
+            extra = "a byte order mark, or bytes that are not UTF-8";
+        } else if (digest.matches("(.*:)?[\"'\\p{Pi}].*[\"'\\p{Pf}]|.*\\s#.*")) {
+            extra = "quotes or a comment";
+        } else {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "line 1 of zookeeper.digest.file has " + extra + ". That counts as part of the credentials, which"
+                        + " must be the same on all brokers: correct it only before the cluster's first start");
     }
 
     /**

@@ -1,12 +1,12 @@
 package io.tidemark.coordination.zookeeper;
 
+import io.tidemark.text.PropertiesFile;
+import io.tidemark.text.TextFile;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param config what to run
  * @param portFile where to write the port once it listens
+ * @param warnings about the file
  */
-record ZooKeeperArguments(EmbeddedZooKeeperConfig config, Optional<Path> portFile) {
+record ZooKeeperArguments(EmbeddedZooKeeperConfig config, Optional<Path> portFile, List<String> warnings) {
     static final String USAGE = String.join(
             System.lineSeparator(),
             "usage: tidemark-zookeeper [--config FILE] [--data-dir DIR] [--host ADDRESS] [--port PORT] [--port-file FILE]",
@@ -38,6 +39,17 @@ record ZooKeeperArguments(EmbeddedZooKeeperConfig config, Optional<Path> portFil
             "tickTime 500",
             "minSessionTimeout 1000",
             "maxSessionTimeout 60000");
+
+    /** Usual in Kafka's zookeeper.properties and in zoo.cfg; a single server for development loses nothing without them. */
+    private static final List<String> IGNORED = List.of(
+            "maxClientCnxns",
+            "initLimit",
+            "syncLimit",
+            "admin.enableServer",
+            "admin.serverPort",
+            "4lw.commands.whitelist",
+            "autopurge.snapRetainCount",
+            "autopurge.purgeInterval");
 
     /** The command line cannot be used; the message says why. */
     static final class UsageException extends Exception {
@@ -60,9 +72,10 @@ record ZooKeeperArguments(EmbeddedZooKeeperConfig config, Optional<Path> portFil
     static ZooKeeperArguments parse(String... arguments) throws UsageException {
         SortedMap<String, String> flags = flags(arguments);
         SortedMap<String, String> settings = new TreeMap<>(DEFAULTS);
+        List<String> warnings = new ArrayList<>();
         String file = flags.get(CONFIG);
         if (file != null) {
-            settings.putAll(read(Path.of(file)));
+            settings.putAll(read(Path.of(file), warnings));
         }
         KEY_BY_FLAG.forEach((flag, key) -> {
             String value = flags.get(flag);
@@ -71,7 +84,7 @@ record ZooKeeperArguments(EmbeddedZooKeeperConfig config, Optional<Path> portFil
             }
         });
         return new ZooKeeperArguments(
-                config(settings), Optional.ofNullable(flags.get(PORT_FILE)).map(Path::of));
+                config(settings), Optional.ofNullable(flags.get(PORT_FILE)).map(Path::of), warnings);
     }
 
     private static SortedMap<String, String> flags(String... arguments) throws UsageException {
@@ -91,19 +104,30 @@ record ZooKeeperArguments(EmbeddedZooKeeperConfig config, Optional<Path> portFil
         return flags;
     }
 
-    private static SortedMap<String, String> read(Path file) throws UsageException {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new UsageException("cannot read " + file + ": " + e);
+    private static SortedMap<String, String> read(Path file, List<String> warnings) throws UsageException {
+        PropertiesFile written;
+        try {
+            written = PropertiesFile.read(file, (key, text) -> key.equals("dataDir"));
+        } catch (IOException e) {
+            String cause = e instanceof TextFile.MalformedException ? e.getMessage() : e.toString();
+            throw new UsageException("cannot read " + file + ": " + cause);
         }
-        SortedMap<String, String> settings = new TreeMap<>();
-        for (String key : properties.stringPropertyNames()) {
-            if (!key.equals("dataDir") && !DEFAULTS.containsKey(key)) {
-                throw new UsageException("unknown setting in " + file + ": " + key);
+        written.warnings().forEach(warning -> warnings.add(file + ": " + warning));
+        SortedMap<String, String> settings = new TreeMap<>(written.values());
+        for (String key : settings.keySet()) {
+            String text = settings.getOrDefault(key, "");
+            String name = "\"" + key + "\"";
+            if (IGNORED.contains(key)) {
+                warnings.add(file + ": " + written.locate(name + " has no effect on this server"));
+            } else if (!key.equals("dataDir") && !DEFAULTS.containsKey(key)) {
+                // A line without a value may be part of a secret.
+                throw new UsageException(file + ": "
+                        + (text.isEmpty()
+                                ? "line " + written.line(key) + ": expected a known key=value"
+                                : written.locate("unknown setting " + name)));
+            } else if (key.matches("tickTime|.*Timeout") && !text.matches("[-+]?[0-9]+")) {
+                throw new UsageException(file + ": " + written.locate(name + " must be a number of milliseconds"));
             }
-            settings.put(key, properties.getProperty(key).strip());
         }
         return settings;
     }

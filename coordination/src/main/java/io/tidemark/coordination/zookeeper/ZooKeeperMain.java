@@ -35,7 +35,9 @@ public final class ZooKeeperMain {
             return 0;
         }
         try {
-            return serve(ZooKeeperArguments.parse(arguments), out);
+            ZooKeeperArguments parsed = ZooKeeperArguments.parse(arguments);
+            parsed.warnings().forEach(warning -> err.println("tidemark-zookeeper: warning: " + warning));
+            return serve(parsed, out);
         } catch (UsageException e) {
             err.println("tidemark-zookeeper: " + e.getMessage());
             err.println(ZooKeeperArguments.USAGE);

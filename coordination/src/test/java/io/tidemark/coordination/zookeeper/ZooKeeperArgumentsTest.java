@@ -42,6 +42,22 @@ final class ZooKeeperArgumentsTest {
     }
 
     @Test
+    void shouldReadKafkasFileAsWindowsSavesIt() throws Exception {
+        Path file = dir.resolve("zookeeper.properties");
+        String text = "\ufeffdataDir=/d\r\nclientPort=1\r\nmaxClientCnxns=0\r\nclientPort=\"2\" # moved";
+        Files.writeString(file, text, StandardCharsets.UTF_16LE);
+
+        ZooKeeperArguments read = ZooKeeperArguments.parse("--config", file.toString());
+
+        assertThat(read.config())
+                .isEqualTo(new EmbeddedZooKeeperConfig(Path.of("/d"), "127.0.0.1", 2, 500, 1_000, 60_000));
+        assertThat(read.warnings())
+                .containsExactly(
+                        file + ": line 4: \"clientPort\" overrides the value in line 2",
+                        file + ": line 3: \"maxClientCnxns\" has no effect on this server");
+    }
+
+    @Test
     void shouldSayWhatIsWrong() throws Exception {
         Path file = dir.resolve("bad.cfg");
         Files.writeString(file, "dataDirr=/d\n");
@@ -51,7 +67,7 @@ final class ZooKeeperArgumentsTest {
         assertRefused("no data directory");
         assertRefused("clientPort must be a number, not \"x\"", "--data-dir", "d", "--port", "x");
         assertRefused("[0, 65535]", "--data-dir", "d", "--port", "70000");
-        assertRefused("dataDirr", "--config", file.toString());
+        assertRefused("line 1: unknown setting \"dataDirr\"", "--config", file.toString());
         assertRefused("cannot read", "--config", dir.resolve("none").toString());
     }
 
