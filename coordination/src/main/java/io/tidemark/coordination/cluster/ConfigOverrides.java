@@ -1,6 +1,7 @@
 package io.tidemark.coordination.cluster;
 
 import io.tidemark.core.config.LiveConfig;
+import io.tidemark.core.config.Quantities;
 import io.tidemark.core.config.StoredSettings;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ConfigChange;
@@ -28,12 +29,12 @@ final class ConfigOverrides {
         SortedMap<String, String> before = draft.policy().configsOf(brokerId);
         SortedMap<String, String> next = new TreeMap<>(before);
         next.keySet().removeAll(change.unset());
-        change.set().forEach((key, value) -> next.put(key, value.trim()));
+        change.set().forEach((key, value) -> next.put(key, Quantities.plain(key, value.trim())));
         // What a newer version has set can be taken away, whatever its name.
         Stream<String> unset = change.unset().stream().filter(key -> !before.containsKey(key));
         SortedMap<String, String> checked = new TreeMap<>(next);
         checked.entrySet().removeIf(each -> !StoredSettings.isBrokerSetting(each.getKey(), each.getValue()));
-        change.set().forEach((key, value) -> checked.put(key, value.trim()));
+        change.set().forEach((key, value) -> checked.put(key, Quantities.plain(key, value.trim())));
         return Stream.concat(change.set().keySet().stream(), unset)
                 .flatMap(key -> LiveConfig.keyRefusal(brokerId, TopicRules.brief(key)).stream())
                 .findFirst()

@@ -177,6 +177,14 @@ final class BrokerMaintenanceTest {
     }
 
     @Test
+    void shouldStoreAnOverrideWithAUnitAsAPlainNumber() {
+        configure(BrokerPolicy.CLUSTER, "log.retention.ms", "2h");
+
+        assertThat(ClusterUpdates.full(cluster.state(), 1).policy().configsOf(BrokerPolicy.CLUSTER))
+                .containsEntry("log.retention.ms", "7200000");
+    }
+
+    @Test
     void shouldApplyClusterDefaultsToTopicsWithoutTheirOwn() {
         configure(BrokerPolicy.CLUSTER, "default.replication.factor", "4");
         PartitionState created = create(0);
