@@ -5,6 +5,7 @@ import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -87,9 +88,9 @@ public final class PropertiesFile {
 
     /** The message, fit for a log, after the line of the first key that it names in double quotes. */
     public String locate(String message) {
-        int line = List.of(message.split("\"", -1)).stream()
-                .filter(part -> !part.isEmpty() && lines.containsKey(part))
-                .findFirst()
+        int line = lines.keySet().stream()
+                .filter(key -> message.contains('"' + key + '"'))
+                .min(Comparator.comparingInt(key -> message.indexOf('"' + key + '"')))
                 .map(this::line)
                 .orElse(0);
         return printable(line == 0 ? message : "line " + line + ": " + message);

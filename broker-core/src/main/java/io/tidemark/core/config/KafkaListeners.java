@@ -116,7 +116,8 @@ final class KafkaListeners {
         secure(binds);
 
         int port = kafka.bind().port();
-        Listener grpc = grpcBind.map(bind -> new Listener(bind, advertisedAt(brokers, bind.port())))
+        Listener grpc = grpcBind.map(bind -> new Listener(
+                        bind, advertisedAt(brokers, bind.port()).filter(address -> !SecurityKeys.isLoopback(bind))))
                 .orElseGet(() -> beside(brokers, port, 1, "Tidemark's clients"));
         put("", GRPC, new Listener(grpc.bind(), grpcAdvertised.or(grpc::advertised)));
         derived.putIfAbsent(ADVERTISED, "");
