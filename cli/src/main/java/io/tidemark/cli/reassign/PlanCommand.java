@@ -1,5 +1,7 @@
 package io.tidemark.cli.reassign;
 
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.PartitionName;
 import io.tidemark.cli.support.Pause;
 import io.tidemark.cli.support.Units;
@@ -8,9 +10,11 @@ import io.tidemark.client.reassign.Plan;
 import io.tidemark.client.reassign.Planner;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicPartition;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -63,6 +67,12 @@ final class PlanCommand extends SessionCommand {
     private Pattern topics = Pattern.compile(".*");
 
     @Option(
+            names = "--topics-file",
+            paramLabel = "FILE",
+            description = "include only the topics in this file, Kafka's topics-to-move.json; default: all")
+    private @Nullable Path topicsFile;
+
+    @Option(
             names = "--exclude",
             paramLabel = "REGEX",
             description = "exclude topics whose full name matches; default: none")
@@ -101,6 +111,8 @@ final class PlanCommand extends SessionCommand {
         if (maxMoves < 1 || maxMoves > ReassignmentSpec.MAX_MOVES) {
             throw Arguments.expected("--max-moves from 1 to " + ReassignmentSpec.MAX_MOVES, String.valueOf(maxMoves));
         }
+        Optional<Set<String>> listed =
+                Optional.ofNullable(topicsFile).map(file -> PlanFile.topics(file, session.output()::note));
         if (objective == Planner.Objective.LOAD) {
             ClusterLayout earlier = session.layout();
             long startNs = Session.CLOCK.monotonicNs();
@@ -111,11 +123,26 @@ final class PlanCommand extends SessionCommand {
         ClusterLayout layout = session.layout();
         Predicate<String> selected =
                 topics.asMatchPredicate().and(excluded.asMatchPredicate().negate());
+        if (listed.isPresent()) {
+            requireTopics(listed.get(), layout);
+            selected = selected.and(listed.get()::contains);
+        }
         if (layout.partitions().keySet().stream().map(TopicPartition::topic).noneMatch(selected)) {
             session.output().note("no topics match");
         }
         return proposal.offer(
                 rules.plan(layout, selected, wanted).limitedTo(maxMoves, limitBytes), layout, session.output());
+    }
+
+    private void requireTopics(Set<String> listed, ClusterLayout layout) {
+        for (String topic : listed) {
+            if (!layout.partitions().containsKey(new TopicPartition(topic, 0))) {
+                throw new CommandFailure(
+                        ExitCode.FAILED,
+                        topicsFile + " lists topic " + topic + ", which does not exist",
+                        "tidemark topic list");
+            }
+        }
     }
 
     private Function<Planner, Plan> goal() {

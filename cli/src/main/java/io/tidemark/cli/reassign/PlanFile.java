@@ -1,44 +1,44 @@
 package io.tidemark.cli.reassign;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Document;
+import io.tidemark.cli.support.Document.Node;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Failures;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.PartitionName;
-import io.tidemark.cli.support.Units;
 import io.tidemark.cli.support.Yaml;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.text.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Plans as JSON or YAML files, in our format or Kafka's; docs/reassignment.md describes both. */
 final class PlanFile {
     private static final int VERSION = 1;
     private static final int MAX_BYTES = 64_000_000;
     private static final TopicId NO_TOPIC = new TopicId(0, 0);
-    private static final Pattern JSON_START = Pattern.compile("\\ufeff?\\s*\\{");
+    private static final Pattern PROPOSED = Pattern.compile("(?m)^\\h*+Proposed partition reassignment configuration");
+    private static final String[] MOVE_KEYS = {
+        "topic", "partition", "from", "to", "adding", "removing", "sizeBytes", "reason", "topicId", "partitionEpoch"
+    };
 
     private PlanFile() {}
 
@@ -91,20 +91,16 @@ final class PlanFile {
     }
 
     /** Reads a plan for this cluster; fails the command if it is no plan, or one for another cluster. */
-    static Plan read(Path file, ClusterLayout layout) {
-        Plan plan;
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            require(bytes.length <= MAX_BYTES, "it is larger than " + Units.bytes(MAX_BYTES));
-            plan = parse(new String(bytes, StandardCharsets.UTF_8), layout);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILED,
-                    file + " is not a plan: " + e.getMessage(),
-                    "create one with tidemark reassign plan GOAL -f FILE");
-        }
+    static Plan read(Path file, ClusterLayout layout, Consumer<String> notes) {
+        Plan plan = read(file, "a plan", "create one with tidemark reassign plan GOAL -f FILE", notes, root -> {
+            if (root.has("topics") && !root.has("partitions") && !root.has("moves")) {
+                throw new CommandFailure(
+                        ExitCode.FAILED,
+                        file + " is not a plan: it is Kafka's list of topics to move",
+                        "create a plan for them with tidemark reassign plan GOAL --topics-file " + file + " -f PLAN");
+            }
+            return root.has("partitions") || root.has("version") ? kafkaPlan(root, layout) : plan(root);
+        });
         if (!plan.clusterId().equals(layout.clusterId())) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
@@ -114,67 +110,105 @@ final class PlanFile {
         return plan;
     }
 
-    /** Kafka's format names targets alone: the rest is taken from the layout. */
-    private static Plan parse(String text, ClusterLayout layout) {
-        Node root = root(text);
-        boolean kafka = root.has("partitions");
-        int version = root.field(kafka ? "version" : "formatVersion").integer();
-        require(version == VERSION, "its version is " + version + ", and only " + VERSION + " is supported");
-        Plan plan = kafka
-                ? new Plan(
-                        layout.clusterId(),
-                        root.field("partitions").list(each -> kafkaMove(each, layout)),
-                        List.of(),
-                        0)
-                : new Plan(
-                        root.field("clusterId").text(),
-                        root.field("moves").list(PlanFile::move),
-                        root.field("unsatisfiable")
-                                .list(each -> new Plan.Problem(
-                                        partition(each), each.field("reason").text())),
-                        root.field("deferred").integer());
-        Set<TopicPartition> seen = new HashSet<>();
-        plan.moves()
-                .forEach(each -> require(
-                        seen.add(each.move().partition()),
-                        PartitionName.of(each.move().partition()) + " is listed twice"));
-        return plan;
+    /** The topics of Kafka's {@code topics-to-move.json}, which may leave out its version. */
+    static Set<String> topics(Path file, Consumer<String> notes) {
+        String example = "write it as {\"version\":1,\"topics\":[{\"topic\":\"orders\"}]}";
+        return read(file, "a list of topics", example, notes, root -> {
+            root.optional("version").ifPresent(PlanFile::checkVersion);
+            Node topics = root.field("topics");
+            root.withKeys("version", "topics");
+            return new TreeSet<>(topics.list(each -> topic(each.withKeys("topic"))));
+        });
     }
 
-    /** The text tells its syntax, not the name: a pipe has none, and a file called YAML may hold JSON. */
-    private static Node root(String text) {
-        if (JSON_START.matcher(text).lookingAt()) {
-            return new Node(syntax(text), "", value -> "");
-        }
-        YamlTree tree = YamlTree.parse(text);
-        return new Node(tree.root(), "", tree::place);
-    }
-
-    private static JsonElement syntax(String text) {
+    private static <T> T read(Path file, String kind, String next, Consumer<String> notes, Function<Node, T> reader) {
         try {
-            return JsonParser.parseString(text);
-        } catch (JsonParseException e) {
-            Matcher place = Pattern.compile(" at line \\d+ column \\d+").matcher(String.valueOf(e.getMessage()));
-            throw new IllegalArgumentException("malformed JSON" + (place.find() ? place.group() : ""), e);
+            String text = proposal(TextFile.read(file, MAX_BYTES).text(), note -> notes.accept(file + ": " + note));
+            return reader.apply(Document.parse(text, warning -> notes.accept("warning: " + file + ": " + warning)));
+        } catch (TextFile.MalformedException | IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.FAILED, file + " is not " + kind + ": " + e.getMessage(), next);
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCode.FAILED, "cannot read " + file + ": " + Failures.words(e));
         }
+    }
+
+    /** {@code kafka-reassign-partitions --generate} prints two plans: the current assignment, then its proposal. */
+    private static String proposal(String text, Consumer<String> notes) {
+        Matcher heading = PROPOSED.matcher(text);
+        if (!heading.find()) {
+            return text;
+        }
+        int start = heading.end();
+        if (heading.find()) {
+            throw new IllegalArgumentException(
+                    "it has a second proposal; keep one (line " + Document.lineAt(text, heading.start()) + ")");
+        }
+        notes.accept("using the \"Proposed\" block of this output of kafka-reassign-partitions (line "
+                + Document.lineAt(text, start) + ")");
+        return Document.part(text, start, text.length());
+    }
+
+    private static Plan plan(Node root) {
+        checkVersion(root.field("formatVersion"));
+        root.withKeys("formatVersion", "clusterId", "moves", "unsatisfiable", "deferred");
+        return new Plan(
+                root.field("clusterId").text(),
+                moves(root.field("moves"), PlanFile::move),
+                root.field("unsatisfiable")
+                        .list(each -> new Plan.Problem(
+                                partition(each.withKeys("topic", "partition", "reason")),
+                                each.field("reason").text())),
+                root.field("deferred").integer());
+    }
+
+    /** Kafka's format names targets alone: the rest is taken from the layout. Kafka takes a missing version for 1. */
+    private static Plan kafkaPlan(Node root, ClusterLayout layout) {
+        root.withKeys("version", "partitions").optional("version").ifPresent(PlanFile::checkVersion);
+        return new Plan(
+                layout.clusterId(), moves(root.field("partitions"), each -> kafkaMove(each, layout)), List.of(), 0);
+    }
+
+    private static void checkVersion(Node version) {
+        version.require(
+                version.integer() == VERSION, " is " + version.integer() + ", and only " + VERSION + " is supported");
+    }
+
+    private static List<Plan.Move> moves(Node list, Function<Node, Plan.Move> reader) {
+        Set<TopicPartition> seen = new HashSet<>();
+        return list.list(node -> {
+            Plan.Move move = reader.apply(node);
+            TopicPartition partition = move.move().partition();
+            node.require(seen.add(partition), ": " + PartitionName.of(partition) + " is listed twice");
+            return move;
+        });
     }
 
     private static Plan.Move move(Node node) {
+        node.withKeys(MOVE_KEYS);
         PartitionMove move = new PartitionMove(
                 TopicId.parse(node.field("topicId").matching("\\p{XDigit}{32}", "32 hexadecimal digits")),
                 partition(node),
                 node.field("partitionEpoch").integer(),
                 node.field("from").list(Node::integer),
                 node.field("to").list(Node::integer));
+        checkDerived(node, "adding", move.adding());
+        checkDerived(node, "removing", move.removing());
         return new Plan.Move(
                 move, node.field("sizeBytes").number(), node.field("reason").text());
     }
 
+    /** An edit of such a list alone would have no effect. */
+    private static void checkDerived(Node move, String key, List<Integer> brokers) {
+        move.optional(key)
+                .filter(node -> !Set.copyOf(node.list(Node::integer)).equals(Set.copyOf(brokers)))
+                .ifPresent(node -> node.warn(" is ignored: \"from\" and \"to\" make it " + brokers));
+    }
+
     private static Plan.Move kafkaMove(Node node, ClusterLayout layout) {
-        TopicPartition name = partition(node);
+        TopicPartition name = partition(node.withKeys("topic", "partition", "replicas", "log_dirs"));
         List<Integer> target = node.field("replicas").list(Node::integer);
         node.require(
-                !node.has("log_dirs")
+                node.optional("log_dirs").isEmpty()
                         || node.field("log_dirs").list(Node::text).stream().allMatch("any"::equals),
                 ".log_dirs must all be \"any\": brokers choose the directory");
         ClusterLayout.Partition now = layout.partitions().get(name);
@@ -184,61 +218,10 @@ final class PlanFile {
     }
 
     private static TopicPartition partition(Node node) {
-        return new TopicPartition(
-                node.field("topic").matching(".+", "a topic name"),
-                node.field("partition").integer());
+        return new TopicPartition(topic(node), node.field("partition").integer());
     }
 
-    private static void require(boolean condition, String otherwise) {
-        if (!condition) {
-            throw new IllegalArgumentException(otherwise);
-        }
-    }
-
-    /**
-     * A value and its place in the file, which errors name as jq would.
-     *
-     * @param line of any value of the file, as a clause to append; empty where it is not known
-     */
-    private record Node(JsonElement value, String path, Function<JsonElement, String> line) {
-        void require(boolean condition, String otherwise) {
-            PlanFile.require(condition, path + otherwise + line.apply(value));
-        }
-
-        boolean has(String name) {
-            return value instanceof JsonObject object && object.has(name);
-        }
-
-        Node field(String name) {
-            require(has(name), "." + name + " is missing");
-            return new Node(value.getAsJsonObject().get(name), path + "." + name, line);
-        }
-
-        <T> List<T> list(Function<Node, T> element) {
-            require(value.isJsonArray(), " must be a list");
-            JsonArray items = value.getAsJsonArray();
-            return IntStream.range(0, items.size())
-                    .mapToObj(i -> element.apply(new Node(items.get(i), path + "[" + i + "]", line)))
-                    .toList();
-        }
-
-        String matching(String regex, String form) {
-            require(value.isJsonPrimitive() && value.getAsString().matches(regex), " must be " + form);
-            return value.getAsString();
-        }
-
-        String text() {
-            return matching(".*", "a line of text");
-        }
-
-        long number() {
-            return Long.parseLong(matching("\\d{1,18}", "a non-negative integer"));
-        }
-
-        int integer() {
-            long number = number();
-            require(number <= Integer.MAX_VALUE, " is too large");
-            return (int) number;
-        }
+    private static String topic(Node node) {
+        return node.field("topic").matching(".{1,1000}", "a topic name");
     }
 }

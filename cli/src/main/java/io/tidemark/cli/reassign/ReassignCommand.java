@@ -61,7 +61,10 @@ public final class ReassignCommand {
         @Override
         final int run(Session session) {
             ClusterLayout layout = session.layout();
-            return run(session, PlanCheck.of(PlanFile.read(file, layout), layout, rules.rules()), layout);
+            return run(
+                    session,
+                    PlanCheck.of(PlanFile.read(file, layout, session.output()::note), layout, rules.rules()),
+                    layout);
         }
 
         abstract int run(Session session, PlanCheck check, ClusterLayout layout);

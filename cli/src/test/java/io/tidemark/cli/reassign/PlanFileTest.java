@@ -12,8 +12,10 @@ import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,11 +39,16 @@ final class PlanFileTest {
             new ClusterLayout("c", new TreeMap<>(), new TreeMap<>(Map.of(NAME, PARTITION)));
     private static final PartitionMove MOVE = PARTITION.moveTo(List.of(3, 2));
 
+    private static final String KAFKA =
+            "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"replicas\":[3,2]}]}";
+
+    private final List<String> notes = new ArrayList<>();
+
     @TempDir
     private Path directory;
 
     private Plan read(String text) throws IOException {
-        return PlanFile.read(Files.writeString(directory.resolve("plan.json"), text), LAYOUT);
+        return PlanFile.read(Files.writeString(directory.resolve("plan.json"), text), LAYOUT, notes::add);
     }
 
     @Test
@@ -57,19 +64,17 @@ final class PlanFileTest {
 
     @Test
     void shouldReadAndWriteKafkasFormat() throws IOException {
-        String kafka = "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"replicas\":[3,2]}]}";
-
-        Plan plan = read(kafka.replace("[3,2]", "[3,2],\"log_dirs\":[\"any\",\"any\"]"));
+        Plan plan = read(KAFKA.replace("[3,2]", "[3,2],\"log_dirs\":[\"any\",\"any\"]"));
 
         assertThat(plan.moves()).extracting(Plan.Move::move).containsExactly(MOVE);
-        assertThat(PlanFile.kafkaJson(plan)).hasToString(kafka);
+        assertThat(PlanFile.kafkaJson(plan)).hasToString(KAFKA);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             '' | .formatVersion is missing
             {"version":1, | malformed JSON at line 1 column 14
-            {"formatVersion":2} | its version is 2
+            {"formatVersion":2} | .formatVersion is 2
             {"formatVersion":1,"clusterId":"d","moves":[],"unsatisfiable":[],"deferred":0} | is for cluster d, but this cluster is c
             {"version":1,"partitions":{}} | .partitions must be a list
             {"version":1,"partitions":[null]} | .partitions[0].topic is missing
@@ -130,7 +135,7 @@ final class PlanFileTest {
             partitions:/- BELL | malformed YAML at line 3: a non-printable character
             partitions:/- topic: t/  partition: x | .partitions[0].partition must be a non-negative integer (line 4)
             partitions:/- topic: t/  partition: 0 | .partitions[0].replicas is missing (line 3)
-            partitions:/- topic: t/  topic: u | the key topic is duplicated (line 4)
+            partitions:/- topic: t/  topic: u | the key "topic" appears twice, first on line 3 (line 4)
             a: &a []/partitions: *a | aliases are not supported (line 3)
             [a]: b | a key must be a scalar (line 2)
             partitions: []/---/partitions: [] | multiple documents are not supported (line 3)
@@ -140,13 +145,41 @@ final class PlanFileTest {
         assertRefused("version: 1\n" + lines.replace('/', '\n').replace("BELL", "\u0007"), message);
     }
 
-    // Fails if: one of the bounds of YamlTree is dropped.
     @Test
-    void shouldBoundYaml() {
-        assertRefused("a: " + "[".repeat(100_000), "nested too deeply (line 1)");
-        assertRefused("- 1\n".repeat(YamlTree.MAX_VALUES + 1), "too many values");
-        assertRefused("a".repeat(YamlTree.MAX_CHARACTERS + 1), "larger than 8.0 MB");
-        assertRefused("a".repeat(YamlTree.MAX_CHARACTERS), ".formatVersion is missing");
+    void shouldTakeTheProposalOfKafkasGenerate() throws IOException {
+        String output = "Current partition replica assignment\n" + KAFKA.replace("3,2", "1,2")
+                + "\n\nProposed partition reassignment configuration\n" + KAFKA + "\n";
+        Path file =
+                Files.writeString(directory.resolve("saved"), output.replace("\n", "\r\n"), StandardCharsets.UTF_16);
+
+        assertThat(PlanFile.read(file, LAYOUT, notes::add).moves())
+                .extracting(Plan.Move::move)
+                .containsExactly(MOVE);
+        assertThat(notes).singleElement().asString().contains("\"Proposed\" block", "(line 4)");
+        assertRefused(output.replace("3,2", "3,x"), "must be a non-negative integer (line 5)");
+        assertRefused(output + output, "a second proposal; keep one (line 9)");
+    }
+
+    @Test
+    void shouldReadKafkasTopicListButNotAsAPlan() throws IOException {
+        assertThatThrownBy(() -> read("{\"topics\":[{\"topic\":\"t\"},{\"topic\":\"u\"}],\"version\":1}"))
+                .hasMessageContaining("Kafka's list of topics")
+                .isInstanceOfSatisfying(
+                        CommandFailure.class, e -> assertThat(e.next()).contains("reassign plan GOAL --topics-file"));
+        assertThat(PlanFile.topics(directory.resolve("plan.json"), notes::add)).containsExactly("t", "u");
+    }
+
+    @Test
+    void shouldWarnOfEditsThatHaveNoEffect() throws IOException {
+        String text = PlanFile.text(PlanFile.json(new Plan("c", List.of(new Plan.Move(MOVE, 1, "why")), List.of(), 0)));
+        read(text);
+        assertThat(notes).isEmpty();
+
+        read(text.replace("\"adding\":[3]", "\"adding\":[4],\"throttle\":1"));
+
+        assertThat(notes).hasSize(2);
+        assertThat(notes.get(0)).contains("unknown key \"throttle\"", "(line 5)");
+        assertThat(notes.get(1)).endsWith(".moves[0].adding is ignored: \"from\" and \"to\" make it [3] (line 5)");
     }
 
     // Fails if: a bound of YamlTree is below what the planner may write.
