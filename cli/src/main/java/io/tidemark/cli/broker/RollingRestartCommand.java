@@ -146,7 +146,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
                 "restart-" + clusterId.replaceAll("[^\\w-]", "_"));
         RestartJournal journal = new RestartJournal(journalFile == null ? usual : journalFile, clusterId);
         if (skipDone) {
-            journal.resume();
+            journal.resume(output.output()::note);
         }
         return journal;
     }

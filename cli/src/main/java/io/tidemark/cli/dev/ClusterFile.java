@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Document;
 import io.tidemark.cli.support.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * {@code cluster.json} of a local cluster's directory. Its keys are a contract: scripts read it.
@@ -20,6 +22,7 @@ import java.util.List;
 final class ClusterFile {
     static final String NAME = "cluster.json";
 
+    private static final int MAX_BYTES = 1_000_000;
     private static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
 
     /** Client addresses of all brokers, separated by commas. */
@@ -56,21 +59,26 @@ final class ClusterFile {
         return Files.exists(directory.resolve(NAME));
     }
 
-    static ClusterFile read(Path directory) {
+    static ClusterFile read(Path directory, Consumer<String> notes) {
         Path file = directory.resolve(NAME);
         if (!Files.exists(file)) {
             throw new CommandFailure(
                     ExitCode.FAILED, "there is no cluster in " + directory + ": start one with tidemark dev start");
         }
         try {
-            ClusterFile cluster = GSON.fromJson(Files.readString(file), ClusterFile.class);
-            if (cluster == null) {
-                throw new CommandFailure(ExitCode.FAILED, file + " is empty");
-            }
-            return cluster;
-        } catch (IOException | JsonParseException e) {
+            Document.Node root =
+                    Document.read(file, MAX_BYTES, warning -> notes.accept("warning: " + file + ": " + warning));
+            root.withKeys(keysOf(new ClusterFile()))
+                    .field("brokers")
+                    .list(each -> each.withKeys(keysOf(new BrokerEntry())));
+            return GSON.fromJson(root.json(), ClusterFile.class);
+        } catch (IOException | IllegalArgumentException | JsonParseException e) {
             throw new CommandFailure(ExitCode.FAILED, "cannot read " + file + ": " + e.getMessage());
         }
+    }
+
+    private static String[] keysOf(Object defaults) {
+        return GSON.toJsonTree(defaults).getAsJsonObject().keySet().toArray(String[]::new);
     }
 
     void write(Path directory) {

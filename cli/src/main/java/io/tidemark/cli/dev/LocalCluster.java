@@ -75,7 +75,7 @@ public final class LocalCluster {
     /** The cluster that a directory holds. */
     public static LocalCluster open(Path directory, Consumer<String> progress) {
         Path absolute = directory.toAbsolutePath().normalize();
-        return new LocalCluster(absolute, progress, ClusterFile.read(absolute));
+        return new LocalCluster(absolute, progress, ClusterFile.read(absolute, progress));
     }
 
     /**

@@ -63,7 +63,7 @@ final class GroupImport extends OffsetsCommand {
         List<OffsetsFile.Entry> all;
         List<OffsetsFile.Entry> entries;
         try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
-            all = OffsetsFile.read(in);
+            all = OffsetsFile.read(in, warning -> output.output().note("warning: " + file + ": " + warning));
             entries = OffsetsFile.ofGroup(all, fromGroup);
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.FAILED, "cannot read " + file + ": " + Failures.words(e));

@@ -3,6 +3,7 @@ package io.tidemark.cli.group;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import io.tidemark.cli.support.Document;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ final class OffsetsCsv {
                     cells.size() == columns.size(),
                     line,
                     "expected the fields " + String.join(",", columns) + ", found " + cells.size() + ": "
-                            + OffsetsFile.quote(String.join(",", cells)));
+                            + Document.quote(String.join(",", cells)));
             Map<String, String> fields = new TreeMap<>();
             for (int i = 0; i < cells.size(); i++) {
                 fields.put(columns.get(i), cells.get(i));
@@ -67,7 +68,7 @@ final class OffsetsCsv {
             OffsetsFile.require(
                     WITH_GROUP.contains(column) && columns.indexOf(column) == columns.lastIndexOf(column),
                     line,
-                    "the column " + OffsetsFile.quote(column) + " is unknown or repeated");
+                    "the column " + Document.quote(column) + " is unknown or repeated");
         }
     }
 

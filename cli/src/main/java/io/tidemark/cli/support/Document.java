@@ -1,5 +1,9 @@
 package io.tidemark.cli.support;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.tidemark.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -270,6 +274,21 @@ public final class Document {
             long number = number();
             require(number <= Integer.MAX_VALUE, " is too large");
             return (int) number;
+        }
+
+        /** For Gson to bind to a class. Scalars are strings, and keys without a value are left out. */
+        public JsonElement json() {
+            if (isList()) {
+                JsonArray items = new JsonArray();
+                list(Node::json).forEach(items::add);
+                return items;
+            }
+            if (value.fields() == null) {
+                return new JsonPrimitive(text());
+            }
+            JsonObject object = new JsonObject();
+            keys().forEach(key -> optional(key).ifPresent(field -> object.add(key, field.json())));
+            return object;
         }
 
         /** Also yes and no, which YAML 1.1 allows. */

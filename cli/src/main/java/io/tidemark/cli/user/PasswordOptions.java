@@ -6,11 +6,10 @@ import io.tidemark.cli.support.Terminals;
 import io.tidemark.model.ScramCredential;
 import io.tidemark.model.ScramMechanism;
 import io.tidemark.runtime.Randomness;
+import io.tidemark.text.TextFile;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,11 +71,8 @@ final class PasswordOptions {
 
     /** Refuses what an editor may have added unseen, because no client would send it. */
     private static void check(String password) {
-        if (password.contains("\0")) {
-            throw notUtf8();
-        }
         if (!password.matches("[^\\r\\n]+") || password.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
-            throw usage("the password must be one line of 1 to " + MAX_BYTES + " bytes, without blank lines around it");
+            throw usage("the password must be one line of 1 to " + MAX_BYTES + " bytes");
         }
         if (password.matches("(?s)[\\s\\p{Z}].*|.*[\\s\\p{Z}]|.*[\\p{Cc}\\ufeff].*")) {
             throw usage("the password must not start or end with white space, or contain control characters");
@@ -85,11 +81,15 @@ final class PasswordOptions {
 
     private String read() {
         try (InputStream in = file == null ? System.in : Files.newInputStream(file)) {
-            // Room for a byte-order mark and a line ending, and one byte more to detect a longer input.
-            ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(MAX_BYTES + 6));
-            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString().replaceAll("\\A\ufeff|\\r?\\n\\z", "");
-        } catch (CharacterCodingException e) {
-            throw notUtf8();
+            // Room for UTF-32, a byte order mark and some line ends.
+            TextFile text = TextFile.read(in, 8 * MAX_BYTES);
+            if (text.isGuessed()) {
+                throw usage(
+                        "the password is not Unicode text, and a guess at its charset could set another password; save it as UTF-8");
+            }
+            return text.text().replaceAll("\\A\\n+|\\n+\\z", "");
+        } catch (TextFile.MalformedException e) {
+            throw usage("cannot read the password: " + e.getMessage());
         } catch (IOException e) {
             // The path is not shown: it may be the password itself, given by mistake.
             throw new CommandFailure(
@@ -113,11 +113,6 @@ final class PasswordOptions {
             throw new CommandFailure(ExitCode.FAILED, "the passwords do not match");
         }
         return new String(typed);
-    }
-
-    private static CommandFailure notUtf8() {
-        return usage("the password must be at most " + MAX_BYTES
-                + " bytes of UTF-8 text; convert it if it is UTF-16 or Latin-1");
     }
 
     private static CommandFailure usage(String message) {

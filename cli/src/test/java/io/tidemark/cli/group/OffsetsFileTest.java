@@ -7,6 +7,7 @@ import io.tidemark.model.TopicPartition;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -23,13 +24,15 @@ final class OffsetsFileTest {
             new GroupOffset(new TopicPartition("orders", 1), ID, 0, "", 0));
     private static final String EXPORT = OffsetsJson.write("billing", OFFSETS);
 
-    private static List<GroupOffset> read(byte[] file, String group) throws IOException {
-        return OffsetsFile.ofGroup(OffsetsFile.read(new ByteArrayInputStream(file)), group).stream()
+    private final List<String> warnings = new ArrayList<>();
+
+    private List<GroupOffset> read(byte[] file, String group) throws IOException {
+        return OffsetsFile.ofGroup(OffsetsFile.read(new ByteArrayInputStream(file), warnings::add), group).stream()
                 .map(OffsetsFile.Entry::offset)
                 .toList();
     }
 
-    private static List<GroupOffset> read(String file) throws IOException {
+    private List<GroupOffset> read(String file) throws IOException {
         return read(file.getBytes(StandardCharsets.UTF_8), null);
     }
 
@@ -38,7 +41,7 @@ final class OffsetsFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
     void shouldReadAnExportWithAByteOrderMark(String charset) throws IOException {
         assertThat(EXPORT).matches("[ -~\\n]+");
         assertThat(read(("\ufeff" + EXPORT).getBytes(charset), "billing")).isEqualTo(OFFSETS);
@@ -51,7 +54,7 @@ final class OffsetsFileTest {
             assertThatThrownBy(() -> read(part))
                     .as(part)
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageStartingWith("line ");
+                    .hasMessageStartingWith("malformed JSON at line ");
         }
     }
 
@@ -92,15 +95,18 @@ final class OffsetsFileTest {
                 Arguments.of("orders,0,5\n\"orders\"x,1,5", "line 2: malformed CSV"),
                 Arguments.of("orders,0,5\nmy orders,1,5", "line 2: \"my orders\" is not a topic name"),
                 Arguments.of("topic,partition,offset,lag", "line 1: the column \"lag\" is unknown"),
-                Arguments.of("orders,0,5\n\0", "line 2: not UTF-8 text"),
-                Arguments.of(EXPORT.replace(": 1,", ": 2,"), "line 2: only formatVersion 1"),
-                Arguments.of(EXPORT.replace("topicId", "topicID"), "line 5: unknown key \"topicID\""),
+                Arguments.of("orders,0,5\n\0", "line 2: a NUL byte"),
+                Arguments.of(
+                        EXPORT.replace(": 1,", ": 2,"), ".formatVersion must be 1; no other is supported (line 2)"),
+                Arguments.of(
+                        EXPORT.replace("topicId", "topicID"),
+                        "unknown key \"topicID\"; did you mean \"topicId\"? (line 5)"),
                 Arguments.of(EXPORT.replace(ID, "12"), "line 5: the topicId must be"),
                 Arguments.of(EXPORT.replace("\"offset\":0,", ""), "line 6: the offset is missing"),
                 Arguments.of(
                         EXPORT.replace("\"offset\":0", "\"offset\":0,\"offset\":1"),
-                        "line 6: the key offset is repeated"),
-                Arguments.of(EXPORT + EXPORT, "line 9: malformed JSON"));
+                        "the key \"offset\" appears twice, first on line 6"),
+                Arguments.of(EXPORT + EXPORT, "malformed JSON at line 9"));
     }
 
     @ParameterizedTest
@@ -112,8 +118,18 @@ final class OffsetsFileTest {
     }
 
     @Test
-    void shouldNotGuessAnEncoding() {
-        assertThatThrownBy(() -> read("a,orders,0,1\ncaf\u00e9,orders,0,2".getBytes(StandardCharsets.ISO_8859_1), "a"))
-                .hasMessageStartingWith("line 2: not UTF-8 text");
+    void shouldWarnWhenItGuessesAnEncoding() throws IOException {
+        assertThat(read("a,orders,0,1\ncaf\u00e9,orders,0,2".getBytes(StandardCharsets.ISO_8859_1), "caf\u00e9"))
+                .containsExactly(offset(0, 2));
+        assertThat(warnings).containsExactly("it is not UTF-8, so it is read as Latin-1");
+    }
+
+    @Test
+    void shouldReadAnEditedExport() throws IOException {
+        assertThat(read("$ tidemark group export billing\n" + EXPORT.replace("}\n  ]", "}, // last\n  ],")))
+                .isEqualTo(OFFSETS);
+        assertThat(read("formatVersion: 1\noffsets:\n- {topic: orders, partition: 0, offset: 5, lag: 2}"))
+                .containsExactly(offset(0, 5));
+        assertThat(warnings).hasSize(2).last().asString().contains("unknown key \"lag\"", "(line 3)");
     }
 }

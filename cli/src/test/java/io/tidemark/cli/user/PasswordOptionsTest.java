@@ -24,8 +24,18 @@ final class PasswordOptionsTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"pä ss", "pä ss\n", "pä ss\r\n", "\ufeffpä ss", "\ufeffpä ss\r\n"})
+    @ValueSource(strings = {"pä ss", "pä ss\n", "pä ss\r\n", "\ufeffpä ss", "\ufeffpä ss\r\n", "\npä ss\n\n"})
     void shouldDropTheByteOrderMarkAndTheLineEnding(String content) throws IOException {
+        assertPassword(content.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-32"})
+    void shouldReadUnicode(String charset) throws IOException {
+        assertPassword("pä ss\r\n".getBytes(charset));
+    }
+
+    private void assertPassword(byte[] content) throws IOException {
         List<ScramCredential> credentials = hash(content, "--mechanism=scram-sha-256");
 
         assertThat(credentials).hasSize(1);
@@ -38,25 +48,25 @@ final class PasswordOptionsTest {
 
     @Test
     void shouldRefuseWhatIsNotOneShortLine() {
-        for (String content :
-                List.of("", "\n", "a\nb", "a\n\n", "a".repeat(1025), "\ufeff" + "a".repeat(1024) + "\r\nb")) {
+        for (String content : List.of("", "\n", "a\nb", "a".repeat(1025), "\ufeff" + "a".repeat(1024) + "\r\nb")) {
             assertThatThrownBy(() -> hash(content, "--iterations=4096"))
                     .hasMessageContaining("one line of 1 to 1024 bytes");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a \n", " a", "a\t", "a\u00a0", "a\032", "\ufeff\ufeffa"})
+    @ValueSource(strings = {"a \n", " a", "a\t", "a\u00a0", "a\032", "a\ufeff"})
     void shouldRefuseInvisibleCharacters(String content) {
         assertThatThrownBy(() -> hash(content, "--iterations=4096"))
                 .hasMessageContaining("white space, or contain control");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
-    void shouldRefuseAnotherEncoding(String charset) {
+    @ValueSource(strings = {"ISO-8859-1", "IBM850"})
+    void shouldNotGuessACharset(String charset) {
         assertThatThrownBy(() -> hash("pä ss\r\n".getBytes(charset), "--iterations=4096"))
-                .hasMessageContaining("convert it if it is UTF-16 or Latin-1");
+                .hasMessageContaining("save it as UTF-8")
+                .hasMessageNotContaining(" ss");
     }
 
     @ParameterizedTest

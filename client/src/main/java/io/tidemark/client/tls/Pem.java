@@ -18,10 +18,13 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads PEM files. Errors name the file, never quote it, and have no cause that might. */
 final class Pem {
     private static final int MAX_FILE_BYTES = 1 << 20;
+    private static final Pattern BINARY = Pattern.compile("0[\\x80-\\x83]|\\xfe\\xed\\xfe\\xed");
 
     private Pem() {}
 
@@ -66,22 +69,37 @@ final class Pem {
     }
 
     private static List<byte[]> blocks(Path file, String label) throws IOException {
-        String[] parts = text(file).split("-----BEGIN " + label + "-----", -1);
+        String text = text(file);
+        // Word processors replace hyphens with dashes, and the block must not be skipped for that.
+        Matcher marker = Pattern.compile("[-[^\\p{Print}\\s]] ?(BEGIN|END) " + label + "(?! ?\\w)")
+                .matcher(text);
         List<byte[]> blocks = new ArrayList<>();
-        for (int i = 1; i < parts.length; i++) {
-            int end = parts[i].indexOf("-----END " + label + "-----");
-            if (end < 0) {
-                throw new IOException(file + " is truncated");
+        while (marker.find()) {
+            int start = marker.end();
+            if (!marker.group(1).equals("BEGIN")
+                    || !marker.find()
+                    || !marker.group(1).equals("END")) {
+                throw new IOException(file + " is truncated: a BEGIN or END line is missing" + line(text, start));
             }
             try {
-                blocks.add(Base64.getMimeDecoder().decode(parts[i].substring(0, end)));
+                // A PEM that was copied out of JSON has its line ends as escapes.
+                blocks.add(Base64.getMimeDecoder()
+                        .decode(text.substring(start, marker.start()).replaceAll("\\\\[nr]", "")));
             } catch (IllegalArgumentException e) {
-                throw new IOException(file + " is damaged");
+                throw new IOException(file + " is damaged: a block is not base64" + line(text, start));
             }
+        }
+        if (blocks.isEmpty() && BINARY.matcher(text).lookingAt()) {
+            throw new IOException(file + " is DER, PKCS#12 or JKS, not PEM; convert it with openssl or keytool");
         }
         return blocks;
     }
 
+    private static String line(String text, int end) {
+        return " (line " + text.substring(0, end).lines().count() + ")";
+    }
+
+    /** PEM is ASCII, so dropping NUL bytes reads UTF-16 and UTF-32 too, even in a bundle of files with different encodings. */
     private static String text(Path file) throws IOException {
         byte[] content;
         try (InputStream in = Files.newInputStream(file)) {
@@ -94,6 +112,6 @@ final class Pem {
         if (content.length > MAX_FILE_BYTES) {
             throw new IOException(file + " has more than " + MAX_FILE_BYTES + " bytes");
         }
-        return new String(content, StandardCharsets.US_ASCII);
+        return new String(content, StandardCharsets.ISO_8859_1).replace("\0", "");
     }
 }
