@@ -2,6 +2,7 @@ package io.tidemark.cli;
 
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Failures;
+import io.tidemark.cli.support.Printable;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import picocli.CommandLine;
@@ -103,7 +104,7 @@ public final class Tidemark implements Runnable {
         CommandLine command = failure.getCommandLine();
         PrintWriter err = command.getErr();
         String name = command.getCommandSpec().qualifiedName();
-        err.println(name + ": " + failure.getMessage());
+        err.println(Printable.of(name + ": " + failure.getMessage()));
         if (!CommandLine.UnmatchedArgumentException.printSuggestions(failure, err)) {
             err.println("  next: " + name + " --help");
         }

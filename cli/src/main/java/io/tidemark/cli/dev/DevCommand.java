@@ -7,6 +7,7 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Listing;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.OutputOption;
+import io.tidemark.cli.support.Printable;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ public final class DevCommand {
         private Path directory = Path.of(".");
 
         LocalCluster open() {
-            return open(command.commandLine().getErr()::println);
+            return open(line -> command.commandLine().getErr().println(Printable.of(line)));
         }
 
         LocalCluster open(Consumer<String> progress) {

@@ -6,7 +6,6 @@ import io.tidemark.cli.support.Confirmation;
 import io.tidemark.cli.support.DryRun;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.OutputOption;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupDescription;
 import io.tidemark.model.ErrorCode;
@@ -50,8 +49,7 @@ final class GroupDelete extends GroupSubcommand {
 
     @Override
     int run(Admin admin) {
-        String name = Printable.of(group);
-        String subject = (topic == null ? "" : "the offsets for topic " + topic + " of ") + "group " + name;
+        String subject = (topic == null ? "" : "the offsets for topic " + topic + " of ") + "group " + group;
         String what = "cannot delete " + subject;
         if (require(admin, what, group).members().stream().anyMatch(this::prevents)) {
             throw active(what);
@@ -68,7 +66,7 @@ final class GroupDelete extends GroupSubcommand {
         if (!dryRun.isAsked()) {
             String loss =
                     offsets.isEmpty() ? "" : " It loses its position in " + GroupFormat.partitions(partitions) + ".";
-            confirmation.require(name, "This deletes " + subject + "." + loss, "nothing was deleted");
+            confirmation.require(group, "This deletes " + subject + "." + loss, "nothing was deleted");
             delete(admin, what, partitions);
         }
         JsonObject json = new JsonObject();
@@ -76,7 +74,7 @@ final class GroupDelete extends GroupSubcommand {
         json.addProperty("topic", topic);
         json.addProperty("changed", !dryRun.isAsked());
         json.add("offsets", GroupFormat.array(offsets, GroupFormat::json));
-        output.output().sentence(json, name, (dryRun.isAsked() ? "would delete " : "deleted ") + subject);
+        output.output().sentence(json, group, (dryRun.isAsked() ? "would delete " : "deleted ") + subject);
         return ExitCode.OK;
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.cli.group;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Failures;
+import io.tidemark.cli.support.Printable;
 import io.tidemark.client.admin.Admin;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -52,7 +53,7 @@ final class GroupExport extends GroupSubcommand {
             spec.commandLine().getOut().flush();
         } else {
             create(file, text);
-            err.println("wrote " + offsets.size() + " offsets to " + file);
+            err.println("wrote " + offsets.size() + " offsets to " + Printable.of(file.toString()));
         }
         if (isActive) {
             err.println("the group has active members, so these offsets may already be out of date");

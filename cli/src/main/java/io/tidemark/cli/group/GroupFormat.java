@@ -4,7 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.support.Output;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.client.admin.GroupDescription;
 import io.tidemark.model.TopicPartition;
 import java.util.Collection;
@@ -23,7 +22,7 @@ final class GroupFormat {
 
     /** Users' text as a table cell. */
     static String text(String text) {
-        return text.isEmpty() ? NONE : Printable.of(text);
+        return text.isEmpty() ? NONE : text;
     }
 
     static String number(@Nullable Long number) {

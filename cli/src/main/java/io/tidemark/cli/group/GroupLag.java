@@ -3,7 +3,6 @@ package io.tidemark.cli.group;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Pause;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.cli.support.ReportOption;
 import io.tidemark.cli.support.Seconds;
 import io.tidemark.client.admin.Admin;
@@ -69,7 +68,7 @@ final class GroupLag extends GroupSubcommand {
                 report(admin);
             } catch (CommandFailure e) {
                 // A watch outlasts outages, and may start before its group exists.
-                output.output().note(Printable.of(String.valueOf(e.getMessage())));
+                output.output().note(String.valueOf(e.getMessage()));
             }
             Pause.rest(Duration.ofSeconds(intervalSeconds));
         }

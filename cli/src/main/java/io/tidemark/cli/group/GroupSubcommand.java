@@ -5,7 +5,6 @@ import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.PartitionName;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupDescription;
@@ -36,11 +35,7 @@ abstract class GroupSubcommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        try {
-            return cluster.talk(this::run);
-        } catch (CommandFailure e) {
-            throw Printable.of(e);
-        }
+        return cluster.talk(this::run);
     }
 
     /** Returns the exit code. */

@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import io.tidemark.cli.support.Listing;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.PartitionName;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.client.admin.GroupDescription;
 import io.tidemark.client.admin.PartitionLag;
 import io.tidemark.model.ErrorCode;
@@ -117,7 +116,7 @@ record LagReport(String group, List<Row> rows) {
             String note = row.committed() == null ? "no commit" : "";
             lines.add(new Line(
                     name,
-                    Printable.of(PartitionName.of(row.partition())),
+                    PartitionName.of(row.partition()),
                     GroupFormat.number(row.committed()),
                     GroupFormat.number(row.end()),
                     GroupFormat.number(row.records()),

@@ -7,7 +7,6 @@ import io.tidemark.cli.support.DryRun;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Listing;
 import io.tidemark.cli.support.Output;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.cli.support.ReportOption;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupDescription;
@@ -15,6 +14,7 @@ import io.tidemark.client.group.CommittedOffset;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
@@ -72,18 +71,18 @@ abstract class OffsetsCommand extends GroupSubcommand {
                 .map(OffsetChange::clamping)
                 .filter(text -> !text.isEmpty())
                 .forEach(out::note);
-        String name = Printable.of(group);
         if (before.isEmpty()) {
-            out.progress("group " + name + " has no offsets yet");
+            out.progress("group " + group + " has no offsets yet");
         }
         if (dryRun.isAsked()) {
             print(plan);
             return ExitCode.OK;
         }
-        String question = plan.stream()
-                .map(each -> each.name() + ": " + GroupFormat.number(each.before()) + " -> " + each.after() + "\n")
-                .collect(Collectors.joining("", "", "These offsets of group " + name + " will be changed."));
-        confirmation.require(name, question, "the offsets of group " + name + " were not changed");
+        List<String> question = new ArrayList<>();
+        plan.forEach(
+                each -> question.add(each.name() + ": " + GroupFormat.number(each.before()) + " -> " + each.after()));
+        question.add("These offsets of group " + group + " will be changed.");
+        confirmation.require(group, question, "the offsets of group " + group + " were not changed");
         SortedMap<TopicPartition, CommittedOffset> commits = new TreeMap<>();
         plan.forEach(each -> commits.put(each.wanted().partition(), each.commit()));
         SortedMap<TopicPartition, ErrorCode> results =
@@ -133,8 +132,6 @@ abstract class OffsetsCommand extends GroupSubcommand {
                 .number("AFTER", OffsetChange::after)
                 .number("LAG AFTER", each -> each.end() - each.after());
         output.output().tree(json, List.of(), listing, changes);
-        output.output()
-                .remark((dryRun.isAsked() ? "would change" : "changed") + " the offsets of group "
-                        + Printable.of(group));
+        output.output().remark((dryRun.isAsked() ? "would change" : "changed") + " the offsets of group " + group);
     }
 }

@@ -93,7 +93,7 @@ final class LogFind implements Callable<Integer> {
             return ExitCode.CHECK_FAILED;
         }
         FoundRecord where = found.get();
-        out.sentence(json(where), where.file().toString(), sentence(where));
+        out.lines(json(where), where.file().toString(), lines(where));
         return ExitCode.OK;
     }
 
@@ -146,10 +146,12 @@ final class LogFind implements Callable<Integer> {
         return json;
     }
 
-    private static String sentence(FoundRecord found) {
-        return found.file() + "\n" + LogText.line(found.batch()) + "\n"
-                + found.record()
+    private static List<String> lines(FoundRecord found) {
+        return List.of(
+                found.file().toString(),
+                LogText.line(found.batch()),
+                found.record()
                         .map(LogText::line)
-                        .orElse("  no record to show: the batch is damaged, or it was compacted");
+                        .orElse("  no record to show: the batch is damaged, or it was compacted"));
     }
 }

@@ -10,6 +10,7 @@ import io.tidemark.client.reassign.CopyRate;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import java.util.Collection;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -67,16 +68,19 @@ record StatusReport(CopyProgress progress, CopyRate rate) {
     }
 
     void printSummary(Output output) {
-        String pace = status().state().hasEnded()
-                ? ""
-                : "\nthrottle " + PlanFormat.throttle(status().throttleBytesPerSecond()) + ", inflow "
-                        + Units.bytes(rate.inflowBytesPerSecond()) + "/s, batch " + status().batchSize()
-                        + (status().movesPerBroker() == ReassignmentSpec.UNCAPPED
-                                ? ""
-                                : " (" + status().movesPerBroker() + " per broker)")
-                        + PlanFormat.window(status().window()) + ", owner "
-                        + status().owner() + ", accepted " + PlanFormat.time(status().acceptedAtMs());
-        output.sentence(json(), status().id(), status().id() + " " + line() + pace);
+        String summary = status().id() + " " + line();
+        if (status().state().hasEnded()) {
+            output.sentence(json(), status().id(), summary);
+            return;
+        }
+        String pace = "throttle " + PlanFormat.throttle(status().throttleBytesPerSecond()) + ", inflow "
+                + Units.bytes(rate.inflowBytesPerSecond()) + "/s, batch " + status().batchSize()
+                + (status().movesPerBroker() == ReassignmentSpec.UNCAPPED
+                        ? ""
+                        : " (" + status().movesPerBroker() + " per broker)")
+                + PlanFormat.window(status().window()) + ", owner "
+                + status().owner() + ", accepted " + PlanFormat.time(status().acceptedAtMs());
+        output.lines(json(), status().id(), List.of(summary, pace));
     }
 
     /** Short enough for one line of a terminal. */

@@ -16,9 +16,9 @@ public final class Failures {
         String name = command.getCommandSpec().qualifiedName();
         PrintWriter err = command.getErr();
         CommandFailure known = known(failure);
-        err.println(name + ": " + known.getMessage());
+        err.println(Printable.of(name + ": " + known.getMessage()));
         if (!known.next().isEmpty()) {
-            err.println("  next: " + known.next());
+            err.println("  next: " + Printable.of(known.next()));
         }
         err.flush();
         return known.exitCode();

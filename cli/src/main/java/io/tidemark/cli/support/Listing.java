@@ -69,8 +69,9 @@ public final class Listing<T> {
         if (headers == Output.Headers.SHOWN) {
             rows.add(columns.stream().map(Column::header).toList());
         }
-        items.forEach(item -> rows.add(
-                columns.stream().map(column -> column.cell().apply(item)).toList()));
+        items.forEach(item -> rows.add(columns.stream()
+                .map(column -> Printable.of(column.cell().apply(item)))
+                .toList()));
         int[] widths = new int[columns.size()];
         for (List<String> row : rows) {
             for (int i = 0; i < widths.length; i++) {

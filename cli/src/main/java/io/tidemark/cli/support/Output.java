@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * The one way to print. Data goes to standard output, for people as a table or for programs as JSON or names; everything
  * else goes to standard error. JSON is a contract: raw numbers, stable keys, one line per value. Units and alignment
- * belong to tables alone.
+ * belong to tables alone. Control characters are escaped here, line feeds too, so callers pass users' text as it is.
  */
 public final class Output {
     /** How data is written. The names are those that {@code -o} takes. */
@@ -69,7 +69,7 @@ public final class Output {
                 json(all);
             }
             case jsonl -> items.forEach(item -> json(listing.json(item)));
-            case name -> items.forEach(item -> out.println(listing.name(item)));
+            case name -> items.forEach(item -> print(listing.name(item)));
             default -> throw new IllegalStateException(format.toString());
         }
         out.flush();
@@ -82,7 +82,12 @@ public final class Output {
 
     /** One thing, in the words of a person. */
     public void sentence(JsonObject json, String name, String sentence) {
-        one(json, name, () -> List.of(sentence));
+        lines(json, name, List.of(sentence));
+    }
+
+    /** The same on several lines. */
+    public void lines(JsonObject json, String name, List<String> lines) {
+        one(json, name, () -> lines);
     }
 
     /**
@@ -93,7 +98,7 @@ public final class Output {
     public <T> void tree(JsonObject json, List<String> head, Listing<T> listing, Collection<T> parts) {
         switch (format) {
             case table -> {
-                head.forEach(out::println);
+                head.forEach(this::print);
                 list(listing, parts);
             }
             case json, jsonl, yaml -> json(json);
@@ -106,7 +111,7 @@ public final class Output {
     /** One of very many things, printed as it is found: a line of JSON, or a line for people. */
     public void entry(Supplier<JsonObject> json, Supplier<String> line) {
         if (format == Format.table) {
-            out.println(line.get());
+            print(line.get());
         } else {
             json(json.get());
         }
@@ -123,7 +128,7 @@ public final class Output {
     /** A line for people alone, after a table. */
     public void remark(String text) {
         if (format == Format.table) {
-            out.println(text);
+            print(text);
             out.flush();
         }
     }
@@ -137,18 +142,22 @@ public final class Output {
 
     /** Warnings. */
     public void note(String text) {
-        err.println(text);
+        err.println(Printable.of(text));
         err.flush();
     }
 
     private void one(JsonObject json, String name, Supplier<List<String>> lines) {
         switch (format) {
-            case table -> lines.get().forEach(out::println);
+            case table -> lines.get().forEach(this::print);
             case json, jsonl, yaml -> json(json);
-            case name -> out.println(name);
+            case name -> print(name);
             default -> throw new IllegalStateException(format.toString());
         }
         out.flush();
+    }
+
+    private void print(String line) {
+        out.println(Printable.of(line));
     }
 
     private void json(JsonElement element) {

@@ -73,7 +73,7 @@ public final class Progress implements AutoCloseable {
         if (mode != Mode.NONE) {
             long periodMs = mode == Mode.LIVE ? LIVE_PERIOD_MS : PLAIN_PERIOD_MS;
             var unused = progress.ticker.scheduleAtFixedRate(
-                    () -> progress.show(line.get()), periodMs, periodMs, TimeUnit.MILLISECONDS);
+                    () -> progress.show(Printable.of(line.get())), periodMs, periodMs, TimeUnit.MILLISECONDS);
         }
         return progress;
     }
@@ -105,7 +105,7 @@ public final class Progress implements AutoCloseable {
     /** Says a warning, whatever the mode. */
     public synchronized void note(String text) {
         erase();
-        err.println(text);
+        err.println(Printable.of(text));
         err.flush();
     }
 

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -104,10 +103,10 @@ final class TopicTrim implements Callable<Integer> {
                     each, position == null ? place.offset() : cluster.answer(what, admin.listOffset(each, position))));
         }
         if (!dryRun.isAsked()) {
-            String question = plan.stream()
+            List<String> question = plan.stream()
                     .map(start -> "Records before " + start.offset() + " of " + PartitionName.of(start.partition())
                             + " will be deleted.")
-                    .collect(Collectors.joining("\n"));
+                    .toList();
             confirmation.require(name, question, "records of " + where + " were not deleted");
         }
         List<Start> done = new ArrayList<>();

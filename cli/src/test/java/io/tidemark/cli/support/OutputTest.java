@@ -8,6 +8,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Tables for people, JSON as a contract, data on standard output alone. */
 final class OutputTest {
@@ -143,5 +147,35 @@ final class OutputTest {
                   - {}
                 "a: b": "x\\n\\u0085"
                 """);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldEscapeControlCharactersOnEveryPath(Output.Format format) {
+        String odd = "a\u001b\u009b\r\nb";
+        Thing thing = new Thing(odd, 1);
+        Output output = output(format);
+
+        output.tree(json(thing), List.of(odd), LISTING, List.of(thing));
+        output.facts(json(thing), new PropertyTable(odd).with(odd, odd));
+        output.sentence(json(thing), odd, odd);
+        output.entry(() -> json(thing), () -> odd);
+        output.remark(odd);
+        output.note(odd);
+        Failures.report(
+                new CommandFailure(1, odd, odd), new CommandLine(CommandSpec.create()).setErr(new PrintWriter(err)));
+
+        assertThat(List.of(out.toString(), err.toString()))
+                .allSatisfy(text -> assertThat(text)
+                        .matches("[ -~\\n]+")
+                        .doesNotContain("\nb")
+                        .contains("a\\u001b\\u009b"));
+    }
+
+    @Test
+    void shouldAlignEscapedCells() {
+        output(Output.Format.table).list(LISTING, List.of(new Thing("\t", 5)));
+
+        assertThat(out).hasToString("NAME    SIZE  NOTE\n\\u0009     5\n");
     }
 }
