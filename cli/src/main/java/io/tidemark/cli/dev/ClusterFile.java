@@ -68,9 +68,11 @@ final class ClusterFile {
         try {
             Document.Node root =
                     Document.read(file, MAX_BYTES, warning -> notes.accept("warning: " + file + ": " + warning));
-            root.withKeys(keysOf(new ClusterFile()))
-                    .field("brokers")
-                    .list(each -> each.withKeys(keysOf(new BrokerEntry())));
+            root.withKeys(keysOf(new ClusterFile())).field("brokers").list(broker -> {
+                // Gson's own error has no line.
+                List.of("id", "pid").forEach(key -> broker.field(key).matching("\\d{1,9}", "an integer"));
+                return broker.withKeys(keysOf(new BrokerEntry()));
+            });
             return GSON.fromJson(root.json(), ClusterFile.class);
         } catch (IOException | IllegalArgumentException | JsonParseException e) {
             throw new CommandFailure(ExitCode.FAILED, "cannot read " + file + ": " + e.getMessage());

@@ -194,7 +194,9 @@ final class PlanFile {
         checkDerived(node, "adding", move.adding());
         checkDerived(node, "removing", move.removing());
         return new Plan.Move(
-                move, node.field("sizeBytes").number(), node.field("reason").text());
+                move,
+                node.field("sizeBytes").number(),
+                node.optional("reason").map(Node::text).orElse(""));
     }
 
     /** An edit of such a list alone would have no effect. */
