@@ -36,6 +36,12 @@ final class PlanFile {
     private static final int MAX_BYTES = 64_000_000;
     private static final TopicId NO_TOPIC = new TopicId(0, 0);
     private static final Pattern PROPOSED = Pattern.compile("(?m)^\\h*+Proposed partition reassignment configuration");
+
+    /** With those that a saved file and the output of {@code -o json} add. */
+    private static final String[] PLAN_KEYS = ("formatVersion clusterId moves unsatisfiable deferred createdAt command"
+                    + " conflicts alreadyDone staleEpochs totalBytes estimatedMs brokers racks")
+            .split(" ");
+
     private static final String[] MOVE_KEYS = {
         "topic", "partition", "from", "to", "adding", "removing", "sizeBytes", "reason", "topicId", "partitionEpoch"
     };
@@ -150,7 +156,7 @@ final class PlanFile {
 
     private static Plan plan(Node root) {
         checkVersion(root.field("formatVersion"));
-        root.withKeys("formatVersion", "clusterId", "moves", "unsatisfiable", "deferred");
+        root.withKeys(PLAN_KEYS);
         return new Plan(
                 root.field("clusterId").text(),
                 moves(root.field("moves"), PlanFile::move),

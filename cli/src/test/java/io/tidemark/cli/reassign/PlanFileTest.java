@@ -172,7 +172,7 @@ final class PlanFileTest {
     @Test
     void shouldWarnOfEditsThatHaveNoEffect() throws IOException {
         String text = PlanFile.text(PlanFile.json(new Plan("c", List.of(new Plan.Move(MOVE, 1, "why")), List.of(), 0)));
-        read(text);
+        read(text.replaceFirst("\\{", "{\"createdAt\":\"now\",\"command\":\"reassign plan\","));
         assertThat(notes).isEmpty();
 
         read(text.replace("\"adding\":[3]", "\"adding\":[4],\"throttle\":1"));
