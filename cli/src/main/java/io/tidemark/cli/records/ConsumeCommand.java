@@ -4,7 +4,6 @@ import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.cli.support.ProgressOption;
 import io.tidemark.cli.support.ReportOption.Choice;
@@ -197,7 +196,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             return until == null ? null : StartOffset.parse(until, new SystemClock());
         } catch (CommandFailure e) {
             throw new CommandFailure(
-                    ExitCode.USAGE, Printable.of("--until must be " + StartOffset.USAGE + ", not \"" + until + "\""));
+                    ExitCode.USAGE, "--until must be " + StartOffset.USAGE + ", not \"" + until + "\"");
         }
     }
 
@@ -251,13 +250,13 @@ public final class ConsumeCommand implements Callable<Integer> {
                 }
             });
             try {
-                run.run(out, () -> stopping, text -> shown.note(Printable.of(text)));
+                run.run(out, () -> stopping, shown::note);
             } catch (CommandFailure e) {
                 if (stopping) {
                     // The process ends before the failure would be reported.
-                    shown.note(Printable.of(String.valueOf(e.getMessage())));
+                    shown.note(String.valueOf(e.getMessage()));
                 }
-                throw Printable.of(e);
+                throw e;
             }
         } catch (OffsetOutOfRangeException e) {
             throw new CommandFailure(
@@ -265,7 +264,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                     String.valueOf(e.getMessage()),
                     "tidemark group seek GROUP --to +0 moves such offsets to the nearest end of the log");
         } catch (TidemarkException e) {
-            throw Printable.of(cluster.explain("cannot read in group " + group, e));
+            throw cluster.explain("cannot read in group " + group, e);
         } finally {
             finished.countDown();
         }
@@ -376,7 +375,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    Printable.of((delimiter == null ? "--format: " : "-K: ") + e.getMessage()),
+                    (delimiter == null ? "--format: " : "-K: ") + e.getMessage(),
                     "tidemark consume --help lists the placeholders");
         }
     }

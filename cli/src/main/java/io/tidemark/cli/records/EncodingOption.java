@@ -2,7 +2,6 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.text.TextFile;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -40,8 +39,7 @@ public final class EncodingOption {
             return new Utf8Stream(in, name.equalsIgnoreCase(AUTO) ? StandardCharsets.UTF_8 : Charset.forName(name));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(
-                    ExitCode.USAGE,
-                    "--encoding must be auto or a charset such as windows-1252, not " + Printable.of(name));
+                    ExitCode.USAGE, "--encoding must be auto or a charset such as windows-1252, not " + name);
         }
     }
 

@@ -2,7 +2,6 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.record.Header;
 import java.nio.ByteBuffer;
@@ -158,7 +157,7 @@ final class InputOptions {
         try {
             return value.get();
         } catch (IllegalArgumentException e) {
-            throw new CommandFailure(ExitCode.USAGE, Printable.of(name + ": " + e.getMessage()));
+            throw new CommandFailure(ExitCode.USAGE, name + ": " + e.getMessage());
         }
     }
 }

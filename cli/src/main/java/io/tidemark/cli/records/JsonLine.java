@@ -3,7 +3,6 @@ package io.tidemark.cli.records;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.record.Header;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -82,7 +81,7 @@ final class JsonLine {
             if (!known.contains(name)) {
                 String shown = name.length() > SHOWN_CHARS ? name.substring(0, SHOWN_CHARS) + "..." : name;
                 throw new IllegalArgumentException(
-                        "unknown key \"" + Printable.of(shown) + "\"; the keys are " + String.join(", ", known));
+                        "unknown key \"" + shown + "\"; the keys are " + String.join(", ", known));
             } else if (texts.containsKey(name)) {
                 throw new IllegalArgumentException("key \"" + name + "\" appears twice");
             }

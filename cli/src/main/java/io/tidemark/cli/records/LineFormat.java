@@ -1,7 +1,6 @@
 package io.tidemark.cli.records;
 
 import io.tidemark.cli.support.PointInTime;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.record.Header;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -64,8 +63,8 @@ final class LineFormat {
     private static int expect(byte[] line, int at, byte[] literal) {
         int end = at + literal.length;
         if (at < 0 || end > line.length || !Arrays.equals(line, at, end, literal, 0, literal.length)) {
-            throw new IllegalArgumentException("it does not match --format: \""
-                    + Printable.of(Bytes.text(ByteBuffer.wrap(literal))) + "\" is missing");
+            throw new IllegalArgumentException(
+                    "it does not match --format: \"" + Bytes.text(ByteBuffer.wrap(literal)) + "\" is missing");
         }
         return end;
     }

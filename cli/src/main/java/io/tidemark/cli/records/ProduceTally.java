@@ -3,7 +3,6 @@ package io.tidemark.cli.records;
 import com.google.gson.JsonObject;
 import io.tidemark.cli.support.Explanation;
 import io.tidemark.cli.support.Output;
-import io.tidemark.cli.support.Printable;
 import io.tidemark.cli.support.Progress;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.model.ErrorCode;
@@ -99,12 +98,12 @@ final class ProduceTally {
         }
         out.sentence(json, topic, sentence);
         if (stopReason != null) {
-            out.note(Printable.of(PREFIX + "stopped at line " + (handledLines + 1) + ": " + stopReason));
+            out.note(PREFIX + "stopped at line " + (handledLines + 1) + ": " + stopReason);
         }
         if (lastFailure != null) {
             if (firstFailedLine != null) {
-                out.note(Printable.of(PREFIX + failed + " records failed, the first in line " + firstFailedLine
-                        + ", the last with " + lastFailure.getMessage()));
+                out.note(PREFIX + failed + " records failed, the first in line " + firstFailedLine + ", the last with "
+                        + lastFailure.getMessage());
             }
             out.note("  next: " + Explanation.next(lastFailure.error()));
             if (lastFailure.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {

@@ -24,11 +24,6 @@ public final class Printable {
         return escape(NOT_ASCII, json);
     }
 
-    /** The same failure with printable text. */
-    public static CommandFailure of(CommandFailure failure) {
-        return new CommandFailure(failure.exitCode(), of(String.valueOf(failure.getMessage())), of(failure.next()));
-    }
-
     private static String escape(Pattern characters, String text) {
         return characters
                 .matcher(text)

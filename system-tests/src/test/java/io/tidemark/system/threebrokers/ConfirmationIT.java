@@ -10,9 +10,11 @@ import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +37,7 @@ final class ConfirmationIT extends CommandsIT {
     private static final String UNCLEAN = "unclean.leader.election.enable";
 
     private Path plan;
+    private Path offsets;
 
     /** @param arrange brings about a state in which the command would do its work */
     private record Row(String command, Executable arrange) {
@@ -68,12 +71,22 @@ final class ConfirmationIT extends CommandsIT {
                         () -> awaitOutput("broker strays list 2 -o name", "junk/0\n")),
                 new Row("reassign cancel " + STUCK, this::moveWhatIsOffline),
                 new Row("reassign cancel offline/0"),
-                new Row("broker recommission 3"));
+                new Row("broker recommission 3"),
+                new Row("group seek readers --to latest", this::createGroup),
+                new Row("group import readers -f " + offsets),
+                new Row("group delete readers"));
+    }
+
+    @Override
+    ThreeBrokers newCluster(Path directory) throws Exception {
+        return new ThreeBrokers(
+                directory, Map.of("offsets.topic.num.partitions", "1", "offsets.topic.replication.factor", "1"));
     }
 
     @BeforeAll
     void arrange(@TempDir Path directory) {
         plan = directory.resolve("plan.json");
+        offsets = directory.resolve("offsets.csv");
         ok("topic create kept --replica-assignment 2:1 -c min.insync.replicas=1 -c retention.ms=-1");
         write("kept", 0, 3);
         ok("partition transfer-leader kept/0 1");
@@ -134,6 +147,11 @@ final class ConfirmationIT extends CommandsIT {
         awaitOutput("user list -o name", "kept\n");
     }
 
+    private void createGroup() throws IOException {
+        ok("group seek readers --topic kept --to earliest --yes");
+        Files.writeString(offsets, "kept,0,2\n");
+    }
+
     private void allowUncleanElectionsElsewhere() {
         ok("topic alter kept -c " + UNCLEAN + "=false");
         ok("config set cluster --yes " + UNCLEAN + "=true");
@@ -183,6 +201,9 @@ final class ConfirmationIT extends CommandsIT {
                         admin.describeBrokers().join(),
                         admin.describeUsers().join(),
                         Files.exists(stray()),
+                        Files.exists(offsets)
+                                ? admin.groups().offsets("readers").join()
+                                : "no group yet",
                         ok("config get cluster log.retention.ms"),
                         ok("acl create --dry-run " + ACL),
                         admin.describeCluster().join().topics(),
