@@ -3,6 +3,7 @@ package io.tidemark.groups;
 import io.tidemark.groups.GroupEvent.GroupRequest;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import java.util.SortedMap;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
  */
 public interface GroupCoordinator {
     /** The topic that stores groups and their offsets. */
-    String OFFSETS_TOPIC = "__consumer_offsets";
+    String OFFSETS_TOPIC = TopicNames.OFFSETS;
 
     /** A token that no other request to this coordinator has. */
     long newToken();

@@ -9,6 +9,7 @@ import io.tidemark.client.net.ClusterClient;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,6 @@ import java.util.function.Function;
  * fail with a {@link TidemarkException}.
  */
 public final class GroupAdmin {
-    private static final String OFFSETS_TOPIC = "__consumer_offsets";
     private static final Duration LIST_PAUSE = Duration.ofMillis(200);
 
     /** A broker that died is in the metadata for a while, so it must not use up the whole timeout. */
@@ -110,7 +110,7 @@ public final class GroupAdmin {
 
     private void list(long deadlineNs, CompletableFuture<GroupList> result) {
         var unused = describeTopic
-                .apply(OFFSETS_TOPIC)
+                .apply(TopicNames.OFFSETS)
                 .thenCompose(this::askBrokers)
                 .whenComplete((list, failure) -> {
                     if (failure != null) {
@@ -132,7 +132,7 @@ public final class GroupAdmin {
             asked.put(id, start(result -> calls.callBroker(id, GroupAdminMapper.list(), limit, result::complete)));
         }
         return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
-                .thenCompose(done -> describeTopic.apply(OFFSETS_TOPIC))
+                .thenCompose(done -> describeTopic.apply(TopicNames.OFFSETS))
                 .thenApply(after -> {
                     SortedMap<Integer, Reply<List<GroupDescription.Summary>>> replies = new TreeMap<>();
                     asked.forEach((id, reply) -> replies.put(id, reply.join()));
@@ -169,7 +169,7 @@ public final class GroupAdmin {
                 .count();
         if (unsettled > 0) {
             problems.add("no stable leader for " + unsettled + " of the "
-                    + after.partitions().size() + " partitions of " + OFFSETS_TOPIC);
+                    + after.partitions().size() + " partitions of " + TopicNames.OFFSETS);
         }
         return new GroupList(
                 List.copyOf(groups.values()),
@@ -180,9 +180,9 @@ public final class GroupAdmin {
     private static Metadata.Topic offsetsTopic(Metadata metadata) {
         return metadata.topics()
                 .getOrDefault(
-                        OFFSETS_TOPIC,
+                        TopicNames.OFFSETS,
                         new Metadata.Topic(
-                                OFFSETS_TOPIC,
+                                TopicNames.OFFSETS,
                                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                                 "",
                                 new TreeMap<>(),

@@ -1,6 +1,7 @@
 package io.tidemark.chaos.model;
 
 import io.tidemark.client.net.Metadata;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Map;
  * @param members one that ends is replaced by one of its kind
  */
 public record GroupPlan(String name, List<MemberKind> members) {
-    public static final String OFFSETS_TOPIC = "__consumer_offsets";
+    public static final String OFFSETS_TOPIC = TopicNames.OFFSETS;
     public static final Duration HEARTBEAT = Duration.ofSeconds(1);
     public static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
     public static final Duration REBALANCE_TIMEOUT = Duration.ofSeconds(10);

@@ -2,9 +2,7 @@ package io.tidemark.server.grpc.group;
 
 import com.google.protobuf.Message;
 import io.grpc.BindableService;
-import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.tidemark.mapping.AdminMapper;
@@ -14,7 +12,6 @@ import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.v1.GroupServiceGrpc;
-import java.net.InetSocketAddress;
 import java.util.Objects;
 
 /** {@link GroupMethods} on a gRPC listener. */
@@ -46,17 +43,11 @@ public final class GroupService implements BindableService {
                             UnaryResponder<A> responder = new UnaryResponder<>(observer, meter);
                             responder.whenGone(methods.call(
                                     CallerContext.current(),
-                                    host(call),
+                                    CallerContext.host(),
                                     method,
                                     request,
                                     response -> responder.respond(response, AdminMapper.error(response)))::cancel);
                         })
                         .startCall(call, headers));
-    }
-
-    private static String host(ServerCall<?, ?> call) {
-        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress address
-                ? address.getHostString()
-                : "";
     }
 }
