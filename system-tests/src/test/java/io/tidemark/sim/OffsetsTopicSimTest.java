@@ -51,7 +51,7 @@ final class OffsetsTopicSimTest {
         TopicState topic =
                 cluster.machine(1).running().metadata().view().topics().get(GroupCoordinator.OFFSETS_TOPIC);
         assertThat(topic.partitions().values())
-                .hasSize(50)
+                .hasSize(SimCluster.OFFSETS_PARTITIONS)
                 .allMatch(state -> state.replicas().size() == 3);
         assertThat(topic.configs())
                 .containsEntry("cleanup.policy", "compact")
