@@ -125,6 +125,25 @@
               <outputDirectory>${project.build.directory}/chaos-lib</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>chaos-newest-client</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-clients</artifactId>
+                  <version>${tidemark.kafka.newest}</version>
+                </artifactItem>
+              </artifactItems>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.directory}/chaos-lib/newest</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

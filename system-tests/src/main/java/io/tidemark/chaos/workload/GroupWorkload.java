@@ -14,6 +14,7 @@ import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.TopicPartition;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -138,6 +139,13 @@ public final class GroupWorkload implements AutoCloseable {
         return offsets;
     }
 
+    /** KIP-848 is a preview in the Kafka client that the harness is compiled with, so such a member gets the newest client. */
+    private static String classPath(MemberKind kind) {
+        String own = System.getProperty("java.class.path");
+        String newest = System.getProperty("tidemark.chaos.newestKafkaClient");
+        return kind == MemberKind.KAFKA_CONSUMER && newest != null ? newest + File.pathSeparator + own : own;
+    }
+
     private Process launch(GroupJournal journal, String name, MemberKind kind) {
         RunFolder folder = recording.folder();
         MemberMain.Settings settings = new MemberMain.Settings(
@@ -161,7 +169,7 @@ public final class GroupWorkload implements AutoCloseable {
                             "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
                             "-Dorg.slf4j.simpleLogger.showDateTime=true",
                             "-cp",
-                            System.getProperty("java.class.path"),
+                            classPath(kind),
                             MemberMain.class.getName(),
                             RunFolder.JSON.toJson(settings))
                     .redirectErrorStream(true)
