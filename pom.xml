@@ -14,6 +14,7 @@
     <module>kafka-wire</module>
     <module>groups</module>
     <module>server</module>
+    <module>testkit</module>
     <module>cli</module>
     <module>deploy</module>
     <module>system-tests</module>

@@ -71,7 +71,11 @@ public final class Broker {
     /** @param file that {@code config} was read from, if any */
     static Broker start(BrokerConfig config, Optional<Path> file, Platform platform, IntConsumer halt)
             throws StartFailure, InterruptedException {
-        BrokerRuntime runtime = new BrokerRuntime(config, platform, halt);
+        return start(config, file, new BrokerRuntime(config, platform, halt));
+    }
+
+    static Broker start(BrokerConfig config, Optional<Path> file, BrokerRuntime runtime)
+            throws StartFailure, InterruptedException {
         Broker broker;
         try {
             broker = new Broker(config, file, runtime);
@@ -143,6 +147,20 @@ public final class Broker {
         } finally {
             stopped.countDown();
         }
+    }
+
+    /** As {@link #stop}, but drops all connections first, hands nothing over, and leaves the logs to be recovered. */
+    synchronized void kill() {
+        if (stopped.getCount() > 0) {
+            listeners.join().abort();
+            lifecycle.abort();
+            close();
+            stopped.countDown();
+        }
+    }
+
+    BrokerAssembly assembly() {
+        return assembly.join();
     }
 
     /** Stops whatever has started; false if any of it failed. */

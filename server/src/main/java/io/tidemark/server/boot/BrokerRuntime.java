@@ -58,6 +58,7 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
     private final Randomness randomness = new SystemRandomness();
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final ProcessExit exit;
+    private final boolean embedded;
     private final StorageHalt storageHalt;
     private final FailureRouter failures;
     private final SystemScheduler scheduler;
@@ -71,9 +72,14 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
 
     /** @param halt ends the process at once with a status */
     public BrokerRuntime(BrokerConfig config, Platform platform, IntConsumer halt) {
+        this(config, platform, SystemExit.printing(halt), false);
+    }
+
+    BrokerRuntime(BrokerConfig config, Platform platform, ProcessExit exit, boolean embedded) {
         this.config = config;
         this.platform = platform;
-        exit = new SystemExit(halt);
+        this.exit = exit;
+        this.embedded = embedded;
         storageHalt = new StorageHalt(exit);
         failures = new FailureRouter(storageFailures(), fatal -> {
             LOG.error("fatal error: the broker halts", fatal);
@@ -116,6 +122,16 @@ public final class BrokerRuntime implements BrokerEnvironment, AutoCloseable {
     void watchRequestThreads() {
         passes.loops().forEach(loop -> vitals.watch("clients-io or peers-io", loop));
         vitals.watch("tidemark-scheduler", task -> scheduler.schedule(Duration.ZERO, task));
+    }
+
+    /** Whether the JVM belongs to another program. */
+    boolean isEmbedded() {
+        return embedded;
+    }
+
+    /** After {@link #close}: waits for the tasks that were running; false if one outlasts the limit. */
+    boolean awaitStopped(Duration limit) throws InterruptedException {
+        return scheduler.awaitStopped(limit) && logScheduler.awaitStopped(limit) && loops.awaitStopped(limit);
     }
 
     PrometheusMeterRegistry prometheus() {

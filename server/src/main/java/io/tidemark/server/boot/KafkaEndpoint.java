@@ -144,6 +144,12 @@ final class KafkaEndpoint {
                 : config.kafka().listener().map(address -> address.advertisedWith(open.port()));
     }
 
+    void abort() {
+        if (listener != null) {
+            listener.abort();
+        }
+    }
+
     void beginStop() {
         if (listener != null) {
             listener.beginStop();

@@ -69,6 +69,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /** The listeners: clients by gRPC and by Kafka's protocol, peers and control, HTTP. */
 final class Listeners {
@@ -85,8 +86,8 @@ final class Listeners {
     private final Health health;
     private final GrpcListeners listeners;
     private final KafkaEndpoint kafka;
-    private final HttpEndpoint http;
-    private final JvmMeters jvmMeters;
+    private final @Nullable HttpEndpoint http;
+    private final @Nullable JvmMeters jvmMeters;
     private final TimeSearches timeSearches;
     private final FileComparisons fileComparisons;
     private final EventLoops.Loop describer;
@@ -155,14 +156,14 @@ final class Listeners {
                 new Endpoint(config.clientListener().bind().host(), listeners.clientPort()),
                 config.clientListener().advertisedWith(listeners.clientPort()));
         kafka = new KafkaEndpoint(config, runtime, components, api, budgets);
-        jvmMeters = new JvmMeters(runtime.registry());
+        jvmMeters = runtime.isEmbedded() ? null : new JvmMeters(runtime.registry());
         LoadMeters.sampleBackpressure(runtime.registry(), runtime.scheduler(), "clients", clients.budget()::hasRoom);
         LoadMeters.sampleBackpressure(
                 runtime.registry(),
                 runtime.scheduler(),
                 "peers",
                 components.peers().budget()::hasRoom);
-        http = HttpEndpoint.start(config.httpListener().bind(), components.pages());
+        http = runtime.isEmbedded() ? null : HttpEndpoint.start(config.httpListener().bind(), components.pages());
     }
 
     private static TimeSearches timeSearches(BrokerRuntime runtime, Components components) {
@@ -297,8 +298,15 @@ final class Listeners {
         return kafka.advertised();
     }
 
+    /** 0 if there is no HTTP port. */
     int httpPort() {
-        return http.port();
+        return http == null ? 0 : http.port();
+    }
+
+    /** Closes the ports of clients and peers, and their connections, without responding to open requests. */
+    void abort() {
+        kafka.abort();
+        listeners.abort();
     }
 
     /**
@@ -323,7 +331,9 @@ final class Listeners {
         describer.close();
         lags.close();
         patternWorker.close();
-        http.close();
-        jvmMeters.close();
+        if (http != null && jvmMeters != null) {
+            http.close();
+            jvmMeters.close();
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.server.metadata.MetadataCache;
 
 /**
  * The components of one broker, started in the order of this file and stopped in reverse: it listens before it registers, and hands
@@ -41,7 +42,7 @@ public final class BrokerAssembly {
                 environment.randomness("process nonce").nextLong());
         readiness = new BrokerReadiness(context.observer());
 
-        logs = steps.start("log directories", () -> new Logs(context, storage, clusterId), Logs::close);
+        logs = steps.start("log directories", () -> new Logs(context, storage, clusterId), open -> open.close(!steps.isAborted()));
         peers = steps.start(
                 "peer connections", () -> context.transport().connect(epoch, controller), Transport.Peers::close);
         replicas = steps.start("replicas", () -> new Replicas(context, logs, epoch, peers), Replicas::close);
@@ -91,7 +92,11 @@ public final class BrokerAssembly {
                         context.config().controlledShutdown(), context.lifecycle(), peers.controller(), epoch),
                 (shutdown, done) -> {
                     readiness.stopping();
-                    shutdown.run(done);
+                    if (steps.isAborted()) {
+                        done.run();
+                    } else {
+                        shutdown.run(done);
+                    }
                 });
     }
 
@@ -114,6 +119,14 @@ public final class BrokerAssembly {
     /** The cluster, the broker and this process. */
     public PeerIdentifier.Identity identity() {
         return identity;
+    }
+
+    public MetadataCache metadata() {
+        return context.metadata();
+    }
+
+    public Transport.Peers peers() {
+        return peers;
     }
 
     public BrokerEpoch epoch() {

@@ -62,6 +62,11 @@ public final class BrokerLifecycle {
         steps.stop(done);
     }
 
+    /** Makes {@link #stop} leave what a killed process leaves: leaderships that were not handed over, and logs to recover. */
+    public void abort() {
+        steps.abort();
+    }
+
     private void join(Storage storage, ClusterIdentity.Resolved resolved) throws StartFailure, InterruptedException {
         String clusterId = resolved.clusterId();
         if (clusterId == null) {

@@ -61,13 +61,17 @@ final class Logs {
         return restores;
     }
 
-    /** Halts the process if acknowledged records cannot be made durable. */
-    void close() {
+    /** @param cleanly whether to flush the logs and mark them clean; halts the process if that fails */
+    void close(boolean cleanly) {
         restores.stop();
         storage.marks().close();
         storage.flushers().close();
         try {
-            directories.closeCleanly();
+            if (cleanly) {
+                directories.closeCleanly();
+            } else {
+                directories.closeAtOnce();
+            }
         } catch (KafkaStorageException e) {
             storageFailures.onStorageFailure(e);
         }

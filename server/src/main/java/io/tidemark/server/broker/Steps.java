@@ -16,6 +16,7 @@ final class Steps {
 
     private final Deque<Step> started = new ArrayDeque<>();
     private final List<RuntimeException> failures = new ArrayList<>();
+    private boolean aborted;
 
     private record Step(String name, Consumer<Runnable> stop) {}
 
@@ -40,6 +41,15 @@ final class Steps {
         T component = start.run();
         started.push(new Step(name, done -> stop.accept(component, done)));
         return component;
+    }
+
+    void abort() {
+        aborted = true;
+    }
+
+    /** Whether the components are only to release their threads, sockets and files when they stop. */
+    boolean isAborted() {
+        return aborted;
     }
 
     /** Stops what has not been stopped yet; {@code done} gets what the components threw. */

@@ -107,6 +107,13 @@ final class GrpcListener {
         awaitTermination(CLOSE_WAIT);
     }
 
+    /** Closes the port and all connections without responding to open calls. */
+    void abort() {
+        server.shutdown();
+        closeLoops();
+        awaitTermination(CLOSE_WAIT);
+    }
+
     private boolean awaitTermination(Duration limit) {
         try {
             return server.awaitTermination(limit.toNanos(), TimeUnit.NANOSECONDS);

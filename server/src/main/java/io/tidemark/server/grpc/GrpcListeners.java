@@ -123,6 +123,12 @@ public final class GrpcListeners {
         peers.listener().stop(peers.streams(), grace);
     }
 
+    /** Closes both ports and all connections without responding to open calls. Waits. */
+    public void abort() {
+        clients.listener().abort();
+        peers.listener().abort();
+    }
+
     private static List<BindableService> withHealth(Services services, Health health) {
         List<BindableService> all = new ArrayList<>(services.services());
         all.add(health.service());

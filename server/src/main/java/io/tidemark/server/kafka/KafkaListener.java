@@ -94,6 +94,13 @@ public final class KafkaListener {
         }
     }
 
+    /** Closes the port and all connections without responding to open requests. {@link #stop} must follow. */
+    public void abort() {
+        stopping = true;
+        server.close().awaitUninterruptibly(CLOSE_WAIT_MS);
+        clients.close().awaitUninterruptibly(CLOSE_WAIT_MS);
+    }
+
     /** As {@link #beginStop}; then waits up to {@code grace}, closes the connections that are left, and ends the threads. */
     public void stop(Duration grace) {
         beginStop();

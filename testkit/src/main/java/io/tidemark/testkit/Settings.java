@@ -1,0 +1,71 @@
+package io.tidemark.testkit;
+
+import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.config.ConfigOutcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The settings of a cluster's brokers: defaults that suit a test, and the test's own. Immutable. */
+record Settings(int brokers, Map<String, String> own) {
+    static final Settings DEFAULT = new Settings(1, Map.of());
+
+    private static final int MAX_BROKERS = 9;
+    private static final Set<String> RESERVED = Set.of("broker.id", "node.id", "log.dir", "log.dirs", "zookeeper.connect");
+
+    Settings withBrokers(int count) {
+        if (count < 1 || count > MAX_BROKERS) {
+            throw new IllegalArgumentException("a cluster has 1 to " + MAX_BROKERS + " brokers, not " + count);
+        }
+        return new Settings(count, own);
+    }
+
+    Settings with(String key, String value) {
+        if (RESERVED.contains(Objects.requireNonNull(key, "key")) || key.endsWith("listeners")) {
+            throw new IllegalArgumentException(key + " cannot be set: the cluster chooses ids, directories and addresses");
+        }
+        Map<String, String> more = new TreeMap<>(own);
+        more.put(key, Objects.requireNonNull(value, () -> "the value of " + key));
+        return new Settings(brokers, more);
+    }
+
+    /** Reserves the broker's ports. Throws {@link IllegalArgumentException} with every invalid setting. */
+    BrokerConfig of(int id, Path logs, String zooKeeper, Ports ports, Consumer<String> warnings) throws IOException {
+        Map<String, String> all = defaults();
+        all.putAll(own);
+        all.put("broker.id", Integer.toString(id));
+        all.put("log.dirs", logs.toString());
+        all.put("zookeeper.connect", zooKeeper);
+        all.put("listeners", "client://" + ports.reserve());
+        all.put("peer.listeners", "peer://" + ports.reserve());
+        all.put("kafka.listeners", ports.reserve());
+        // Never opened, but it must differ from the others.
+        all.put("http.listeners", "http://" + Ports.HOST + ":0");
+        ConfigOutcome<BrokerConfig> outcome = BrokerConfig.parse(all, Optional::empty, warnings);
+        if (outcome instanceof ConfigOutcome.Invalid<BrokerConfig> invalid) {
+            throw new IllegalArgumentException("invalid broker settings: " + String.join("; ", invalid.errors()));
+        }
+        return ((ConfigOutcome.Valid<BrokerConfig>) outcome).config();
+    }
+
+    private Map<String, String> defaults() {
+        String replicas = Integer.toString(Math.min(3, brokers));
+        return new TreeMap<>(Map.of(
+                "default.replication.factor", replicas,
+                "min.insync.replicas", brokers < 3 ? "1" : "2",
+                "offsets.topic.replication.factor", replicas,
+                "offsets.topic.num.partitions", "3",
+                "group.initial.rebalance.delay.ms", "0",
+                "group.consumer.heartbeat.interval.ms", "500",
+                "controlled.shutdown.retry.backoff.ms", "200",
+                "log.cleaner.dedupe.buffer.size", "4MiB",
+                "log.dir.min.free.bytes", "0",
+                // A test that rests at a breakpoint must not look like a stalled broker.
+                "broker.unresponsive.timeout.ms", "0"));
+    }
+}
