@@ -182,6 +182,11 @@ final class SimEnvironment implements BrokerEnvironment, ProcessExit {
     }
 
     @Override
+    public Duration firstFetchBackoff() {
+        return settings.firstFetchBackoff();
+    }
+
+    @Override
     public MeterRegistry registry() {
         return registry;
     }

@@ -9,6 +9,7 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.follower.FetcherConfig;
 import io.tidemark.replication.partition.ReplicaSettings;
+import io.tidemark.server.broker.BrokerEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -25,6 +26,7 @@ import java.util.function.BiConsumer;
  * @param upkeep what is done to logs now and then
  * @param detection how processes that end are noticed; by their sessions in most tests, which are about what that delay allows
  * @param unresponsiveTimeout {@code broker.unresponsive.timeout.ms}; zero unless a run is about it
+ * @param firstFetchBackoff a follower's pause after the first failure of a fetch
  */
 public record SimSettings(
         ReplicaSettings replica,
@@ -32,7 +34,8 @@ public record SimSettings(
         Duration checkpointInterval,
         SimUpkeep upkeep,
         Detection detection,
-        Duration unresponsiveTimeout) {
+        Duration unresponsiveTimeout,
+        Duration firstFetchBackoff) {
     /** Of members of groups, under both protocols. */
     public static final int GROUP_SESSION_MS = 1_000;
 
@@ -43,7 +46,14 @@ public record SimSettings(
     /** With detection by sessions. */
     public SimSettings(
             ReplicaSettings replica, Duration sessionTimeout, Duration checkpointInterval, SimUpkeep upkeep) {
-        this(replica, sessionTimeout, checkpointInterval, upkeep, Detection.SESSION, Duration.ZERO);
+        this(
+                replica,
+                sessionTimeout,
+                checkpointInterval,
+                upkeep,
+                Detection.SESSION,
+                Duration.ZERO,
+                BrokerEnvironment.FIRST_FETCH_BACKOFF);
     }
 
     /** Defaults as operators have them, but for a shorter lag time, so that runs see shrinks. */
@@ -64,7 +74,13 @@ public record SimSettings(
     /** The same under other safety rules: what is waived is a planted fault. */
     public SimSettings withRules(SafetyRules kept) {
         return new SimSettings(
-                replica.withRules(kept), sessionTimeout, checkpointInterval, upkeep, detection, unresponsiveTimeout);
+                replica.withRules(kept),
+                sessionTimeout,
+                checkpointInterval,
+                upkeep,
+                detection,
+                unresponsiveTimeout,
+                firstFetchBackoff);
     }
 
     private static SimSettings flushing(TruncationMode mode, FlushMode flushMode) {
@@ -77,12 +93,20 @@ public record SimSettings(
 
     /** The same with another upkeep of logs. */
     public SimSettings withUpkeep(SimUpkeep other) {
-        return new SimSettings(replica, sessionTimeout, checkpointInterval, other, detection, unresponsiveTimeout);
+        return new SimSettings(
+                replica, sessionTimeout, checkpointInterval, other, detection, unresponsiveTimeout, firstFetchBackoff);
     }
 
     /** The same with another detection of processes that end. */
     public SimSettings withDetection(Detection other) {
-        return new SimSettings(replica, sessionTimeout, checkpointInterval, upkeep, other, unresponsiveTimeout);
+        return new SimSettings(
+                replica, sessionTimeout, checkpointInterval, upkeep, other, unresponsiveTimeout, firstFetchBackoff);
+    }
+
+    /** The same with another first pause of followers. */
+    public SimSettings withFirstFetchBackoff(Duration other) {
+        return new SimSettings(
+                replica, sessionTimeout, checkpointInterval, upkeep, detection, unresponsiveTimeout, other);
     }
 
     /** The safety rules that are kept. */

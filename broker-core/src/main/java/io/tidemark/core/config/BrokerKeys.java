@@ -116,7 +116,7 @@ final class BrokerKeys {
             .doc("A follower's fetch returns as soon as this many bytes are available.");
     static final ConfigKey<Duration> REPLICA_FETCH_BACKOFF = ConfigKey.millis("replica.fetch.backoff.ms", 0)
             .withDefault("1000")
-            .doc("Pause after a follower's fetch that failed.");
+            .doc("Longest pause after a follower's fetch that failed; pauses begin at 20 ms and double.");
     static final ConfigKey<TruncationMode> REPLICA_TRUNCATION = ConfigKey.oneOf(
                     "replica.truncation", TruncationMode.class)
             .withDefault("leader-epoch")

@@ -17,6 +17,8 @@ import java.util.concurrent.Executor;
 
 /** The time, threads, randomness and disks that a broker runs on: those of a machine, or of the simulator. */
 public interface BrokerEnvironment {
+    Duration FIRST_FETCH_BACKOFF = Duration.ofMillis(20);
+
     Clock clock();
 
     Scheduler scheduler();
@@ -53,6 +55,11 @@ public interface BrokerEnvironment {
 
     /** As configured. The simulator has shorter timeouts than a configuration file may set. */
     Duration unresponsiveTimeout();
+
+    /** A follower's pause after the first failure of a fetch. It doubles up to {@code replica.fetch.backoff.ms}. */
+    default Duration firstFetchBackoff() {
+        return FIRST_FETCH_BACKOFF;
+    }
 
     MeterRegistry registry();
 

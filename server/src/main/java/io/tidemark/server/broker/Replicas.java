@@ -3,7 +3,6 @@ package io.tidemark.server.broker;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.ReplicationConfig;
-import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.HighWatermarkCheckpointer;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.replication.fetch.FetchSettings;
@@ -12,10 +11,12 @@ import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.server.metadata.TopicSettings;
 import io.tidemark.server.metrics.CapacityMeters;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /** The replicas of a broker and their fetchers, bound to its configuration, logs and peers. */
 final class Replicas {
-    private static final Duration FIRST_FETCH_BACKOFF = Duration.ofMillis(20);
+    private static final Duration MIN_FETCH_BACKOFF = Duration.ofMillis(1);
 
     private final ReplicationAssembly replication;
 
@@ -43,7 +44,7 @@ final class Replicas {
                         config.replication().highWatermarkCheckpointInterval(),
                         topics::of,
                         topics::of),
-                settings(config.replication(), config.log().flush().mode(), environment.rules()));
+                settings(config.replication(), config.log().flush().mode(), environment));
         CapacityMeters.ofBroker(
                 environment.registry(),
                 config.brokerId(),
@@ -54,16 +55,17 @@ final class Replicas {
     }
 
     private static ReplicationAssembly.Settings settings(
-            ReplicationConfig config, FlushMode flushMode, SafetyRules rules) {
+            ReplicationConfig config, FlushMode flushMode, BrokerEnvironment environment) {
+        Duration maxBackoff = Collections.max(List.of(config.fetchBackoff(), MIN_FETCH_BACKOFF));
         return new ReplicationAssembly.Settings(
-                new ReplicaSettings(config.lagTimeMax(), config.truncation(), flushMode, rules),
+                new ReplicaSettings(config.lagTimeMax(), config.truncation(), flushMode, environment.rules()),
                 new FetcherConfig(
                         config.fetchWaitMax(),
                         config.fetchMinBytes(),
                         config.fetchMaxBytes(),
                         config.fetchResponseMaxBytes(),
-                        FIRST_FETCH_BACKOFF,
-                        config.fetchBackoff(),
+                        Collections.min(List.of(environment.firstFetchBackoff(), maxBackoff)),
+                        maxBackoff,
                         config.fetchersPerLeader()),
                 FetchSettings.DEFAULTS.withRoundsFor(config.lagTimeMax()));
     }

@@ -7,6 +7,7 @@ import io.tidemark.checker.KindFindings;
 import io.tidemark.checker.Verdict;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.replication.partition.ReplicaSettings;
+import io.tidemark.server.broker.BrokerEnvironment;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimSettings;
@@ -76,7 +77,8 @@ public final class SimRun {
                 Duration.ofMillis(times.checkpointMs()),
                 shape.logs().cleanup().compacts() ? CLEANING : SimUpkeep.DEFAULTS,
                 times.detection(),
-                Duration.ofMillis(times.unresponsiveMs()));
+                Duration.ofMillis(times.unresponsiveMs()),
+                BrokerEnvironment.FIRST_FETCH_BACKOFF);
     }
 
     /** Runs it to its end, or to the first violation. */

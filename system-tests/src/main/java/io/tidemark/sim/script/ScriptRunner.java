@@ -20,6 +20,9 @@ import java.util.TreeMap;
  * replicas compared. The same script under the same rules leaves the same trace. Plays once.
  */
 public final class ScriptRunner {
+    /** Fixed, so that the times in a scenario's trace do not follow the broker's default. */
+    private static final Duration FIRST_FETCH_BACKOFF = Duration.ofMillis(25);
+
     private final SimScript script;
     private final SimWorld world;
     private final SimCluster cluster;
@@ -39,7 +42,10 @@ public final class ScriptRunner {
                 shape.times());
         this.script = script;
         this.world = new SimWorld(script.seed(), trace);
-        this.cluster = new SimCluster(world, under.brokers(), SimRun.settings(under, waived.rules()));
+        this.cluster = new SimCluster(
+                world,
+                under.brokers(),
+                SimRun.settings(under, waived.rules()).withFirstFetchBackoff(FIRST_FETCH_BACKOFF));
         this.levers = new ClusterLevers(cluster);
         this.gates = new Gates(world, cluster.network());
         this.conditions = new Conditions(cluster, levers, gates);
