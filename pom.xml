@@ -46,7 +46,10 @@
     <!-- What a module's tests may take; 0 for as long as they like. Longer than a test's own limit and a slow machine need. -->
     <tidemark.test.maxSeconds>1200</tidemark.test.maxSeconds>
     <tidemark.it.maxSeconds>1800</tidemark.it.maxSeconds>
-    <tidemark.test.jvm>-Xmx768m -XX:+UseSerialGC ${tidemark.test.tiers} -Dfile.encoding=UTF-8</tidemark.test.jvm>
+    <!-- Netty tracks every buffer, with few stack traces for each; ./test fails if it reports a leak. -->
+    <tidemark.leaks>-Dio.grpc.netty.shaded.io.netty.leakDetection</tidemark.leaks>
+    <tidemark.test.leaks>${tidemark.leaks}.level=paranoid ${tidemark.leaks}.targetRecords=1 ${tidemark.leaks}.acquireAndReleaseOnly=true ${tidemark.leaks}.trackClose=false</tidemark.test.leaks>
+    <tidemark.test.jvm>-Xmx768m -XX:+UseSerialGC ${tidemark.test.tiers} ${tidemark.test.leaks} -Dfile.encoding=UTF-8</tidemark.test.jvm>
     <tidemark.config>${maven.multiModuleProjectDirectory}/build-tools</tidemark.config>
     <!-- Shared sources that only some modules' tests take; the default adds nothing. -->
     <tidemark.test.sources>src/test/java</tidemark.test.sources>
@@ -389,6 +392,10 @@
             <excludedGroups>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <!-- For the brokers and commands that tests start. -->
+              <TIDEMARK_OPTS>${tidemark.test.tiers}</TIDEMARK_OPTS>
+            </environmentVariables>
             <forkedProcessTimeoutInSeconds>${tidemark.it.maxSeconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>

@@ -76,7 +76,7 @@ final class RunOptions {
             names = "--jvm-options",
             paramLabel = "FLAGS",
             description = "JVM options of the brokers (default: ${DEFAULT-VALUE}).")
-    private String jvmOptions = ClusterPlan.SMALL_JVM;
+    private String jvmOptions = ClusterPlan.SMALL_JVM + " " + ClusterPlan.LEAK_DETECTION;
 
     /** Throws {@link IllegalArgumentException} for options that are out of range or contradict each other. */
     Schedule schedule() {

@@ -26,6 +26,11 @@ public record ClusterPlan(
     /** For a JVM that starts often and shares a small machine with many others. */
     public static final String SMALL_JVM = "-Xms96m -Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
+    /** Netty tracks every buffer, and logs one that was not released as an error, which fails the run. */
+    public static final String LEAK_DETECTION = "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=paranoid"
+            + " -Dio.grpc.netty.shaded.io.netty.leakDetection.targetRecords=0"
+            + " -Dio.grpc.netty.shaded.io.netty.leakDetection.trackClose=false";
+
     private static final Pattern OWN_SETTING = Pattern.compile(
             "broker.id|log.dirs|.*listeners|security.protocol|zookeeper.connect|peer.endpoints.override");
 
