@@ -135,6 +135,13 @@ public abstract class ArchitectureContract {
     }
 
     @Test
+    final void shouldLogThroughWhatSlf4j17Has() {
+        checkAbsent(
+                "Kafka's client may bring SLF4J 1.7 to a project that uses the client or the test kit",
+                "org.slf4j.spi..");
+    }
+
+    @Test
     final void shouldNeverSleepInTests() {
         checkTests(noClasses()
                 .should()

@@ -23,7 +23,6 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * The controller of one broker: stands for election, and while elected takes events one at a time. A shell: what to do is
@@ -300,8 +299,11 @@ public final class ControllerLoop implements ControllerElection.Listener {
     }
 
     private void noticed(Notice notice) {
-        LOG.atLevel(notice.kind() == Notice.Kind.UNREADABLE_NODE ? Level.ERROR : Level.INFO)
-                .log("{}: {}", notice.kind(), notice.text());
+        if (notice.kind() == Notice.Kind.UNREADABLE_NODE) {
+            LOG.error("{}: {}", notice.kind(), notice.text());
+        } else {
+            LOG.info("{}: {}", notice.kind(), notice.text());
+        }
         listener.noticed(notice);
     }
 

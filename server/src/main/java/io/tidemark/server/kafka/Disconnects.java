@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Counts the Kafka connections that the broker closes, and logs at most one a second for each reason. Thread-safe. */
 public final class Disconnects {
@@ -77,10 +76,14 @@ public final class Disconnects {
         long nowNs = clock.monotonicNs();
         long dueNs = tally.nextLineNs().get();
         if (nowNs - dueNs >= 0 && tally.nextLineNs().compareAndSet(dueNs, nowNs + LOG_PAUSE_NS)) {
-            Level usual = reason == Reason.IDLE ? Level.INFO : Level.WARN;
-            LOG.atLevel(cause == null ? usual : Level.ERROR)
-                    .setCause(cause)
-                    .log("closed the Kafka connection of {}: {}", printable(client), printable(detail));
+            String line = "closed the Kafka connection of " + printable(client) + ": " + printable(detail);
+            if (cause != null) {
+                LOG.error(line, cause);
+            } else if (reason == Reason.IDLE) {
+                LOG.info(line);
+            } else {
+                LOG.warn(line);
+            }
         }
     }
 
