@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Host {
     private static final Logger LOG = LoggerFactory.getLogger(Host.class);
+    private static final String TLS_PROPERTY = "jdk.tls.rejectClientInitiatedRenegotiation";
 
     private final Path directory;
     private final Ports ports = new Ports();
@@ -39,7 +40,7 @@ final class Host {
     private @Nullable EmbeddedZooKeeper zooKeeper;
 
     private interface Task {
-        void run() throws IOException, StartFailure, InterruptedException;
+        void run() throws IOException, StartFailure, InterruptedException, ClassNotFoundException;
     }
 
     Host() {
@@ -61,17 +62,22 @@ final class Host {
         join(configs.keySet().stream().map(this::starting).toList());
     }
 
-    private int startZooKeeper() throws IOException, InterruptedException {
+    private int startZooKeeper() throws IOException, InterruptedException, ClassNotFoundException {
         synchronized (Host.class) {
-            // ZooKeeper's server replaces the handler when its classes are loaded.
+            // ZooKeeper's classes change both when they are loaded.
+            boolean wasUnset = System.getProperty(TLS_PROPERTY) == null;
             Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
             try {
+                Class.forName("org.apache.zookeeper.common.X509Util");
                 zooKeeper = EmbeddedZooKeeper.start(
                         EmbeddedZooKeeperConfig.onLoopback(directory.resolve("zookeeper"), 0),
                         () -> failure.compareAndSet(null, "ZooKeeper has failed; its log has the cause"));
                 return zooKeeper.port();
             } finally {
                 Thread.setDefaultUncaughtExceptionHandler(handler);
+                if (wasUnset) {
+                    System.clearProperty(TLS_PROPERTY);
+                }
             }
         }
     }
@@ -152,7 +158,7 @@ final class Host {
                     try {
                         task.run();
                         return true;
-                    } catch (IOException | StartFailure | InterruptedException e) {
+                    } catch (IOException | StartFailure | InterruptedException | ClassNotFoundException e) {
                         throw new IllegalStateException("cannot " + what + ": " + e.getMessage(), e);
                     }
                 },

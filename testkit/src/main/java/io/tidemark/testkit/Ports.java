@@ -18,6 +18,7 @@ final class Ports implements AutoCloseable {
     private final List<SocketChannel> holders = new ArrayList<>();
 
     /** A free address, as {@code host:port}. */
+    @SuppressWarnings("AddressSelection") // The host is a literal address.
     String reserve() throws IOException {
         SocketChannel holder = SocketChannel.open(StandardProtocolFamily.INET);
         holders.add(holder);

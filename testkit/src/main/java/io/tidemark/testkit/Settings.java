@@ -16,7 +16,8 @@ record Settings(int brokers, Map<String, String> own) {
     static final Settings DEFAULT = new Settings(1, Map.of());
 
     private static final int MAX_BROKERS = 9;
-    private static final Set<String> RESERVED = Set.of("broker.id", "node.id", "log.dir", "log.dirs", "zookeeper.connect");
+    private static final Set<String> RESERVED =
+            Set.of("broker.id", "node.id", "log.dir", "log.dirs", "zookeeper.connect");
 
     Settings withBrokers(int count) {
         if (count < 1 || count > MAX_BROKERS) {
@@ -27,7 +28,8 @@ record Settings(int brokers, Map<String, String> own) {
 
     Settings with(String key, String value) {
         if (RESERVED.contains(Objects.requireNonNull(key, "key")) || key.endsWith("listeners")) {
-            throw new IllegalArgumentException(key + " cannot be set: the cluster chooses ids, directories and addresses");
+            throw new IllegalArgumentException(
+                    key + " cannot be set: the cluster chooses ids, directories and addresses");
         }
         Map<String, String> more = new TreeMap<>(own);
         more.put(key, Objects.requireNonNull(value, () -> "the value of " + key));

@@ -124,12 +124,14 @@ public final class TidemarkCluster implements AutoCloseable {
         CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
         anyBroker()
                 .createTopic(
-                        new TopicSpec(Objects.requireNonNull(name, "name"), partitions, replicas, new TreeMap<>(settings)),
+                        new TopicSpec(
+                                Objects.requireNonNull(name, "name"), partitions, replicas, new TreeMap<>(settings)),
                         (error, message) -> refusal.complete(
                                 error == ErrorCode.NONE ? Optional.empty() : Optional.of(error + ": " + message)));
         await("the controller to create topic " + name, refusal::isDone);
         if (refusal.join().isPresent()) {
-            throw new IllegalArgumentException("cannot create topic " + name + ": " + refusal.join().get());
+            throw new IllegalArgumentException(
+                    "cannot create topic " + name + ": " + refusal.join().get());
         }
         await("the leaders of topic " + name, () -> everywhere(view -> hasLeaders(view, name)));
     }
@@ -171,9 +173,11 @@ public final class TidemarkCluster implements AutoCloseable {
         require(id, false);
         host.start(id);
         awaitBrokers();
-        await("broker " + id + " to be in sync", () -> everywhere(view -> view.topics().values().stream()
-                .flatMap(topic -> topic.partitions().values().stream())
-                .allMatch(partition -> !partition.isReplica(id) || isRecovered(partition, id))));
+        await(
+                "broker " + id + " to be in sync",
+                () -> everywhere(view -> view.topics().values().stream()
+                        .flatMap(topic -> topic.partitions().values().stream())
+                        .allMatch(partition -> !partition.isReplica(id) || isRecovered(partition, id))));
     }
 
     /** Ends the brokers and ZooKeeper, and removes the directory. Idempotent. */
@@ -215,8 +219,9 @@ public final class TidemarkCluster implements AutoCloseable {
         if (host.running().isEmpty()) {
             throw new IllegalStateException("no broker is running");
         }
-        await("brokers " + host.running().keySet() + " to form a cluster", () -> everywhere(view ->
-                isRunning(view.controllerId())
+        await(
+                "brokers " + host.running().keySet() + " to form a cluster",
+                () -> everywhere(view -> isRunning(view.controllerId())
                         && view.brokers().size() == host.running().size()
                         && host.running().values().stream().allMatch(broker -> broker.isRegisteredIn(view))));
     }

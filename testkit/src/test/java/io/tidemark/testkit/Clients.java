@@ -48,9 +48,11 @@ final class Clients {
     static List<String> consume(TidemarkCluster cluster, String topic, String group, int count) {
         try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(endpoints(cluster.bootstrap())))) {
             consumer.subscribe(GroupConfig.of(group), List.of(topic));
-            List<String> values = collect(count, () -> consumer.poll(POLL).stream()
-                    .map(each -> UTF_8.decode(each.record().value()).toString())
-                    .toList());
+            List<String> values = collect(
+                    count,
+                    () -> consumer.poll(POLL).stream()
+                            .map(each -> UTF_8.decode(each.record().value()).toString())
+                            .toList());
             consumer.commit();
             return values;
         }
@@ -59,10 +61,14 @@ final class Clients {
     static KafkaConsumer<String, String> kafkaMember(TidemarkCluster cluster, String topic) {
         KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                 Map.of(
-                        "bootstrap.servers", cluster.kafkaBootstrap(),
-                        "group.id", "kafka-" + topic,
-                        "fetch.max.wait.ms", "50",
-                        "auto.offset.reset", "earliest"),
+                        "bootstrap.servers",
+                        cluster.kafkaBootstrap(),
+                        "group.id",
+                        "kafka-" + topic,
+                        "fetch.max.wait.ms",
+                        "50",
+                        "auto.offset.reset",
+                        "earliest"),
                 new StringDeserializer(),
                 new StringDeserializer());
         consumer.subscribe(List.of(topic));

@@ -32,15 +32,21 @@ final class StorageFailureIT {
         assertThat(results.getSummary().getTestsSucceededCount()).isOne();
         assertThat(results.getSummary().getFailures()).singleElement().satisfies(failure -> {
             assertThat(failure.getTestIdentifier().getDisplayName()).startsWith("writes");
-            assertThat(failure.getException()).hasMessageStartingWith("broker 1 has halted: ").hasMessageContaining("broken-0");
+            assertThat(failure.getException())
+                    .hasMessageStartingWith("broker 1 has halted: ")
+                    .hasMessageContaining("broken-0");
         });
-        assertThat(DIRECTORIES).hasSize(2).doesNotHaveDuplicates().allSatisfy(path -> assertThat(path).doesNotExist());
+        assertThat(DIRECTORIES)
+                .hasSize(2)
+                .doesNotHaveDuplicates()
+                .allSatisfy(path -> assertThat(path).doesNotExist());
     }
 
     /** Run only by the test above. Each method has a cluster of its own. */
     static final class Example {
         @RegisterExtension
-        final TidemarkExtension tidemark = TidemarkExtension.withBrokers(1).set("internal.file.faults", "append:*/broken-0/*.log");
+        final TidemarkExtension tidemark =
+                TidemarkExtension.withBrokers(1).set("internal.file.faults", "append:*/broken-0/*.log");
 
         @Test
         void writes(TidemarkCluster cluster) {

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ThreeBrokersIT {
     /** With sessions so long that a failover which waits for one fails the test. */
     @RegisterExtension
-    static final TidemarkExtension TIDEMARK = TidemarkExtension.withBrokers(3).set("zookeeper.session.timeout.ms", "60s");
+    static final TidemarkExtension TIDEMARK =
+            TidemarkExtension.withBrokers(3).set("zookeeper.session.timeout.ms", "60s");
 
     /** Each round kills another broker, so the controller and both groups' coordinators die too. */
     @Test

@@ -163,7 +163,9 @@ final class Listeners {
                 runtime.scheduler(),
                 "peers",
                 components.peers().budget()::hasRoom);
-        http = runtime.isEmbedded() ? null : HttpEndpoint.start(config.httpListener().bind(), components.pages());
+        http = runtime.isEmbedded()
+                ? null
+                : HttpEndpoint.start(config.httpListener().bind(), components.pages());
     }
 
     private static TimeSearches timeSearches(BrokerRuntime runtime, Components components) {

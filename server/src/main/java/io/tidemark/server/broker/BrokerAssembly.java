@@ -42,7 +42,8 @@ public final class BrokerAssembly {
                 environment.randomness("process nonce").nextLong());
         readiness = new BrokerReadiness(context.observer());
 
-        logs = steps.start("log directories", () -> new Logs(context, storage, clusterId), open -> open.close(!steps.isAborted()));
+        logs = steps.start(
+                "log directories", () -> new Logs(context, storage, clusterId), open -> open.close(!steps.isAborted()));
         peers = steps.start(
                 "peer connections", () -> context.transport().connect(epoch, controller), Transport.Peers::close);
         replicas = steps.start("replicas", () -> new Replicas(context, logs, epoch, peers), Replicas::close);
@@ -85,7 +86,12 @@ public final class BrokerAssembly {
                 "registration",
                 () -> new Registration(context, this, logs, diskSpace, self, peers.commands()),
                 Registration::stop);
-        steps.start("client service", () -> listening, Transport.Listening::closeClients);
+        steps.start("client service", () -> listening, open -> {
+            // This may wait for clients, and a killed broker must leave the cluster at once.
+            if (!steps.isAborted()) {
+                open.closeClients();
+            }
+        });
         steps.startAsync(
                 "leaderships",
                 () -> new ControlledShutdown(

@@ -3,6 +3,7 @@ package io.tidemark.server.grpc;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.runtime.Clock;
 import io.tidemark.server.api.ClientBudgets;
@@ -39,11 +40,14 @@ public final class ClientLimits {
         connectionLimits.showIn(health);
     }
 
-    /** Limits the connections of a server that has no channel type yet. */
+    /** A listening socket that admits only as many connections as the budget allows. */
+    ServerChannel newServerChannel() {
+        return connectionLimits.newServerChannel();
+    }
+
+    /** Limits the connections of a server that listens with {@link #newServerChannel}. */
     void limit(NettyServerBuilder server) {
-        server.channelFactory(connectionLimits::newServerChannel)
-                .addTransportFilter(connectionLimits)
-                .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+        server.addTransportFilter(connectionLimits).handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
     }
 
     /** The service behind {@link UnreadableMessages} and the limits of calls, requests and responses. */

@@ -6,6 +6,8 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.tidemark.model.Endpoint;
 import java.io.IOException;
@@ -30,6 +32,7 @@ final class GrpcListener {
     private final NettyLoops workers;
     private final ConnectionCount connections;
     private final OpenCalls calls = new OpenCalls();
+    private final OpenSockets sockets = new OpenSockets();
     private final Server server;
     private volatile int port;
 
@@ -107,11 +110,9 @@ final class GrpcListener {
         awaitTermination(CLOSE_WAIT);
     }
 
-    /** Closes the port and all connections without responding to open calls. */
+    /** Closes the port and all connections without responding to open calls. {@link #stop} must follow. */
     void abort() {
-        server.shutdown();
-        closeLoops();
-        awaitTermination(CLOSE_WAIT);
+        sockets.abort(CLOSE_WAIT);
     }
 
     private boolean awaitTermination(Duration limit) {
@@ -142,8 +143,10 @@ final class GrpcListener {
                 .keepAliveTime(ListenerSettings.KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(ListenerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .addTransportFilter(connections);
-        spec.limits()
-                .ifPresentOrElse(limits -> limits.limit(builder), () -> builder.channelType(NettyLoops.listening()));
+        builder.channelFactory(() -> sockets.track(spec.limits()
+                .map(ClientLimits::newServerChannel)
+                .orElseGet(new ReflectiveChannelFactory<ServerChannel>(NettyLoops.listening())::newChannel)));
+        spec.limits().ifPresent(limits -> limits.limit(builder));
         spec.guard().ifPresentOrElse(guard -> guard.secure(builder), () -> builder.intercept(Authentication.NONE));
         builder.intercept(calls);
         for (BindableService service : services) {

@@ -90,7 +90,8 @@ public final class PeerConnections implements AutoCloseable {
 
     /** A connection of its own that knows nothing of earlier failures; the caller closes it. */
     ManagedChannel fresh(int brokerId, Endpoint endpoint) {
-        return build(brokerId, endpoint);
+        ManagedChannel channel = build(brokerId, endpoint);
+        return closed ? channel.shutdownNow() : channel;
     }
 
     /**
