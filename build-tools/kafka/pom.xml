@@ -43,5 +43,22 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- For benchmarks/startup. -->
+    <profile>
+      <id>testkit</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-test-common-runtime</artifactId>
+          <version>${kafka.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-clients</artifactId>
+          <version>${kafka.version}</version>
+          <classifier>test-fixtures</classifier>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>
