@@ -43,7 +43,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- For benchmarks/startup. -->
+    <!-- For benchmarks/startup. Kafka's test kit needs the other two without declaring them. -->
     <profile>
       <id>testkit</id>
       <dependencies>
@@ -57,6 +57,11 @@
           <artifactId>kafka-clients</artifactId>
           <version>${kafka.version}</version>
           <classifier>test-fixtures</classifier>
+        </dependency>
+        <dependency>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>bcpkix-jdk18on</artifactId>
+          <version>1.80</version>
         </dependency>
       </dependencies>
     </profile>
