@@ -4,10 +4,10 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** The remaining bytes of a buffer as a stream; moves the buffer's position. Not thread-safe. */
-final class ByteBufferInputStream extends InputStream {
+public final class ByteBufferInputStream extends InputStream {
     private final ByteBuffer buffer;
 
-    ByteBufferInputStream(ByteBuffer buffer) {
+    public ByteBufferInputStream(ByteBuffer buffer) {
         this.buffer = buffer;
     }
 
@@ -27,6 +27,13 @@ final class ByteBufferInputStream extends InputStream {
         int size = Math.min(length, buffer.remaining());
         buffer.get(target, offset, size);
         return size;
+    }
+
+    @Override
+    public long skip(long count) {
+        int skipped = (int) Math.max(0, Math.min(count, buffer.remaining()));
+        buffer.position(buffer.position() + skipped);
+        return skipped;
     }
 
     @Override

@@ -1,0 +1,137 @@
+package io.tidemark.mapping;
+
+import com.google.protobuf.Parser;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.HasByteBuffer;
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/**
+ * Receives messages that have a list of partitions, each with a field of batches. A message is copied once, from the transport's frames
+ * into direct memory that its thread reuses, so its batches are contiguous and can be written to a file as they are. A message that gRPC
+ * has compressed, or that {@link ReceiveMemory} has no room for, goes to the heap instead.
+ *
+ * <p>Each {@link Received} must be closed, or its thread uses the heap from then on.
+ */
+public final class BatchesMarshaller<T> implements MethodDescriptor.Marshaller<Received<T>> {
+    /** Closes each {@link Received} response of a channel's calls when {@code onNext} returns. */
+    public static final ClientInterceptor CLOSE_RESPONSES = new CloseResponses();
+
+    private final Parser<T> parser;
+    private final int partitionsField;
+    private final int batchesField;
+
+    /**
+     * @param partitionsField number of the message's repeated field
+     * @param batchesField number of the {@code bytes} field in each of its elements
+     */
+    public BatchesMarshaller(Parser<T> parser, int partitionsField, int batchesField) {
+        this.parser = parser;
+        this.partitionsField = partitionsField;
+        this.batchesField = batchesField;
+    }
+
+    @Override
+    public InputStream stream(Received<T> message) {
+        throw new UnsupportedOperationException("this marshaller only receives");
+    }
+
+    @Override
+    public Received<T> parse(InputStream stream) {
+        try {
+            boolean frames = stream instanceof KnownLength
+                    && stream instanceof HasByteBuffer buffers
+                    && buffers.byteBufferSupported();
+            ReceiveMemory memory = frames ? ReceiveMemory.acquire(stream.available()) : null;
+            if (memory == null) {
+                return split(ByteBuffer.wrap(toArray(stream)), () -> {});
+            }
+            try {
+                return split(copy(stream, memory.buffer()), memory::release);
+            } catch (IOException | RuntimeException e) {
+                memory.release();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw malformed(e);
+        }
+    }
+
+    private Received<T> split(ByteBuffer message, Runnable release) throws IOException {
+        BatchesSplitter.Split split = BatchesSplitter.split(message, partitionsField, batchesField);
+        return new Received<>(parser.parseFrom(split.rest()), split.batches(), release);
+    }
+
+    private static ByteBuffer copy(InputStream stream, ByteBuffer target) throws IOException {
+        while (target.hasRemaining()) {
+            ByteBuffer frame = Objects.requireNonNull(((HasByteBuffer) stream).getByteBuffer());
+            int length = frame.remaining();
+            if (length > 0) {
+                target.put(frame);
+                stream.skipNBytes(length);
+            } else {
+                // Only a read moves on from an empty frame.
+                target.put((byte) stream.read());
+            }
+        }
+        return target.flip();
+    }
+
+    private static byte[] toArray(InputStream stream) throws IOException {
+        if (!(stream instanceof KnownLength)) {
+            return stream.readAllBytes();
+        }
+        byte[] bytes = new byte[stream.available()];
+        if (stream.readNBytes(bytes, 0, bytes.length) < bytes.length) {
+            throw new EOFException("the message is shorter than its length");
+        }
+        return bytes;
+    }
+
+    /** As gRPC's own marshaller reports it. */
+    private static RuntimeException malformed(IOException cause) {
+        return Status.INTERNAL
+                .withDescription("Invalid protobuf byte sequence")
+                .withCause(cause)
+                .asRuntimeException();
+    }
+
+    private static final class CloseResponses implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void start(Listener<A> listener, Metadata headers) {
+                    super.start(closing(listener), headers);
+                }
+            };
+        }
+
+        private static <A> ClientCall.Listener<A> closing(ClientCall.Listener<A> listener) {
+            return new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onMessage(A message) {
+                    try {
+                        super.onMessage(message);
+                    } finally {
+                        if (message instanceof Received<?> received) {
+                            received.close();
+                        }
+                    }
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.tidemark.mapping;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import io.tidemark.record.ByteBufferInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Splits a serialized message into views of its batches and a copy of the rest. Protobuf's parser can view heap arrays only. */
+final class BatchesSplitter {
+    /** Small, because batches are skipped and not read. */
+    private static final int BUFFER_BYTES = 128;
+
+    private static final int MAX_LENGTH_BYTES = 5;
+
+    private final ByteBuffer message;
+    private final CodedInputStream input;
+    private final List<ByteBuffer> rest = new ArrayList<>();
+    private final List<ByteBuffer> batches = new ArrayList<>();
+    private int restBytes;
+
+    /**
+     * @param rest the message without its batches
+     * @param batches of each partition
+     */
+    record Split(ByteBuffer rest, List<ByteBuffer> batches) {}
+
+    private BatchesSplitter(ByteBuffer message) {
+        this.message = message;
+        this.input = CodedInputStream.newInstance(new ByteBufferInputStream(message.duplicate()), BUFFER_BYTES);
+    }
+
+    /** @param message from 0 to its limit */
+    static Split split(ByteBuffer message, int partitionsField, int batchesField) throws IOException {
+        return new BatchesSplitter(message).split(partitionsField, batchesField);
+    }
+
+    private Split split(int partitionsField, int batchesField) throws IOException {
+        var unused = input.pushLimit(message.limit());
+        int keptTo = 0;
+        while (!input.isAtEnd()) {
+            int tag = input.readTag();
+            if (is(tag, partitionsField)) {
+                keep(keptTo, position());
+                partition(batchesField);
+                keptTo = position();
+            } else {
+                skip(tag);
+            }
+        }
+        keep(keptTo, position());
+        ByteBuffer joined = ByteBuffer.allocate(restBytes);
+        rest.forEach(joined::put);
+        return new Split(joined.flip(), batches);
+    }
+
+    /** If the field of the batches occurs more than once, the last counts, as it does for the parser. */
+    private void partition(int batchesField) throws IOException {
+        int outer = input.pushLimit(input.readRawVarint32());
+        byte[] length = new byte[MAX_LENGTH_BYTES];
+        ByteBuffer lengthField = ByteBuffer.wrap(length);
+        rest.add(lengthField);
+        int restBefore = restBytes;
+        int keptTo = position();
+        int batchesLength = 0;
+        while (!input.isAtEnd()) {
+            int at = position();
+            int tag = input.readTag();
+            if (is(tag, batchesField)) {
+                keep(keptTo, at);
+                batchesLength = input.readRawVarint32();
+                input.skipRawBytes(batchesLength);
+                keptTo = position();
+            } else {
+                skip(tag);
+            }
+        }
+        input.popLimit(outer);
+        keep(keptTo, position());
+        batches.add(message.slice(keptTo - batchesLength, batchesLength));
+        CodedOutputStream output = CodedOutputStream.newInstance(length);
+        output.writeUInt32NoTag(restBytes - restBefore);
+        restBytes += lengthField.limit(output.getTotalBytesWritten()).limit();
+    }
+
+    private static boolean is(int tag, int field) {
+        return WireFormat.getTagFieldNumber(tag) == field
+                && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    }
+
+    private void skip(int tag) throws IOException {
+        if (!input.skipField(tag)) {
+            throw new InvalidProtocolBufferException("the end of a group that has not begun");
+        }
+    }
+
+    private int position() {
+        return input.getTotalBytesRead();
+    }
+
+    private void keep(int from, int to) {
+        if (to > from) {
+            rest.add(message.slice(from, to - from));
+            restBytes += to - from;
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.tidemark.mapping;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.sun.management.ThreadMXBean;
+import io.grpc.HasByteBuffer;
+import io.grpc.KnownLength;
+import io.grpc.StatusRuntimeException;
+import io.tidemark.wire.v1.PartitionProduce;
+import io.tidemark.wire.v1.ProduceRequest;
+import java.io.ByteArrayInputStream;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+final class BatchesMarshallerTest {
+    private static final long SEED = Long.getLong("tidemark.seed", 3_204);
+
+    private final SplittableRandom random = new SplittableRandom(SEED);
+    private final BatchesMarshaller<ProduceRequest> marshaller = new BatchesMarshaller<>(
+            ProduceRequest.parser(), ProduceRequest.PARTITIONS_FIELD_NUMBER, PartitionProduce.BATCHES_FIELD_NUMBER);
+
+    @Test
+    void shouldAgreeWithTheParserOnWholeAndDamagedMessages() {
+        int refused = 0;
+        for (int i = 0; i < 5_000; i++) {
+            byte[] bytes = request(random.nextInt(4), i % 2 == 0 ? 4 : 300).toByteArray();
+            for (int damage = random.nextInt(3); damage > 0; damage--) {
+                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(i % 3 == 0 ? 256 : 48);
+            }
+            byte[] sent = i % 7 == 0 ? Arrays.copyOf(bytes, random.nextInt(bytes.length)) : bytes;
+            Frames frames = new Frames(sent, 1 + random.nextInt(200));
+            try {
+                ProduceRequest expected = ProduceRequest.parseFrom(sent);
+                try (Received<ProduceRequest> received = marshaller.parse(frames)) {
+                    assertThat(whole(received)).as("case %d of seed %d", i, SEED).isEqualTo(expected);
+                }
+            } catch (InvalidProtocolBufferException e) {
+                refused++;
+                assertThatThrownBy(() -> marshaller.parse(frames), "case %d of seed %d", i, SEED)
+                        .isInstanceOf(StatusRuntimeException.class);
+            }
+        }
+        assertThat(refused).isBetween(500, 4_000);
+        try (Received<ProduceRequest> received = receive(request(1, 10))) {
+            assertThat(received.batches(0).isDirect()).as("refusals release the memory").isTrue();
+        }
+    }
+
+    @Test
+    void shouldAllocateNothingPerByte() {
+        byte[] bytes = request(4, 256 << 10).toByteArray();
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        marshaller.parse(new Frames(bytes, 16 << 10)).close();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        marshaller.parse(new Frames(bytes, 16 << 10)).close();
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(bytes.length / 50);
+    }
+
+    @Test
+    void shouldLeaveAMessageIntactWhileItsHandlerReceivesAnother() {
+        ProduceRequest outer = request(2, 500);
+        ProduceRequest inner = request(2, 500);
+        try (Received<ProduceRequest> first = receive(outer)) {
+            try (Received<ProduceRequest> second = receive(inner)) {
+                assertThat(whole(second)).isEqualTo(inner);
+            }
+            receive(inner).close();
+            assertThat(whole(first)).isEqualTo(outer);
+        }
+    }
+
+    @Test
+    void shouldExposeAReaderThatComesAfterTheRelease() {
+        Received<ProduceRequest> received = receive(request(1, 100));
+        ByteBuffer kept = received.batches(0).put(0, (byte) 1);
+        received.close();
+        assertThat(kept.get(0)).isEqualTo((byte) 0xdb);
+        assertThatThrownBy(() -> received.batches(0)).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void shouldUseTheHeapForDecompressedAndVeryLargeMessages() {
+        ProduceRequest small = request(2, 100);
+        assertThat(whole(marshaller.parse(new ByteArrayInputStream(small.toByteArray()))))
+                .isEqualTo(small);
+        try (Received<ProduceRequest> large = receive(request(1, ReceiveMemory.MAX_BYTES))) {
+            assertThat(large.batches(0).isDirect()).isFalse();
+            assertThat(large.batchesBytes()).isEqualTo(ReceiveMemory.MAX_BYTES);
+        }
+    }
+
+    private Received<ProduceRequest> receive(ProduceRequest request) {
+        return marshaller.parse(new Frames(request.toByteArray(), 16 << 10));
+    }
+
+    private ProduceRequest request(int partitions, int batchesBytes) {
+        ProduceRequest.Builder request = ProduceRequest.newBuilder().setCorrelationId(7);
+        for (int i = 0; i < partitions; i++) {
+            byte[] batches = new byte[i == 2 ? 0 : batchesBytes];
+            random.nextBytes(batches);
+            request.addPartitionsBuilder()
+                    .setTopic("t".repeat(1 + i * 60))
+                    .setBatches(ByteString.copyFrom(batches))
+                    .setTopicId("id");
+        }
+        return request.build();
+    }
+
+    private static ProduceRequest whole(Received<ProduceRequest> received) {
+        ProduceRequest.Builder whole = received.message().toBuilder();
+        for (int i = 0; i < whole.getPartitionsCount(); i++) {
+            whole.getPartitionsBuilder(i).setBatches(ByteString.copyFrom(received.batches(i)));
+        }
+        return whole.build();
+    }
+
+    /** A message as the transport presents it. */
+    private static final class Frames extends ByteArrayInputStream implements KnownLength, HasByteBuffer {
+        private final int frameBytes;
+
+        Frames(byte[] bytes, int frameBytes) {
+            super(bytes);
+            this.frameBytes = frameBytes;
+        }
+
+        @Override
+        public boolean byteBufferSupported() {
+            return true;
+        }
+
+        @Override
+        public ByteBuffer getByteBuffer() {
+            return ByteBuffer.wrap(buf, pos, Math.min(frameBytes, count - pos));
+        }
+    }
+}
