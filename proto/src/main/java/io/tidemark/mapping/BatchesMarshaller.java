@@ -16,6 +16,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import io.grpc.ServerCallHandler;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import java.util.Objects;
 
 /**
@@ -41,6 +43,18 @@ public final class BatchesMarshaller<T> implements MethodDescriptor.Marshaller<R
         this.parser = parser;
         this.partitionsField = partitionsField;
         this.batchesField = batchesField;
+    }
+
+    /** Closes each request when {@code onNext} returns. No interceptor between the parser and this handler may drop a request. */
+    public static <Q, A> ServerCallHandler<Received<Q>, A> closingRequests(ServerCallHandler<Received<Q>, A> handler) {
+        return (call, headers) -> new SimpleForwardingServerCallListener<>(handler.startCall(call, headers)) {
+            @Override
+            public void onMessage(Received<Q> request) {
+                try (request) {
+                    super.onMessage(request);
+                }
+            }
+        };
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.api.mapping.TopicIdField;
-import io.tidemark.server.grpc.Bytes;
+import io.tidemark.mapping.Received;
 import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.PartitionProduceResult;
 import io.tidemark.wire.v1.ProduceRequest;
@@ -30,12 +30,14 @@ final class ProduceMapper {
      */
     record Parsed(Produce.Request request, PartOrder<PartitionProduceResult> order) {}
 
-    /** Takes the message's batches over; the message must not be used for anything else afterwards. */
-    static Parsed fromWire(ProduceRequest wire, ProduceApi api, Caller caller) {
+    /** The parts' batches are valid until {@code received} is closed. */
+    static Parsed fromWire(Received<ProduceRequest> received, ProduceApi api, Caller caller) {
+        ProduceRequest wire = received.message();
         Acks acks = acks(wire);
         PartOrder<PartitionProduceResult> order = new PartOrder<>();
         List<Produce.Part> parts = new ArrayList<>(wire.getPartitionsCount());
-        for (PartitionProduce part : wire.getPartitionsList()) {
+        for (int i = 0; i < wire.getPartitionsCount(); i++) {
+            PartitionProduce part = wire.getPartitions(i);
             PartError malformed = malformed(acks, part);
             if (malformed != null) {
                 order.completed(refusal(part, api.refuse(caller, part.getTopic(), malformed)));
@@ -44,7 +46,7 @@ final class ProduceMapper {
                 parts.add(new Produce.Part(
                         new TopicPartition(part.getTopic(), part.getPartition()),
                         part.getLeaderEpoch(),
-                        Bytes.writable(part.getBatches()),
+                        received.batches(i),
                         TopicIdField.parse(part.getTopicId())));
             }
         }

@@ -20,13 +20,23 @@ import io.tidemark.wire.v1.InitProducerIdResponse;
 import io.tidemark.wire.v1.PartitionProduceResult;
 import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.stub.ServerCalls;
+import io.tidemark.mapping.BatchesMarshaller;
+import io.tidemark.mapping.Received;
+import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
 
 /**
  * Takes what producers send. Requests of a stream are appended in the order of receipt, on the transport's
  * thread; each is answered exactly once, those without acknowledgement right after the append.
  */
-public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplBase {
+public final class ProduceService implements BindableService {
+    static final BatchesMarshaller<ProduceRequest> REQUESTS = new BatchesMarshaller<>(
+            ProduceRequest.parser(), ProduceRequest.PARTITIONS_FIELD_NUMBER, PartitionProduce.BATCHES_FIELD_NUMBER);
+
     private final ProduceApi api;
     private final StreamContext context;
     private final RequestMeter produceMeter;
@@ -39,15 +49,30 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
         this.initMeter = context.meters().of("InitProducerId");
     }
 
+    /** As the generated service, except for how a produce is parsed. */
     @Override
-    public StreamObserver<ProduceRequest> produce(StreamObserver<ProduceResponse> responses) {
+    public ServerServiceDefinition bindService() {
+        var generated = ProduceServiceGrpc.getProduceMethod();
+        var produce = generated.toBuilder(REQUESTS, generated.getResponseMarshaller()).build();
+        var init = ProduceServiceGrpc.getInitProducerIdMethod();
+        ServiceDescriptor service = ServiceDescriptor.newBuilder(ProduceServiceGrpc.SERVICE_NAME)
+                .setSchemaDescriptor(ProduceServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
+                .addMethod(produce)
+                .addMethod(init)
+                .build();
+        return ServerServiceDefinition.builder(service)
+                .addMethod(produce, BatchesMarshaller.closingRequests(ServerCalls.asyncBidiStreamingCall(this::produce)))
+                .addMethod(init, ServerCalls.asyncUnaryCall(this::initProducerId))
+                .build();
+    }
+
+    private StreamObserver<Received<ProduceRequest>> produce(StreamObserver<ProduceResponse> responses) {
         Caller caller = CallerContext.current();
         return new ResponseStream<>(responses, StreamBounds.PRODUCE, context, produceMeter)
                 .read((wire, request) -> append(wire, caller, request));
     }
 
-    @Override
-    public void initProducerId(InitProducerIdRequest request, StreamObserver<InitProducerIdResponse> observer) {
+    private void initProducerId(InitProducerIdRequest request, StreamObserver<InitProducerIdResponse> observer) {
         UnaryResponder<InitProducerIdResponse> responder = new UnaryResponder<>(observer, initMeter);
         try {
             api.initProducerId(CallerContext.current(), result -> responder.respond(toWire(result), result.error()));
@@ -57,11 +82,11 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
     }
 
     /** The bytes count against the budget until they are in the log; what waits after that holds numbers only. */
-    private void append(ProduceRequest wire, Caller caller, OpenRequest<ProduceResponse> request) {
-        long sizeBytes = wire.getSerializedSize();
+    private void append(Received<ProduceRequest> wire, Caller caller, OpenRequest<ProduceResponse> request) {
+        long sizeBytes = wire.message().getSerializedSize() + wire.batchesBytes();
         context.budget().charge(sizeBytes);
         try {
-            long correlationId = wire.getCorrelationId();
+            long correlationId = wire.message().getCorrelationId();
             ProduceMapper.Parsed parsed = ProduceMapper.fromWire(wire, api, caller);
             PartOrder<PartitionProduceResult> order = parsed.order();
             request.waitsOn(api.produce(
