@@ -34,15 +34,26 @@ public final class BatchesMarshaller<T> implements MethodDescriptor.Marshaller<R
     private final Parser<T> parser;
     private final int partitionsField;
     private final int batchesField;
+    private final boolean reuses;
 
     /**
      * @param partitionsField number of the message's repeated field
      * @param batchesField number of the {@code bytes} field in each of its elements
      */
     public BatchesMarshaller(Parser<T> parser, int partitionsField, int batchesField) {
+        this(parser, partitionsField, batchesField, true);
+    }
+
+    private BatchesMarshaller(Parser<T> parser, int partitionsField, int batchesField, boolean reuses) {
         this.parser = parser;
         this.partitionsField = partitionsField;
         this.batchesField = batchesField;
+        this.reuses = reuses;
+    }
+
+    /** For receivers that keep the batches: the one copy goes to a new array, and nothing needs to be closed. */
+    public BatchesMarshaller<T> withoutReuse() {
+        return new BatchesMarshaller<>(parser, partitionsField, batchesField, false);
     }
 
     /** Closes each request when {@code onNext} returns. No interceptor between the parser and this handler may drop a request. */
@@ -68,7 +79,7 @@ public final class BatchesMarshaller<T> implements MethodDescriptor.Marshaller<R
             boolean frames = stream instanceof KnownLength
                     && stream instanceof HasByteBuffer buffers
                     && buffers.byteBufferSupported();
-            ReceiveMemory memory = frames ? ReceiveMemory.acquire(stream.available()) : null;
+            ReceiveMemory memory = reuses && frames ? ReceiveMemory.acquire(stream.available()) : null;
             if (memory == null) {
                 return split(ByteBuffer.wrap(toArray(stream)), () -> {});
             }

@@ -30,12 +30,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import io.grpc.MethodDescriptor;
+import io.tidemark.mapping.Received;
+import io.tidemark.mapping.BatchesMarshaller;
+import io.tidemark.wire.v1.FetchPartitionResult;
 import org.jspecify.annotations.Nullable;
 
 /** One broker over one gRPC channel. */
 final class GrpcBrokerConnection implements BrokerConnection {
     /** A broker answers from memory, and another can be asked: one that is frozen must not use up the caller's time. */
     private static final long METADATA_TIMEOUT_MS = 3_000;
+
+    private static final MethodDescriptor<FetchRequest, Received<FetchResponse>> FETCH = FetchServiceGrpc.getFetchMethod()
+            .toBuilder(
+                    FetchServiceGrpc.getFetchMethod().getRequestMarshaller(),
+                    new BatchesMarshaller<>(FetchResponse.parser(), FetchResponse.RESULTS_FIELD_NUMBER, FetchPartitionResult.BATCHES_FIELD_NUMBER).withoutReuse())
+            .build();
 
     private final ManagedChannel channel;
     private final Endpoint broker;
@@ -164,11 +174,11 @@ final class GrpcBrokerConnection implements BrokerConnection {
 
     /** One stream of fetches. */
     private final class Lane implements FetchLane {
-        private final CallStream<FetchRequest, FetchResponse> fetches = new CallStream<>(
+        private final CallStream<FetchRequest, Received<FetchResponse>> fetches = new CallStream<>(
                 broker,
                 CallStream.Large.RESPONSES,
-                FetchServiceGrpc.newStub(channel)::fetch,
-                FetchResponse::getCorrelationId);
+                responses -> ClientCalls.asyncBidiStreamingCall(channel.newCall(FETCH, CallOptions.DEFAULT), responses),
+                response -> response.message().getCorrelationId());
 
         @Override
         public void fetch(Wire.FetchCall call, Consumer<Reply<List<Wire.FetchResult>>> answer) {
@@ -176,9 +186,7 @@ final class GrpcBrokerConnection implements BrokerConnection {
                     correlation -> WireMapper.fetch(correlation, call),
                     reply -> answer.accept(map(
                             reply,
-                            response -> response.getResultsList().stream()
-                                    .map(WireMapper::fetched)
-                                    .toList())));
+                            WireMapper::fetched)));
         }
 
         @Override

@@ -21,6 +21,11 @@ import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.TopicMetadata;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
+import io.tidemark.mapping.Received;
+import io.tidemark.wire.v1.FetchResponse;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Between the client's values and messages. */
@@ -81,7 +86,14 @@ final class WireMapper {
         return request.build();
     }
 
-    static Wire.FetchResult fetched(FetchPartitionResult result) {
+    static List<Wire.FetchResult> fetched(Received<FetchResponse> response) {
+        return IntStream.range(0, response.message().getResultsCount())
+                .mapToObj(i -> fetched(response.message().getResults(i), response.batches(i)))
+                .toList();
+    }
+
+    /** The buffer stays writable, because the JDK copies a read-only heap buffer to compute its CRC. Records are read-only views. */
+    private static Wire.FetchResult fetched(FetchPartitionResult result, ByteBuffer batches) {
         LeaderHint leader = result.hasLeader() ? result.getLeader() : null;
         return new Wire.FetchResult(
                 new io.tidemark.model.TopicPartition(result.getTopic(), result.getPartition()),
@@ -89,7 +101,7 @@ final class WireMapper {
                 result.getErrorMessage(),
                 result.getHighWatermark(),
                 result.getLogStartOffset(),
-                bytes(result.getBatches()),
+                batches,
                 result.hasDiverging() ? result.getDiverging().getEndOffset() : null,
                 leaderId(leader),
                 leaderEpoch(leader));
@@ -173,10 +185,6 @@ final class WireMapper {
                 topic.getTopicId(),
                 new TreeMap<>(topic.getConfigsMap()),
                 partitions);
-    }
-
-    private static java.nio.ByteBuffer bytes(ByteString received) {
-        return received.asReadOnlyByteBuffer();
     }
 
     private static io.tidemark.wire.v1.Acks acks(Acks acks) {
