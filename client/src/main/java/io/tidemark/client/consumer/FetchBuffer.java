@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Positions of the assigned partitions, and what was fetched and not yet taken: at most one answer of each partition.
+ * Positions of the assigned partitions, and what was fetched and not yet taken.
  * Pure; whoever shares it guards it.
  *
  * <p>A partition has two positions: where the application reads, and where the next fetch begins, which is behind what is
@@ -44,7 +44,7 @@ final class FetchBuffer {
         private int readEpoch = -1;
         private long version;
         private long lastTurn;
-        private boolean buffered;
+        private long bufferedBytes;
         private String topicId = "";
         private boolean fromStart;
         private boolean hasPosition = true;
@@ -88,8 +88,9 @@ final class FetchBuffer {
      *     every answer
      * @param topicId that the offset belongs to; empty while it is not known
      * @param fromStart the offset stands for the log start, wherever that is
+     * @param bufferedBytes fetched before it, and not all taken yet
      */
-    record Position(long fetchOffset, int lastEpoch, long version, long lastTurn, String topicId, boolean fromStart) {}
+    record Position(long fetchOffset, int lastEpoch, long version, long lastTurn, String topicId, boolean fromStart, long bufferedBytes) {}
 
     /** What a leader answered for one partition. */
     record Fetched(ByteBuffer batches, long highWatermark) {}
@@ -199,11 +200,11 @@ final class FetchBuffer {
         assigned.keySet().removeIf(kept.negate());
     }
 
-    /** Partitions to fetch: those with a position and nothing buffered, and not at their end. */
+    /** Partitions to fetch: those with a position, and not at their end. */
     SortedMap<TopicPartition, Position> wanted() {
         SortedMap<TopicPartition, Position> wanted = new TreeMap<>();
         assigned.forEach((partition, state) -> {
-            if (state.hasPosition && !state.buffered && state.isBeforeEnd(state.fetchOffset)) {
+            if (state.hasPosition && state.isBeforeEnd(state.fetchOffset)) {
                 wanted.put(
                         partition,
                         new Position(
@@ -212,7 +213,7 @@ final class FetchBuffer {
                                 state.version,
                                 state.lastTurn,
                                 state.topicId,
-                                state.fromStart));
+                                state.fromStart, state.bufferedBytes));
             }
         });
         return wanted;
@@ -222,6 +223,12 @@ final class FetchBuffer {
     boolean isCurrent(TopicPartition partition, long version) {
         Assigned state = assigned.get(partition);
         return state != null && state.version == version;
+    }
+
+    /** Whether the position is current, and all that was fetched before it has been taken. */
+    boolean isReached(TopicPartition partition, long version) {
+        Assigned state = assigned.get(partition);
+        return state != null && state.version == version && state.bufferedBytes == 0;
     }
 
     /**
@@ -249,7 +256,7 @@ final class FetchBuffer {
             state.fetchOffset = end;
             state.lastEpoch = epoch;
             state.lastTurn = ++turns;
-            state.buffered = true;
+            state.bufferedBytes += chunk.sizeBytes;
             state.fromStart = false;
         }
     }
@@ -300,7 +307,7 @@ final class FetchBuffer {
         if (!more) {
             state.readEpoch = chunk.epoch;
             remove(chunk);
-            state.buffered = false;
+            state.bufferedBytes -= chunk.sizeBytes;
         }
         return new RecordSlice(chunk.partition, records, state.readOffset, chunk.highWatermark);
     }

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps one fetch under way to each leader of partitions that want one. A partition that cannot be read pauses alone: the others
  * are read on meanwhile, and their leader is asked to wait no longer than until it is that one's turn again. Runs on the
  * client's loop.
+ *
+ * <p>Partitions with buffered records are fetched too, so the next response arrives while the last is read. If too much is buffered, the
+ * whole leader is left out: asked for its idle partitions alone, it would wait for their data and delay the busy ones.
  */
 final class Fetcher {
     /** A patience that never ends. */
@@ -61,7 +64,7 @@ final class Fetcher {
      */
     record Settings(ConsumerConfig.OnOutOfRange onOutOfRange, Duration maxWait, Duration request, Duration patience) {}
 
-    /** Limits of one answer. */
+    /** Limits of one response. A leader is not asked while more than {@code partitionMaxBytes} of its partitions are buffered. */
     record Limits(int answerMaxBytes, int partitionMaxBytes) {}
 
     /** The reader's state. */
@@ -94,6 +97,7 @@ final class Fetcher {
     private static final class Turn {
         private final SortedMap<TopicPartition, FetchBuffer.Position> positions = new TreeMap<>();
         private long waitNs;
+        private long bufferedBytes;
 
         Turn(Duration maxWait) {
             waitNs = maxWait.toNanos();
@@ -145,6 +149,7 @@ final class Fetcher {
                         troubled(partition, entry.getValue(), ErrorCode.LEADER_NOT_AVAILABLE, "no leader is known");
             } else if (!open.containsKey(target.leader())) {
                 Turn turn = byLeader.computeIfAbsent(target.leader(), id -> new Turn(settings.maxWait()));
+                turn.bufferedBytes += entry.getValue().bufferedBytes();
                 long pauseNs = pauseNs(partition, nowNs);
                 if (pauseNs > 0) {
                     turn.waitNs = Math.min(turn.waitNs, pauseNs);
@@ -159,6 +164,7 @@ final class Fetcher {
         }
         long underWayBytes = open.values().stream().mapToLong(Open::maxBytes).sum();
         Limits limits = sink.limits(byLeader.size(), underWayBytes);
+        byLeader.values().removeIf(turn -> turn.bufferedBytes > limits.partitionMaxBytes());
         if (limits.answerMaxBytes() > 0) {
             byLeader.forEach((leader, turn) -> fetch(leader, turn, limits));
         }

@@ -190,10 +190,11 @@ final class ReadState implements Fetcher.Sink {
         update(() -> buffer.fetched(partition, version, fetched));
     }
 
+    /** As a failure, a reset is ignored while earlier records are buffered: it comes again with the partition's next fetch. */
     @Override
     public void reset(TopicPartition partition, long version, long offset) {
         update(() -> {
-            if (buffer.isCurrent(partition, version)) {
+            if (buffer.isReached(partition, version)) {
                 buffer.seek(partition, offset);
             }
         });
@@ -203,7 +204,7 @@ final class ReadState implements Fetcher.Sink {
     @Override
     public void failed(TopicPartition partition, long version, RuntimeException why) {
         update(() -> {
-            if (buffer.isCurrent(partition, version) && !(ignoresDeletions && why instanceof TopicDeletedException)) {
+            if (buffer.isReached(partition, version) && !(ignoresDeletions && why instanceof TopicDeletedException)) {
                 isFailureNew |= failure == null;
                 failure = why;
             }

@@ -76,11 +76,11 @@ final class FetchBufferTest {
     }
 
     @Test
-    void shouldFetchBehindWhatIsBufferedOnceThatIsPolled() {
+    void shouldFetchBehindWhatIsBuffered() {
         // given
         buffer.seek(FIRST, 0);
         buffer.fetched(FIRST, version(FIRST), answer(together(batch(0, 2, 3), batch(2, 2, 4))));
-        assertThat(buffer.wanted()).isEmpty();
+        assertThat(buffer.wanted().get(FIRST).bufferedBytes()).isEqualTo(buffer.heldBytes()).isPositive();
 
         // when
         List<ConsumerRecord> polled = buffer.poll(100);
@@ -92,6 +92,7 @@ final class FetchBufferTest {
         assertThat(next).isNotNull();
         assertThat(next.fetchOffset()).isEqualTo(4);
         assertThat(next.lastEpoch()).isEqualTo(4);
+        assertThat(next.bufferedBytes()).isZero();
     }
 
     @Test

@@ -83,8 +83,12 @@ final class FetcherTest {
     }
 
     private static Wire.FetchResult data(TopicPartition partition, long baseOffset) {
-        RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, 1 << 10, 1 << 10);
-        builder.tryAppend(1, null, ByteBuffer.wrap(new byte[] {1}), List.of());
+        return data(partition, baseOffset, 1);
+    }
+
+    private static Wire.FetchResult data(TopicPartition partition, long baseOffset, int valueBytes) {
+        RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, 1 << 10, 2 << 20);
+        builder.tryAppend(1, null, ByteBuffer.allocate(valueBytes), List.of());
         ByteBuffer batch = builder.build(ProducerStamp.NONE);
         RecordBatch.at(batch, 0).assign(baseOffset, 1);
         return result(partition, ErrorCode.NONE, batch, null);
@@ -114,15 +118,64 @@ final class FetcherTest {
     }
 
     @Test
-    void shouldGoOnBehindWhatItGot() {
+    void shouldFetchAheadWhileRecordsWaitToBePolled() {
         // when
         answer(only(), data(FIRST, 50));
-        assertThat(brokers.takeFetched()).as("one answer waits to be polled").isEmpty();
-        assertThat(buffer.poll(10)).hasSize(1);
-        fetcher.pump();
+        Fetched ahead = only();
+        answer(ahead, data(FIRST, 51));
 
         // then
-        assertThat(only().call().parts().get(0).fetchOffset()).isEqualTo(51);
+        assertThat(ahead.call().parts().get(0).fetchOffset()).isEqualTo(51);
+        assertThat(buffer.poll(10)).extracting(ConsumerRecord::offset).containsExactly(50L, 51L);
+    }
+
+    // Fails if: the idle partition is fetched alone, so that the busy one waits for the end of that long poll
+    @Test
+    void shouldLeaveOutAWholeLeaderOfWhichTooMuchIsBuffered() {
+        // given
+        TopicPartition idle = new TopicPartition(FakeCluster.TOPIC, 2);
+        brokers.lead(2, 1, 1);
+        buffer.seek(idle, 60);
+        fetcher.pump();
+        loop.advance(LONGER_THAN_ANY_PAUSE);
+
+        // when
+        answer(only(), data(FIRST, 50, 1 << 20));
+
+        // then
+        assertThat(brokers.takeFetched()).isEmpty();
+        assertThat(buffer.poll(10)).hasSize(1);
+        fetcher.pump();
+        assertThat(only().call().parts()).extracting(Wire.FetchPart::partition).containsExactly(idle, FIRST);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ConsumerConfig.OnOutOfRange.class)
+    void shouldGiveBufferedRecordsBeforeActingOnAFailedFetchBehindThem(ConsumerConfig.OnOutOfRange rule) {
+        // given
+        brokers.takeFetched();
+        fetcher.close();
+        Consumer consumer = new Consumer(
+                ConsumerConfig.of(List.of(FakeCluster.endpoint(1))).withOnOutOfRange(rule),
+                new ClientRuntime(loop, loop, new NoJitter()),
+                brokers,
+                () -> {});
+        consumer.assign(new TreeMap<>(Map.of(FIRST, 50L)));
+        loop.advance(Duration.ofMillis(1));
+        answer(only(), data(FIRST, 50));
+
+        // when
+        answer(only(), error(FIRST, ErrorCode.OFFSET_OUT_OF_RANGE));
+        loop.advance(LONGER_THAN_ANY_PAUSE);
+
+        // then
+        assertThat(consumer.poll(Duration.ZERO)).extracting(ConsumerRecord::offset).containsExactly(50L);
+        answer(only(), error(FIRST, ErrorCode.OFFSET_OUT_OF_RANGE));
+        if (rule == ConsumerConfig.OnOutOfRange.FAIL) {
+            assertThatThrownBy(() -> consumer.poll(Duration.ZERO)).isInstanceOf(OffsetOutOfRangeException.class);
+        } else {
+            assertThat(consumer.position(FIRST)).isIn(FakeCluster.EARLIEST, FakeCluster.LATEST);
+        }
     }
 
     /** What the application has yet to hear of must not be asked for again and again meanwhile. */
