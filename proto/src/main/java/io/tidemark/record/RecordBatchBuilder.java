@@ -114,7 +114,7 @@ public final class RecordBatchBuilder {
         }
         baseTimestampMs = base;
         maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
-        ByteBuffer out = records.withRoom((int) withLength(bodyBytes));
+        ByteBuffer out = withRoom((int) withLength(bodyBytes));
         Varint.writeInt(out, (int) bodyBytes);
         out.put((byte) 0);
         Varint.writeLong(out, delta);
@@ -122,6 +122,15 @@ public final class RecordBatchBuilder {
         putFields(out, key, value, headers);
         count++;
         return Outcome.APPENDED;
+    }
+
+    /** Grows fourfold up to the target: doubling would copy a large batch once more in all, and leave as much garbage. */
+    private ByteBuffer withRoom(int extraBytes) {
+        ByteBuffer out = records.buffer();
+        if (extraBytes <= out.remaining()) {
+            return out;
+        }
+        return records.withRoom((int) Math.max(extraBytes, Math.min(targetBytes, 4L * out.capacity()) - out.position()));
     }
 
     private long aloneDelta(long timestampMs) {
