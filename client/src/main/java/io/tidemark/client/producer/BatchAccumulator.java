@@ -58,10 +58,14 @@ final class BatchAccumulator {
             List<Header> headers,
             SendCallback callback) {}
 
+    /** Appends only if that needs no new batch. */
+    boolean appendToOpen(TopicPartition partition, Entry entry) {
+        PendingBatch last = last(partition);
+        return last != null && offer(last, entry) == RecordBatchBuilder.Outcome.APPENDED;
+    }
+
     Appended append(TopicPartition partition, Entry entry, long nowNs) {
-        Deque<PendingBatch> queue = queues.get(partition);
-        PendingBatch last = queue == null ? null : queue.peekLast();
-        if (last != null && offer(last, entry) == RecordBatchBuilder.Outcome.APPENDED) {
+        if (appendToOpen(partition, entry)) {
             return Appended.WAITING;
         }
         int maxBytes = maxBatchBytes(partition.topic());
@@ -93,6 +97,8 @@ final class BatchAccumulator {
                 batch.builder().tryAppend(entry.timestampMs(), entry.key(), entry.value(), entry.headers());
         if (outcome == RecordBatchBuilder.Outcome.APPENDED) {
             batch.add(entry.callback());
+        } else if (outcome == RecordBatchBuilder.Outcome.FULL) {
+            batch.markFull();
         }
         return outcome;
     }
@@ -120,6 +126,7 @@ final class BatchAccumulator {
     private boolean isReady(Deque<PendingBatch> queue, PendingBatch oldest, long nowNs) {
         return flushing
                 || queue.size() > 1
+                || oldest.isFull()
                 || nowNs - oldest.createdNs() >= lingerNs
                 || oldest.builder().sizeBytes() >= limits.batchBytes()
                 || usedBytes + limits.batchBytes() > limits.bufferBytes();

@@ -3,7 +3,6 @@ package io.tidemark.client.producer;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.model.TopicPartition;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One record on its way: tells its caller at most once, and its producer exactly once. Thread-safe. */
@@ -13,18 +12,18 @@ final class Delivery implements SendCallback {
             AtomicReferenceFieldUpdater.newUpdater(Delivery.class, SendCallback.class, "caller");
 
     private volatile @Nullable SendCallback caller;
-    private final LongConsumer answered;
+    private final Runnable onNoneLeft;
 
     /** Where the record is, under the producer's lock: null until it is in a batch. */
     private @Nullable PendingBatch batch;
 
     /** How it is counted among what is not answered; set under the producer's lock, before anybody can answer. */
-    private long countedIn;
+    private Unanswered.@Nullable Count countedIn;
 
-    /** @param answered told after the caller, also if that is gone or throws, with what was counted in */
-    Delivery(SendCallback caller, LongConsumer answered) {
+    /** @param onNoneLeft run after the callback, also if that is cancelled or throws, if this record was the last of its count */
+    Delivery(SendCallback caller, Runnable onNoneLeft) {
         this.caller = caller;
-        this.answered = answered;
+        this.onNoneLeft = onNoneLeft;
     }
 
     @Override
@@ -35,7 +34,9 @@ final class Delivery implements SendCallback {
                 told.done(partition, offset, failure);
             }
         } finally {
-            answered.accept(countedIn);
+            if (countedIn != null && countedIn.remove()) {
+                onNoneLeft.run();
+            }
         }
     }
 
@@ -50,8 +51,8 @@ final class Delivery implements SendCallback {
         return present != null && CALLER.compareAndSet(this, present, null) ? present : null;
     }
 
-    void countedIn(long number) {
-        countedIn = number;
+    void countedIn(Unanswered.Count count) {
+        countedIn = count;
     }
 
     void joined(@Nullable PendingBatch joined) {

@@ -7,13 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Chooses partitions: the one that a record names, else by its key's hash, else one that records without a key fill until a
- * batch is full. Whoever shares it guards it.
+ * Chooses partitions: the one that a record names, else by its key's hash, else one that records without a key fill until its
+ * batch is full or sent. Whoever shares it guards it.
  */
 final class Partitioner {
     private final Randomness randomness;
     private final Map<String, Integer> sticky = new HashMap<>();
-    private final Map<String, Integer> openedBatches = new HashMap<>();
 
     Partitioner(Randomness randomness) {
         this.randomness = randomness;
@@ -33,15 +32,12 @@ final class Partitioner {
         if (record.key() != null) {
             return Murmur2.partition(record.key(), partitions);
         }
-        return sticky.computeIfAbsent(record.topic(), topic -> randomness.nextInt(partitions)) % partitions;
+        Integer current = sticky.get(record.topic());
+        return current == null ? randomness.nextInt(partitions) : current % partitions;
     }
 
-    /** A new batch was opened: the next records without a key fill it, and those after it another partition's. */
-    void batchOpened(String topic, int partitions) {
-        int opened = openedBatches.merge(topic, 1, Integer::sum);
-        if (opened > 1) {
-            sticky.merge(topic, 1, (current, one) -> (current + one) % partitions);
-            openedBatches.put(topic, 0);
-        }
+    /** The next records without a key go to this partition. */
+    void stickTo(String topic, int partition) {
+        sticky.put(topic, partition);
     }
 }

@@ -38,6 +38,7 @@ final class PendingBatch {
     private long place = NO_PLACE;
     private int attempts;
     private boolean doubtful;
+    private boolean full;
     private int abandoned;
     private ErrorCode lastRefusal = ErrorCode.REQUEST_TIMED_OUT;
 
@@ -58,6 +59,15 @@ final class PendingBatch {
 
     void add(SendCallback callback) {
         callbacks.add(callback);
+    }
+
+    /** Whether a record did not fit. */
+    boolean isFull() {
+        return full;
+    }
+
+    void markFull() {
+        full = true;
     }
 
     long reservedBytes() {

@@ -50,6 +50,7 @@ public final class Producer implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Unanswered unanswered = new Unanswered();
+    private final Runnable signal = this::signalChange;
     private int flushesUnderWay;
     /** The partition of the last record that was offered. */
     private int lastChosen;
@@ -104,7 +105,7 @@ public final class Producer implements AutoCloseable {
         long deadlineNs =
                 cluster.clock().monotonicNs() + config.times().maxBlock().toNanos();
         int partitions = partitionCount(record.topic(), deadlineNs);
-        Delivery delivery = new Delivery(callback, this::answered);
+        Delivery delivery = new Delivery(callback, signal);
         Appended appended;
         try {
             appended = append(record, partitions, delivery, deadlineNs);
@@ -134,7 +135,7 @@ public final class Producer implements AutoCloseable {
      *     what waited for a topic need more room than there is, or a leader had none until the delivery's time was over
      */
     public Cancellable trySend(ProducerRecord record, SendCallback callback) {
-        Delivery delivery = new Delivery(callback, this::answered);
+        Delivery delivery = new Delivery(callback, signal);
         BatchAccumulator.Entry entry = entry(record, delivery);
         TopicQueue.Waiting parked = null;
         Appended appended;
@@ -330,6 +331,12 @@ public final class Producer implements AutoCloseable {
     /** One try to put a record into a batch. */
     private Appended offer(ProducerRecord record, int partitions, BatchAccumulator.Entry entry) {
         int chosen = partitioner.choose(record, partitions);
+        boolean sticky = record.partition() == null && record.key() == null;
+        if (sticky && accumulator.appendToOpen(new TopicPartition(record.topic(), chosen), entry)) {
+            lastChosen = chosen;
+            return Appended.WAITING;
+        }
+        chosen = sticky ? (chosen + 1) % partitions : chosen;
         lastChosen = chosen;
         Appended appended = accumulator.append(
                 new TopicPartition(record.topic(), chosen),
@@ -340,8 +347,10 @@ public final class Producer implements AutoCloseable {
                     ErrorCode.MESSAGE_TOO_LARGE,
                     "the record does not fit in a batch of " + accumulator.maxBatchBytes(record.topic()) + " bytes");
         }
-        if (appended == Appended.WAKE_SENDER && record.key() == null) {
-            partitioner.batchOpened(record.topic(), partitions);
+        if (sticky && appended != Appended.NO_ROOM) {
+            partitioner.stickTo(record.topic(), chosen);
+            // Also if the record has joined a batch: it may have left a full one behind.
+            return Appended.WAKE_SENDER;
         }
         return appended;
     }
@@ -494,17 +503,6 @@ public final class Producer implements AutoCloseable {
                 if (denial != null) {
                     throw denial.exception();
                 }
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void answered(long flushesBefore) {
-        lock.lock();
-        try {
-            if (unanswered.remove(flushesBefore)) {
-                changed.signalAll();
             }
         } finally {
             lock.unlock();

@@ -252,7 +252,8 @@ final class Sender {
                 : ErrorCode.REQUEST_TIMED_OUT;
         unanswered.forEach((partition, batch) -> onResult(
                 batch, numbers.getOrDefault(partition, 0), new Wire.ProduceResult(partition, error, why, -1, -1, -1)));
-        pump();
+        // Responses that have arrived together share a pass, so the batches that they make room for share requests.
+        wake();
     }
 
     /**

@@ -2,51 +2,46 @@ package io.tidemark.client.producer;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Records without an answer, by the number of flushes that had begun when they were sent. Whoever shares it guards it. Those
- * since the last flush, which are nearly all, are one number, for they are counted twice per record.
+ * Records without a result, in one count for each interval between flushes. Whoever shares it guards it, except for {@link
+ * Count#remove}: the thread that reports results would otherwise compete with the senders for their lock once for each record.
  */
 final class Unanswered {
-    private final NavigableMap<Long, Integer> beforeFlushes = new TreeMap<>();
-    private int sinceLastFlush;
+    private final NavigableMap<Long, Count> beforeFlushes = new TreeMap<>();
+    private Count sinceLastFlush = new Count();
     private long flushesBegun;
 
-    /** Counts a record in; answers what {@link #remove} is to be told. */
-    long add() {
-        sinceLastFlush++;
-        return flushesBegun;
-    }
+    /** The records of one interval. */
+    static final class Count {
+        private final AtomicInteger records = new AtomicInteger();
 
-    /** Whether that was the last one of its number. */
-    boolean remove(long flushesBefore) {
-        if (flushesBefore == flushesBegun) {
-            sinceLastFlush--;
-            return sinceLastFlush == 0;
+        /** Returns whether that was the last one. */
+        boolean remove() {
+            return records.decrementAndGet() == 0;
         }
-        return beforeFlushes.merge(flushesBefore, -1, Unanswered::sumOrNone) == null;
     }
 
-    private static @Nullable Integer sumOrNone(Integer count, Integer change) {
-        int sum = count + change;
-        return sum == 0 ? null : Integer.valueOf(sum);
+    /** Returns the count that the record must be removed from. */
+    Count add() {
+        sinceLastFlush.records.incrementAndGet();
+        return sinceLastFlush;
     }
 
-    /** A flush that begins now waits for what {@link #anyFromBefore} tells of this number. */
+    /** A flush that begins now waits while {@link #anyFromBefore} holds for the returned number. */
     long beginFlush() {
-        if (sinceLastFlush > 0) {
-            beforeFlushes.put(flushesBegun, sinceLastFlush);
-            sinceLastFlush = 0;
-        }
+        beforeFlushes.put(flushesBegun, sinceLastFlush);
+        sinceLastFlush = new Count();
         return flushesBegun++;
     }
 
     boolean anyFromBefore(long flush) {
+        beforeFlushes.values().removeIf(count -> count.records.get() == 0);
         return !beforeFlushes.isEmpty() && beforeFlushes.firstKey() <= flush;
     }
 
     boolean any() {
-        return sinceLastFlush > 0 || !beforeFlushes.isEmpty();
+        return sinceLastFlush.records.get() > 0 || anyFromBefore(flushesBegun);
     }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Sends that never block: the one thread of these tests is the loop's too. */
@@ -58,6 +59,36 @@ final class ProducerTrySendTest {
             values.add(StandardCharsets.UTF_8.decode(record.value()).toString());
         }
         return values;
+    }
+
+    // Fails if: the partition changes only after a record has opened a batch, which is then sent with that record alone
+    @Test
+    void shouldFillEachBatchOfRecordsWithoutAKeyAndUseAllPartitionsThoughTheBufferIsOftenFull() {
+        // given
+        brokers.lead(1, 2, 1);
+        learnTopic();
+        List<Produced> all = new ArrayList<>();
+        ProducerRecord quarter = ProducerRecord.of(FakeCluster.TOPIC, null, ByteBuffer.allocate(BATCH_BYTES / 5));
+
+        // when
+        for (int round = 0; round < 4; round++) {
+            while (producer.bufferedBytes() < 3 * BATCH_BYTES) {
+                producer.trySend(quarter, (partition, offset, failure) -> {});
+            }
+            IntStream.range(0, 3).forEach(i -> producer.trySend(quarter, (partition, offset, failure) -> {}));
+            assertThatThrownBy(() -> producer.trySend(quarter, (partition, offset, failure) -> {}))
+                    .isInstanceOf(TidemarkException.class);
+            for (int exchange = 0; exchange < 3; exchange++) {
+                loop.run();
+                List<Produced> sent = brokers.takeProduced();
+                sent.forEach(batch -> batch.succeed(0));
+                all.addAll(sent);
+            }
+        }
+
+        // then
+        assertThat(all).hasSize(12).allMatch(sent -> sent.batch().recordCount() == 4);
+        assertThat(all).filteredOn(sent -> sent.partition().partition() == 0).hasSize(6);
     }
 
     @Test

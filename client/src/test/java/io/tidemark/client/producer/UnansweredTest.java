@@ -10,39 +10,39 @@ final class UnansweredTest {
     @Test
     void shouldLetAFlushWaitForWhatWasSentBeforeItOnly() {
         // given
-        long early = unanswered.add();
+        Unanswered.Count early = unanswered.add();
         long first = unanswered.beginFlush();
-        long late = unanswered.add();
+        Unanswered.Count late = unanswered.add();
 
         // when
         assertThat(unanswered.anyFromBefore(first)).isTrue();
-        assertThat(unanswered.remove(early)).isTrue();
+        assertThat(early.remove()).isTrue();
 
         // then
         assertThat(unanswered.anyFromBefore(first)).isFalse();
         assertThat(unanswered.any()).isTrue();
-        assertThat(unanswered.remove(late)).isTrue();
+        assertThat(late.remove()).isTrue();
         assertThat(unanswered.any()).isFalse();
     }
 
     @Test
     void shouldKeepFlushesApart() {
         // given
-        long one = unanswered.add();
-        long other = unanswered.add();
+        Unanswered.Count one = unanswered.add();
+        Unanswered.Count other = unanswered.add();
         long first = unanswered.beginFlush();
-        long between = unanswered.add();
+        Unanswered.Count between = unanswered.add();
         long second = unanswered.beginFlush();
 
         // when
-        assertThat(unanswered.remove(other)).isFalse();
+        assertThat(other.remove()).isFalse();
 
         // then
         assertThat(unanswered.anyFromBefore(first)).isTrue();
-        assertThat(unanswered.remove(one)).isTrue();
+        assertThat(one.remove()).isTrue();
         assertThat(unanswered.anyFromBefore(first)).isFalse();
         assertThat(unanswered.anyFromBefore(second)).isTrue();
-        assertThat(unanswered.remove(between)).isTrue();
+        assertThat(between.remove()).isTrue();
         assertThat(unanswered.anyFromBefore(second)).isFalse();
         assertThat(unanswered.any()).isFalse();
     }
