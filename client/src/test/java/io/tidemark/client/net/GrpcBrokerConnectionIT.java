@@ -34,6 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
 /** What a caller learns when a call over real connections goes wrong. */
@@ -203,6 +205,26 @@ final class GrpcBrokerConnectionIT {
 
             assertThat(fetched.get(20, TimeUnit.SECONDS)).isInstanceOf(Reply.Value.class);
             reader.close();
+        }
+    }
+
+    // Fails if: the response goes through gRPC's own marshaller, which copies it twice
+    @Test
+    void shouldCopyAFetchResponseOnce() throws Exception {
+        int sizeBytes = 8 << 20;
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (GrpcTransport usual = new GrpcTransport(GrpcTransport.Settings.DEFAULT)) {
+            BrokerConnection reader = usual.connect(new Endpoint("127.0.0.1", server.getPort()));
+            FetchLane lane = reader.openFetches();
+            long[] allocated = new long[2];
+            for (int i = 0; i < allocated.length; i++) {
+                CompletableFuture<Long> onTransport = new CompletableFuture<>();
+                lane.fetch(new Wire.FetchCall(0, 1, sizeBytes, List.of()), reply -> onTransport.complete(threads.getCurrentThreadAllocatedBytes()));
+                allocated[i] = onTransport.get(20, TimeUnit.SECONDS);
+            }
+            reader.close();
+
+            assertThat((double) (allocated[1] - allocated[0]) / sizeBytes).isBetween(1.0, 1.25);
         }
     }
 

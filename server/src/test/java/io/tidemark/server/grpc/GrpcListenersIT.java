@@ -61,6 +61,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
 /** The services behind real sockets. */
@@ -237,6 +239,31 @@ final class GrpcListenersIT {
         public void onCompleted() {
             // Comes after the test.
         }
+    }
+
+    // Fails if: a request is not closed, so that the next ones go to the heap
+    @Test
+    void shouldPassProducedBatchesOnWithoutACopyOnTheHeap() {
+        // given a handler that reports its thread's allocations in place of an offset
+        int sizeBytes = 1 << 20;
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        broker.produce = (request, answer) -> {
+            answer.accept(written(request, threads.getCurrentThreadAllocatedBytes()));
+            return () -> {};
+        };
+        Received<ProduceResponse> responses = new Received<>();
+        StreamObserver<ProduceRequest> stream = ProduceServiceGrpc.newStub(client).produce(responses);
+
+        // when
+        for (int id = 0; id < 12; id++) {
+            stream.onNext(produce(id, sizeBytes));
+        }
+        await().until(() -> responses.size() == 12);
+
+        // then
+        long allocatedBytes = responses.messages().get(11).getResults(0).getBaseOffset()
+                - responses.messages().get(3).getResults(0).getBaseOffset();
+        assertThat(allocatedBytes / 8).isBetween(1L, sizeBytes / 4L);
     }
 
     /** A definite error, and other streams are not harmed. */
