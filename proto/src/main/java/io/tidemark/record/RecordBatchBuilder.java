@@ -130,7 +130,8 @@ public final class RecordBatchBuilder {
         if (extraBytes <= out.remaining()) {
             return out;
         }
-        return records.withRoom((int) Math.max(extraBytes, Math.min(targetBytes, 4L * out.capacity()) - out.position()));
+        return records.withRoom((int)
+                Math.max(extraBytes, Math.min(targetBytes, 4L * out.capacity()) - out.position()));
     }
 
     private long aloneDelta(long timestampMs) {

@@ -38,7 +38,9 @@ final class BatchesMarshallerTest {
             try {
                 ProduceRequest expected = ProduceRequest.parseFrom(sent);
                 try (Received<ProduceRequest> received = marshaller.parse(frames)) {
-                    assertThat(whole(received)).as("case %d of seed %d", i, SEED).isEqualTo(expected);
+                    assertThat(whole(received))
+                            .as("case %d of seed %d", i, SEED)
+                            .isEqualTo(expected);
                 }
             } catch (InvalidProtocolBufferException e) {
                 refused++;
@@ -48,7 +50,9 @@ final class BatchesMarshallerTest {
         }
         assertThat(refused).isBetween(500, 4_000);
         try (Received<ProduceRequest> received = receive(request(1, 10))) {
-            assertThat(received.batches(0).isDirect()).as("refusals release the memory").isTrue();
+            assertThat(received.batches(0).isDirect())
+                    .as("refusals release the memory")
+                    .isTrue();
         }
     }
 

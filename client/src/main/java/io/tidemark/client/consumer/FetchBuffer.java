@@ -90,7 +90,14 @@ final class FetchBuffer {
      * @param fromStart the offset stands for the log start, wherever that is
      * @param bufferedBytes fetched before it, and not all taken yet
      */
-    record Position(long fetchOffset, int lastEpoch, long version, long lastTurn, String topicId, boolean fromStart, long bufferedBytes) {}
+    record Position(
+            long fetchOffset,
+            int lastEpoch,
+            long version,
+            long lastTurn,
+            String topicId,
+            boolean fromStart,
+            long bufferedBytes) {}
 
     /** What a leader answered for one partition. */
     record Fetched(ByteBuffer batches, long highWatermark) {}
@@ -213,7 +220,8 @@ final class FetchBuffer {
                                 state.version,
                                 state.lastTurn,
                                 state.topicId,
-                                state.fromStart, state.bufferedBytes));
+                                state.fromStart,
+                                state.bufferedBytes));
             }
         });
         return wanted;

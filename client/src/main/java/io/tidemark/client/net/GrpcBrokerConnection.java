@@ -5,12 +5,16 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.mapping.BatchesMarshaller;
+import io.tidemark.mapping.Received;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.wire.v1.FetchPartitionResult;
 import io.tidemark.wire.v1.FetchRequest;
 import io.tidemark.wire.v1.FetchResponse;
 import io.tidemark.wire.v1.FetchServiceGrpc;
@@ -30,10 +34,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import io.grpc.MethodDescriptor;
-import io.tidemark.mapping.Received;
-import io.tidemark.mapping.BatchesMarshaller;
-import io.tidemark.wire.v1.FetchPartitionResult;
 import org.jspecify.annotations.Nullable;
 
 /** One broker over one gRPC channel. */
@@ -41,11 +41,15 @@ final class GrpcBrokerConnection implements BrokerConnection {
     /** A broker answers from memory, and another can be asked: one that is frozen must not use up the caller's time. */
     private static final long METADATA_TIMEOUT_MS = 3_000;
 
-    private static final MethodDescriptor<FetchRequest, Received<FetchResponse>> FETCH = FetchServiceGrpc.getFetchMethod()
-            .toBuilder(
-                    FetchServiceGrpc.getFetchMethod().getRequestMarshaller(),
-                    new BatchesMarshaller<>(FetchResponse.parser(), FetchResponse.RESULTS_FIELD_NUMBER, FetchPartitionResult.BATCHES_FIELD_NUMBER).withoutReuse())
-            .build();
+    private static final MethodDescriptor<FetchRequest, Received<FetchResponse>> FETCH =
+            FetchServiceGrpc.getFetchMethod().toBuilder(
+                            FetchServiceGrpc.getFetchMethod().getRequestMarshaller(),
+                            new BatchesMarshaller<>(
+                                            FetchResponse.parser(),
+                                            FetchResponse.RESULTS_FIELD_NUMBER,
+                                            FetchPartitionResult.BATCHES_FIELD_NUMBER)
+                                    .withoutReuse())
+                    .build();
 
     private final ManagedChannel channel;
     private final Endpoint broker;
@@ -184,9 +188,7 @@ final class GrpcBrokerConnection implements BrokerConnection {
         public void fetch(Wire.FetchCall call, Consumer<Reply<List<Wire.FetchResult>>> answer) {
             fetches.call(
                     correlation -> WireMapper.fetch(correlation, call),
-                    reply -> answer.accept(map(
-                            reply,
-                            WireMapper::fetched)));
+                    reply -> answer.accept(map(reply, WireMapper::fetched)));
         }
 
         @Override

@@ -1,8 +1,8 @@
 package io.tidemark.client.net;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.mapping.CapacityMapper;
+import io.tidemark.mapping.Received;
 import io.tidemark.model.Acks;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
@@ -10,6 +10,7 @@ import io.tidemark.wire.v1.BrokerNode;
 import io.tidemark.wire.v1.FetchPartition;
 import io.tidemark.wire.v1.FetchPartitionResult;
 import io.tidemark.wire.v1.FetchRequest;
+import io.tidemark.wire.v1.FetchResponse;
 import io.tidemark.wire.v1.LeaderHint;
 import io.tidemark.wire.v1.ListOffsetsPartition;
 import io.tidemark.wire.v1.MetadataRequest;
@@ -19,13 +20,11 @@ import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.PartitionProduceResult;
 import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.TopicMetadata;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.nio.ByteBuffer;
 import java.util.stream.IntStream;
-import io.tidemark.mapping.Received;
-import io.tidemark.wire.v1.FetchResponse;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Between the client's values and messages. */

@@ -80,7 +80,9 @@ final class FetchBufferTest {
         // given
         buffer.seek(FIRST, 0);
         buffer.fetched(FIRST, version(FIRST), answer(together(batch(0, 2, 3), batch(2, 2, 4))));
-        assertThat(buffer.wanted().get(FIRST).bufferedBytes()).isEqualTo(buffer.heldBytes()).isPositive();
+        assertThat(buffer.wanted().get(FIRST).bufferedBytes())
+                .isEqualTo(buffer.heldBytes())
+                .isPositive();
 
         // when
         List<ConsumerRecord> polled = buffer.poll(100);

@@ -169,7 +169,9 @@ final class FetcherTest {
         loop.advance(LONGER_THAN_ANY_PAUSE);
 
         // then
-        assertThat(consumer.poll(Duration.ZERO)).extracting(ConsumerRecord::offset).containsExactly(50L);
+        assertThat(consumer.poll(Duration.ZERO))
+                .extracting(ConsumerRecord::offset)
+                .containsExactly(50L);
         answer(only(), error(FIRST, ErrorCode.OFFSET_OUT_OF_RANGE));
         if (rule == ConsumerConfig.OnOutOfRange.FAIL) {
             assertThatThrownBy(() -> consumer.poll(Duration.ZERO)).isInstanceOf(OffsetOutOfRangeException.class);

@@ -3,6 +3,7 @@ package io.tidemark.client.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -22,6 +23,7 @@ import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -34,8 +36,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
 /** What a caller learns when a call over real connections goes wrong. */
@@ -219,7 +219,9 @@ final class GrpcBrokerConnectionIT {
             long[] allocated = new long[2];
             for (int i = 0; i < allocated.length; i++) {
                 CompletableFuture<Long> onTransport = new CompletableFuture<>();
-                lane.fetch(new Wire.FetchCall(0, 1, sizeBytes, List.of()), reply -> onTransport.complete(threads.getCurrentThreadAllocatedBytes()));
+                lane.fetch(
+                        new Wire.FetchCall(0, 1, sizeBytes, List.of()),
+                        reply -> onTransport.complete(threads.getCurrentThreadAllocatedBytes()));
                 allocated[i] = onTransport.get(20, TimeUnit.SECONDS);
             }
             reader.close();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -48,6 +49,7 @@ import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,8 +63,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
 /** The services behind real sockets. */
@@ -252,7 +252,8 @@ final class GrpcListenersIT {
             return () -> {};
         };
         Received<ProduceResponse> responses = new Received<>();
-        StreamObserver<ProduceRequest> stream = ProduceServiceGrpc.newStub(client).produce(responses);
+        StreamObserver<ProduceRequest> stream =
+                ProduceServiceGrpc.newStub(client).produce(responses);
 
         // when
         for (int id = 0; id < 12; id++) {

@@ -1,5 +1,6 @@
 package io.tidemark.server.grpc.data;
 
+import io.tidemark.mapping.Received;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
@@ -11,7 +12,6 @@ import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.api.mapping.TopicIdField;
-import io.tidemark.mapping.Received;
 import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.PartitionProduceResult;
 import io.tidemark.wire.v1.ProduceRequest;

@@ -1,7 +1,13 @@
 package io.tidemark.server.grpc.data;
 
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.coordination.broker.ProducerIds;
+import io.tidemark.mapping.BatchesMarshaller;
+import io.tidemark.mapping.Received;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.NotAuthorizedException;
@@ -17,16 +23,10 @@ import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.v1.InitProducerIdRequest;
 import io.tidemark.wire.v1.InitProducerIdResponse;
+import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.PartitionProduceResult;
 import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
-import io.grpc.BindableService;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
-import io.grpc.stub.ServerCalls;
-import io.tidemark.mapping.BatchesMarshaller;
-import io.tidemark.mapping.Received;
-import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
 
 /**
@@ -53,7 +53,8 @@ public final class ProduceService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         var generated = ProduceServiceGrpc.getProduceMethod();
-        var produce = generated.toBuilder(REQUESTS, generated.getResponseMarshaller()).build();
+        var produce =
+                generated.toBuilder(REQUESTS, generated.getResponseMarshaller()).build();
         var init = ProduceServiceGrpc.getInitProducerIdMethod();
         ServiceDescriptor service = ServiceDescriptor.newBuilder(ProduceServiceGrpc.SERVICE_NAME)
                 .setSchemaDescriptor(ProduceServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
@@ -61,7 +62,8 @@ public final class ProduceService implements BindableService {
                 .addMethod(init)
                 .build();
         return ServerServiceDefinition.builder(service)
-                .addMethod(produce, BatchesMarshaller.closingRequests(ServerCalls.asyncBidiStreamingCall(this::produce)))
+                .addMethod(
+                        produce, BatchesMarshaller.closingRequests(ServerCalls.asyncBidiStreamingCall(this::produce)))
                 .addMethod(init, ServerCalls.asyncUnaryCall(this::initProducerId))
                 .build();
     }

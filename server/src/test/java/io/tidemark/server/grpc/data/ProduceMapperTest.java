@@ -29,7 +29,8 @@ final class ProduceMapperTest {
                     return () -> {};
                 },
                 callback -> {});
-        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(ProduceService.REQUESTS.parse(wire.toByteString().newInput()), api, Caller.ANONYMOUS);
+        ProduceMapper.Parsed parsed = ProduceMapper.fromWire(
+                ProduceService.REQUESTS.parse(wire.toByteString().newInput()), api, Caller.ANONYMOUS);
         List<Produce.Result> all = new ArrayList<>();
         api.produce(Caller.ANONYMOUS, parsed.request(), all::addAll);
         return ProduceMapper.toWire(9, parsed.order(), all);
