@@ -226,7 +226,8 @@ final class GrpcBrokerConnectionIT {
             }
             reader.close();
 
-            assertThat((double) (allocated[1] - allocated[0]) / sizeBytes).isBetween(1.0, 1.25);
+            // Netty's leak detection adds about 0.3.
+            assertThat((double) (allocated[1] - allocated[0]) / sizeBytes).isBetween(1.0, 1.7);
         }
     }
 
