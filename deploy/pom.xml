@@ -25,6 +25,11 @@
       <groupId>io.tidemark</groupId>
       <artifactId>cli</artifactId>
     </dependency>
+    <!-- Its cluster trains the servers' class-data archive. -->
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>testkit</artifactId>
+    </dependency>
     <!-- The command line's logging; the launch script names it, for the servers' logback is beside it. -->
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -69,6 +74,29 @@
               <descriptors>
                 <descriptor>src/main/assembly/tarball.xml</descriptor>
               </descriptors>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <executions>
+          <execution>
+            <!-- Saves the system tests two seconds for each broker that they start; a quick build does without. -->
+            <id>server-archive</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${tidemark.skip.tarball}</skip>
+              <executable>bash</executable>
+              <arguments>
+                <argument>${project.build.directory}/tidemark-${project.version}/libexec/archive-classes.sh</argument>
+                <argument>--server</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

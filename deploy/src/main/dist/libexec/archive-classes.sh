@@ -1,46 +1,65 @@
 #!/usr/bin/env bash
-# archive-classes.sh [DIRECTORY]
+# archive-classes.sh [--server] [DIRECTORY]
 # Makes the class-data archive that lets the command line start in half the time, for the Java that JAVA_HOME or PATH names;
 # in lib/ unless a directory is named. An administrator who installs for others runs it once after unpacking and after each
 # update of Java; otherwise the first command makes the archive in the background. Needs a Java runtime only.
+#
+# With --server it makes the archive of brokers and ZooKeeper instead, which they look for in lib/ and never make themselves.
+# That runs a small cluster on loopback for some seconds.
 set -euo pipefail
 # shellcheck source=deploy/src/main/dist/libexec/launch.sh
 . "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/launch.sh"
 
+kind=cli
+if [ "${1:-}" = --server ]; then
+  kind=server
+  shift
+fi
 find_java
 place=${1:-$TIDEMARK_HOME/lib}
-name=$(archive_name)
+name=$(archive_name "$kind")
 mkdir -p "$place"
-# One at a time: who comes second leaves it to the first.
+# One at a time. A second command leaves its archive to the first; who asked for the servers' archive waits.
 exec 9<"$place"
-if command -v flock >/dev/null && ! flock -n 9; then exit 0; fi
+if command -v flock >/dev/null; then
+  if [ "$kind" = server ]; then flock 9; else flock -n 9 || exit 0; fi
+fi
 if [ -r "$place/$name" ]; then exit 0; fi
 
 fresh=$place/$name.$$
-classes=$fresh.classes
-trap 'rm -f "$fresh" "$classes"' EXIT
+work=$(mktemp -d)
+trap 'rm -rf "$fresh" "$work"' EXIT
 
-# A static archive in two steps, for a dynamic one takes no classes of the age of picocli's.
-list_classes() (
-  launch_cli_main io.tidemark.cli.start.ArchiveTraining -XX:TieredStopAtLevel=1 "-XX:DumpLoadedClassList=$classes" --
-)
-
-make_archive() (
-  launch_cli_main io.tidemark.cli.Tidemark -Xshare:dump "-XX:SharedClassListFile=$classes" "-XX:SharedArchiveFile=$fresh" --
+# run MAIN_CLASS ARGUMENT JVM_FLAGS...: as the processes run that will use the archive.
+run() (
+  if [ "$kind" = cli ]; then launch_cli_main "$1" "${@:3}" -- ${2:+"$2"}; fi
+  archive_flags=("${@:3}")
+  TIDEMARK_LOG_DIR=$work TIDEMARK_HEAP_OPTS='' TIDEMARK_OPTS='' launch_server_main training -Xmx1g "$1" ${2:+"$2"}
 )
 
 # A JVM trusts the archive's contents, and a short one would end it: so it is read in full once, and fsynced.
-check_archive() (
-  launch_cli_main io.tidemark.cli.Tidemark "-XX:SharedArchiveFile=$fresh" -Xshare:on -XX:+VerifySharedSpaces -- --version
-)
+make_archive() {
+  local training=io.tidemark.cli.start.ArchiveTraining tool=io.tidemark.cli.Tidemark
+  [ "$kind" = cli ] || training=io.tidemark.testkit.ServerTraining
+  if [[ $name = *.aot ]]; then
+    run "$training" '' -XX:AOTMode=record "-XX:AOTConfiguration=$work/aot" &&
+      run "$tool" '' -XX:AOTMode=create "-XX:AOTConfiguration=$work/aot" "-XX:AOTCache=$fresh" &&
+      run "$tool" --version "-XX:AOTCache=$fresh" -XX:AOTMode=on -XX:+VerifySharedSpaces
+  else
+    # A static archive in two steps, for a dynamic one takes no classes of the age of picocli's.
+    run "$training" '' -XX:TieredStopAtLevel=1 "-XX:DumpLoadedClassList=$work/classes" &&
+      run "$tool" '' -Xshare:dump "-XX:SharedClassListFile=$work/classes" "-XX:SharedArchiveFile=$fresh" &&
+      run "$tool" --version "-XX:SharedArchiveFile=$fresh" -Xshare:on -XX:+VerifySharedSpaces
+  fi && sync "$fresh"
+}
 
-if ! { list_classes && make_archive && check_archive && sync "$fresh"; } </dev/null >/dev/null 2>&1; then
-  # Not tried again for these jars and this Java.
+if ! make_archive </dev/null >/dev/null 2>&1; then
+  # No command tries again for these jars and this Java.
   : >"$place/$name.failed"
-  echo "${0##*/}: $java could not create a class-data archive; the command line works without it" >&2
+  echo "${0##*/}: $java could not create a class-data archive; Tidemark works without it, and starts more slowly" >&2
   exit 1
 fi
 mv -f "$fresh" "$place/$name"
 # Those of earlier jars and other versions of Java; a few stay, for who changes between them.
-find "$place" -maxdepth 1 -name 'cli-*.jsa*' -printf '%T@ %p\n' | sort -rn | tail -n +4 | cut -d ' ' -f 2- |
+find "$place" -maxdepth 1 \( -name "$kind-*.jsa*" -o -name "$kind-*.aot*" \) -printf '%T@ %p\n' | sort -rn | tail -n +4 | cut -d ' ' -f 2- |
   while IFS= read -r old; do rm -f "$old"; done

@@ -5,7 +5,7 @@
 #   TIDEMARK_HEAP_OPTS  heap flags instead of the command's own, such as "-Xms4g -Xmx4g"
 #   TIDEMARK_OPTS       further JVM flags; they come last and win, except a java.io.tmpdir that cannot be used
 #   TIDEMARK_LOG_DIR    where a server process writes its log files; else logs/ beside bin/
-#   TIDEMARK_ARCHIVE    "off": neither use nor make the class-data archive of the command line
+#   TIDEMARK_ARCHIVE    "off": neither use nor make a class-data archive
 
 TIDEMARK_HOME=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 export TIDEMARK_HOME
@@ -72,13 +72,19 @@ server_tuning=(
 # NAME names the log files. A process that is out of memory ends with status 1, for 3 says that storage failed; it leaves
 # one heap dump, and never a second beside the first.
 launch_server() {
+  find_java
+  find_server_archive
+  launch_server_main "$@"
+}
+
+# The same after find_java, with the flags in archive_flags.
+launch_server_main() {
   local name=$1 heap=$2 main=$3 logs=${TIDEMARK_LOG_DIR:-$TIDEMARK_HOME/logs}
   shift 3
-  find_java
   # A locale that works stays, because the names of existing data directories are in its charset.
   case $(locale charmap 2>&1) in *ANSI_X3.4* | *locale:*) use_utf8_locale ;; esac
   mkdir -p "$logs"
-  launch "$heap" "$main" "${server_tuning[@]}" \
+  launch "$heap" "$main" "${server_tuning[@]}" "${archive_flags[@]}" \
     -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:+HeapDumpOnOutOfMemoryError \
     "-XX:HeapDumpPath=$logs/$name.hprof" "-XX:ErrorFile=$logs/$name-hs_err.log" \
     "-Xlog:gc*:file=$logs/$name-gc.log:time,tags:filecount=10,filesize=10M" \
@@ -113,14 +119,29 @@ launch_cli_main() {
     "-Dtidemark.terminals=$terminals" "$@"
 }
 
-# Prints the name of the class-data archive for these jars and this Java. After find_java.
+# archive_name cli|server: prints the name of the class-data archive for these jars and this Java. After find_java.
+# From Java 25 on the servers have an ahead-of-time cache, which also holds linked classes and method profiles.
 archive_name() {
-  local key
+  local key suffix=jsa
+  if [ "$1" = server ] && [ "$version" -ge 25 ]; then suffix=aot; fi
   key=$({
     stat -L -c '%n %s %Y' "$java" "$TIDEMARK_HOME"/lib/*.jar || true
     cat "$release" || true
   } 2>/dev/null | cksum)
-  printf 'cli-%s.jsa\n' "${key%% *}"
+  printf '%s-%s.%s\n' "$1" "${key%% *}" "$suffix"
+}
+
+# Sets archive_flags for a server process; empty unless archive-classes.sh --server has run. A JVM that cannot use the archive
+# starts without it.
+find_server_archive() {
+  local archive
+  archive=$TIDEMARK_HOME/lib/$(archive_name server)
+  archive_flags=()
+  [ "${TIDEMARK_ARCHIVE:-}" != off ] && [ -r "$archive" ] || return 0
+  case $archive in
+    *.aot) archive_flags=("-XX:AOTCache=$archive" -Xlog:aot=off) ;;
+    *) archive_flags=("-XX:SharedArchiveFile=$archive" -Xlog:cds=off) ;;
+  esac
 }
 
 # Sets archive_flag to the JVM flag for the class-data archive, which halves the start of the command line; empty if there
@@ -131,7 +152,7 @@ find_archive() {
   local name place
   archive_flag=
   [ "${TIDEMARK_ARCHIVE:-}" != off ] || return 0
-  name=$(archive_name)
+  name=$(archive_name cli)
   place=$TIDEMARK_HOME/lib
   if [ ! -r "$place/$name" ] && [ ! -w "$place" ]; then
     place=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/tidemark

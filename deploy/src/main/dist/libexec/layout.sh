@@ -2,7 +2,7 @@
 # What install.sh and the Debian package both know of an unpacked distribution.
 
 # What running from a distribution leaves in it; options of both tar and diff.
-readonly leftovers=(--exclude=logs '--exclude=cli-*.jsa*')
+readonly leftovers=(--exclude=logs '--exclude=*.jsa*' '--exclude=*.aot*')
 
 # version_of DISTRIBUTION
 version_of() {

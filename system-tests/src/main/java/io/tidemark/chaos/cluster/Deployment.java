@@ -13,13 +13,16 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The addresses, configuration files and command lines of a cluster's processes. */
 final class Deployment {
@@ -71,6 +74,8 @@ final class Deployment {
         Path config = root.resolve("conf").resolve(host + ".properties");
         List<String> command = new ArrayList<>(testbed.network().commandPrefix(host));
         command.addAll(java(host, root.resolve("logs")));
+        serverArchive()
+                .ifPresent(archive -> command.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off")));
         if (host.role() == Host.Role.BROKER) {
             write(config, lines(brokerSettings(host)));
             command.addAll(plan.jvmOptions());
@@ -90,6 +95,12 @@ final class Deployment {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         testbed.folder().output(host).toFile()));
+    }
+
+    /** The distribution's newest class-data archive. A JVM ignores one that does not fit. */
+    private Optional<File> serverArchive() {
+        File[] found = home.resolve("lib").toFile().listFiles((lib, name) -> name.matches("server-\\d+\\.jsa"));
+        return Stream.ofNullable(found).flatMap(Stream::of).max(Comparator.comparing(File::lastModified));
     }
 
     private List<String> java(Host host, Path logs) {
