@@ -36,16 +36,18 @@ resolve_peer() {
   mv "$file.tmp" "$file"
 }
 
-# dir_option WORD...: prints what --dir says; nothing if it is not there.
-dir_option() {
-  local words=("$@") i
+# option NAME WORD...: prints the value of that option; nothing if it is not there.
+option() {
+  local name=$1 words=("${@:2}") i
   for ((i = 0; i < ${#words[@]}; i++)); do
     case ${words[i]} in
-      --dir) printf '%s' "${words[i + 1]:-}" ;;
-      --dir=*) printf '%s' "${words[i]#--dir=}" ;;
+      "$name") printf '%s' "${words[i + 1]:-}" ;;
+      "$name"=*) printf '%s' "${words[i]#*=}" ;;
     esac
   done
 }
+
+dir_option() { option --dir "$@"; }
 
 # copy_app APP: puts a copy of the distribution and the benchmarks there, so that a build in this directory does not change what is measured.
 copy_app() {

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Resolves the class path of Kafka 3.9.1 and its tools, when benchmarks/compare is run. No part of the build. -->
+<!-- Resolves the class path of Kafka 3.9.1, when its log is measured. No part of the build. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.tidemark.bench</groupId>
@@ -13,11 +13,6 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>${kafka.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-tools</artifactId>
       <version>${kafka.version}</version>
     </dependency>
     <dependency>

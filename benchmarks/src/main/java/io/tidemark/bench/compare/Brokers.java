@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 
 /** Three brokers of one system, set up as in the comparison, for a measurement that brings its own clients. */
@@ -25,15 +26,10 @@ public final class Brokers {
     /** @param system {@code kafka} or {@code tidemark} */
     public Brokers(String system, Setup setup, Path directory, Clock clock) throws IOException {
         data = directory.resolve("cluster");
-        tool = new Tool(clock, Files.createDirectories(directory));
-        // Kafka's jars include no logging backend, so its configuration is never read.
-        Settings.Installation installation = new Settings.Installation(
-                setup.distribution(), setup.benchmarks(), setup.kafkaJars() + "/*", Path.of("/dev/null"));
-        Settings.Heaps heaps = new Settings.Heaps(setup.heap(), "256m");
-        ProcFs proc = new ProcFs(Path.of("/proc"));
-        contender = system.equals("kafka")
-                ? new KafkaContender(data, installation, heaps, tool, proc)
-                : new TidemarkContender(data, installation, heaps, tool, proc, 1);
+        tool = new Tool(Files.createDirectories(directory));
+        contender = new ClusterPlan(
+                        setup.distribution(), setup.kafkaJars(), setup.heap(), List.of(), ClusterPlan.Tuning.NONE, null)
+                .contender(system, data, tool, clock);
     }
 
     /** Returns when all brokers are live. They are killed when this process exits. */
@@ -65,7 +61,7 @@ public final class Brokers {
     }
 
     public String kafkaBootstrap() {
-        return contender.kafkaBootstrap();
+        return contender.address(false).bootstrap();
     }
 
     /** The cluster's directory. */

@@ -7,12 +7,16 @@ import io.tidemark.runtime.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,23 +24,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command: options in, sessions run, reports out. Ends with 0 if every job gave a figure, met or not; 1 if one failed. */
+/** The command: options in, phases run, reports out. Exits with 0 if every job gave a figure, met or not; 1 if one failed. */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
         usageHelpWidth = 120,
-        description = "Measures Kafka 3.9.1 and Tidemark in turn on this machine, with the same workload.",
+        description = "Measures Kafka and Tidemark in turn on this machine, with the same client and workload.",
         footer = {
             "",
             "Examples:",
             "  benchmarks/compare --dir /tmp/compare --quick              smoke test (figures are not meaningful)",
-            "  benchmarks/compare --dir /tmp/compare --reps 3             the table of docs/performance.md",
-            "  benchmarks/compare --dir /tmp/compare --rows failover --reps 1 --kills 10 --zookeepers 3"
+            "  benchmarks/compare --dir /tmp/compare                      the tables of docs/performance.md",
+            "  benchmarks/compare --dir /tmp/compare --short --systems tidemark --phases steady --rows cpu --profile",
+            "  benchmarks/compare --dir /tmp/compare --rows failover --kills 10 --zookeepers 3"
         })
 public final class Compare implements Callable<Integer> {
     private static final DateTimeFormatter FILE_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
+    private static final List<String> SYSTEMS = List.of(Settings.KAFKA, Settings.TIDEMARK);
     private static final int INTERRUPTED = 130;
 
     @Spec
@@ -46,16 +52,52 @@ public final class Compare implements Callable<Integer> {
     private Path directory = Path.of(".");
 
     @Option(names = "--rows", split = ",", description = "row names or prefixes; default: all (${ROWS})")
-    private List<String> rows = Arrays.stream(Row.values()).map(Row::key).toList();
+    private List<String> rows = List.of();
 
-    @Option(names = "--reps", defaultValue = "3", description = "repetitions, each a session per system; default 3")
-    private int repetitions;
+    @Option(names = "--phases", split = ",", description = "of cold, steady, tls, failover; default: all")
+    private List<Phase> phases = List.of();
+
+    @Option(names = "--reps", description = "repetitions; default 3, and 1 with --short or --quick")
+    private @Nullable Integer repetitions;
 
     @Option(names = "--systems", split = ",", description = "systems to run; default: kafka,tidemark")
-    private List<String> systems = List.of("kafka", "tidemark");
+    private List<String> systems = SYSTEMS;
 
     @Option(names = "--quick", description = "smoke test: tiny sizes and one repetition")
     private boolean quick;
+
+    @Option(
+            names = "--short",
+            description = "ten minutes: short windows and warm-ups, and failover only if it is named")
+    private boolean brief;
+
+    @Option(names = "--window", description = "seconds that each sample measures; default 6, and 3 with --short")
+    private @Nullable Integer windowSeconds;
+
+    @Option(
+            names = "--warm-up",
+            description = "limit of each system's warm-up in seconds; default 600, and 40 with --short")
+    private @Nullable Integer warmUpSeconds;
+
+    @Option(names = "--profile", description = "run async-profiler on broker 1 during each window")
+    private boolean profile;
+
+    @Option(names = "--distribution", description = "an unpacked Tidemark to measure; nothing is built")
+    private @Nullable Path distribution;
+
+    @Option(
+            names = "--broker-java-home",
+            description = "the Java of Tidemark's brokers; default: that of everything else")
+    private Path brokerJavaHome = Path.of(System.getProperty("java.home"));
+
+    @Option(names = "--broker-opts", description = "further JVM flags of Tidemark's brokers, separated by spaces")
+    private String brokerOptions = "";
+
+    @Option(
+            names = "--broker-config",
+            paramLabel = "KEY=VALUE",
+            description = "a further setting of Tidemark's brokers")
+    private List<String> brokerSettings = new ArrayList<>();
 
     @Option(names = "--keep", description = "keep the clusters' data and logs")
     private boolean keep;
@@ -84,20 +126,18 @@ public final class Compare implements Callable<Integer> {
             description = "ZooKeeper servers that Tidemark's brokers use; default 1, an ensemble has 3")
     private int zooKeepers;
 
-    @Option(names = "--kills", defaultValue = "1", description = "failovers of each kind in a session; default 1")
+    @Option(names = "--kills", defaultValue = "1", description = "failovers of each kind; default 1")
     private int kills;
 
-    @Option(names = "--distribution", hidden = true, required = true)
-    private Path distribution = Path.of(".");
+    /** The script's copy of the distribution. */
+    @Option(names = "--copy", hidden = true, required = true)
+    private Path copy = Path.of(".");
 
-    @Option(names = "--benchmarks-jar", hidden = true, required = true)
-    private Path benchmarksJar = Path.of(".");
+    @Option(names = "--kafka-jars", hidden = true, required = true)
+    private Path kafkaJars = Path.of(".");
 
-    @Option(names = "--peer-classpath", hidden = true, required = true)
-    private Path peerClassPath = Path.of(".");
-
-    @Option(names = "--peer-logging", hidden = true, required = true)
-    private Path peerLogging = Path.of(".");
+    @Option(names = "--profiler-library", hidden = true)
+    private @Nullable Path profilerLibrary;
 
     @Option(names = "--ticks", hidden = true, defaultValue = "100")
     private long ticksPerSecond;
@@ -106,10 +146,10 @@ public final class Compare implements Callable<Integer> {
 
     /** Runs the command. */
     public static void main(String[] words) {
-        System.setProperty(
-                "ROWS",
-                String.join(" ", Arrays.stream(Row.values()).map(Row::key).toList()));
-        System.exit(new CommandLine(new Compare()).execute(words));
+        System.setProperty("ROWS", String.join(" ", Row.keys()));
+        System.exit(new CommandLine(new Compare())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(words));
     }
 
     @Override
@@ -119,76 +159,95 @@ public final class Compare implements Callable<Integer> {
         } catch (InterruptedException e) {
             System.err.println("compare: " + e.getMessage());
             return INTERRUPTED;
+        } catch (JobFailure e) {
+            System.err.println("compare: " + e.getMessage());
+            return 1;
         }
     }
 
     private int compare() throws IOException, InterruptedException {
         Settings settings = settings();
-        Path results = Files.createDirectories(settings.directory().resolve("results"));
-        CpuMeter.Machine machine = new CpuMeter.Machine(Runtime.getRuntime().availableProcessors(), ticksPerSecond);
-        Instruments instruments = new Instruments(clock, new ProcFs(Path.of("/proc")), machine, settings.quiet());
         Instant began = Instant.ofEpochMilli(clock.wallMs());
-        List<Sample> samples = new Comparison(settings, instruments).run();
-        List<Summary> summaries = Summary.of(settings.rows(), samples);
-        Table table = new Table(summaries);
-        String name = "compare-" + FILE_TIME.format(began);
-        Files.writeString(results.resolve(name + ".txt"), table.text());
-        Files.writeString(results.resolve(name + ".md"), table.markdown());
-        Files.writeString(
-                results.resolve(name + ".json"), JsonReport.of(describe(settings, began), summaries, samples));
-        System.out.print(table.text());
+        Path prefix = Files.createDirectories(settings.directory().resolve("results"))
+                .resolve("compare-" + FILE_TIME.format(began));
+        Instruments instruments = new Instruments(
+                clock,
+                new ProcFs(Path.of("/proc")),
+                new CpuMeter.Machine(Runtime.getRuntime().availableProcessors(), ticksPerSecond),
+                new Settings.Quiet(quietPercent, quick ? 0 : quietWaitSeconds),
+                new Profiler(profilerLibrary, Path.of(prefix + "-profiles")));
+        Results results = new Results(prefix, describe(settings, began), settings.rows());
+        System.err.println("compare: results in " + prefix + ".{txt,md,json}");
+        new Comparison(settings, instruments, results).run();
+        System.out.print(results.text());
         if (quick) {
             System.out.println("--quick: these figures are not meaningful");
         }
-        System.err.println("compare: results in " + results.resolve(name) + ".{txt,md,json}");
-        return samples.stream().anyMatch(sample -> sample.failure() != null) ? 1 : 0;
+        return results.hasFailure() ? 1 : 0;
     }
 
     private Settings settings() throws IOException {
-        List<Row> selected;
+        int reps = Objects.requireNonNullElse(repetitions, quick || brief ? 1 : 3);
+        Workload sizes = quick ? Workload.QUICK : brief ? Workload.SHORT : Workload.FULL;
+        Workload workload = sizes.with(
+                windowSeconds == null ? sizes.window() : Duration.ofSeconds(windowSeconds),
+                warmUpSeconds == null ? sizes.warmUpLimit() : Duration.ofSeconds(warmUpSeconds));
+        require(
+                reps > 0 && zooKeepers > 0 && kills > 0 && workload.window().toSeconds() > 0,
+                "--reps, --window, --zookeepers and --kills must be at least 1");
+        require(!workload.warmUpLimit().isNegative(), "--warm-up must not be negative");
+        require(!systems.isEmpty() && SYSTEMS.containsAll(systems), "--systems accepts only kafka and tidemark");
+        require(Files.isExecutable(brokerJavaHome.resolve("bin/java")), "--broker-java-home has no bin/java");
+        Settings settings = new Settings(
+                Files.createDirectories(directory).toRealPath(),
+                plan(),
+                clientHeap,
+                workload,
+                selectedRows(),
+                reps,
+                systems.stream().distinct().toList(),
+                keep,
+                kills);
+        require(
+                !Files.exists(settings.clusters()),
+                settings.clusters() + " is of an earlier run: make sure that its processes have exited, and remove it");
+        return settings;
+    }
+
+    private List<Row> selectedRows() {
+        List<Phase> chosen = phases.isEmpty() ? List.of(Phase.values()) : phases;
+        if (brief && phases.isEmpty() && rows.isEmpty()) {
+            chosen = List.of(Phase.COLD, Phase.STEADY, Phase.TLS);
+        }
         try {
-            selected = Row.select(rows);
+            List<Row> selected = Row.select(rows.isEmpty() ? Row.keys() : rows, chosen);
+            require(!selected.isEmpty(), "none of these --rows belongs to these --phases");
+            return selected;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), "--rows: " + e.getMessage());
         }
-        if (repetitions < 1
-                || zooKeepers < 1
-                || kills < 1
-                || !Settings.SYSTEMS.containsAll(systems)
-                || systems.isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--reps, --zookeepers and --kills must be at least 1, and --systems accepts only kafka and tidemark");
-        }
-        Path absolute = Files.createDirectories(directory).toRealPath();
-        requireFresh(absolute);
-        return new Settings(
-                absolute,
-                new Settings.Installation(
-                        distribution.toRealPath(),
-                        benchmarksJar.toRealPath(),
-                        Files.readString(peerClassPath).strip(),
-                        peerLogging.toRealPath()),
-                new Settings.Heaps(brokerHeap, clientHeap),
-                quick ? Workload.quick() : Workload.full(),
-                selected,
-                quick ? 1 : repetitions,
-                systems,
-                new Settings.Quiet(quietPercent, quick ? 0 : quietWaitSeconds),
-                keep ? Settings.Leftovers.KEEP : Settings.Leftovers.REMOVE,
-                zooKeepers,
-                kills);
     }
 
-    /** Data of an earlier run is not touched, and not measured. */
-    private void requireFresh(Path absolute) {
-        for (String system : Settings.SYSTEMS) {
-            if (Files.exists(absolute.resolve(system + "-1"))) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        absolute + " holds clusters of an earlier run (" + system
-                                + "-1): make sure that their processes have exited, and remove them");
-            }
+    private ClusterPlan plan() throws IOException {
+        // The script makes the copy's bin/tidemark-server read these, so that they reach neither ZooKeeper nor the
+        // command line.
+        Map<String, String> environment = Map.of(
+                "BROKER_JAVA_HOME",
+                brokerJavaHome.toAbsolutePath().toString(),
+                "BROKER_OPTS",
+                (profile ? Profiler.JVM_FLAGS + " " : "") + brokerOptions);
+        return new ClusterPlan(
+                copy.toRealPath(),
+                kafkaJars.toRealPath(),
+                brokerHeap,
+                List.of("log.segment.delete.delay.ms=200"),
+                new ClusterPlan.Tuning(zooKeepers, environment, brokerSettings),
+                null);
+    }
+
+    private void require(boolean condition, String message) {
+        if (!condition) {
+            throw new ParameterException(spec.commandLine(), message);
         }
     }
 
@@ -198,11 +257,17 @@ public final class Compare implements Callable<Integer> {
         json.addProperty("cores", Runtime.getRuntime().availableProcessors());
         json.addProperty("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         json.addProperty("java", System.getProperty("java.vm.version"));
-        json.addProperty("brokerHeap", settings.heaps().broker());
-        json.addProperty("clientHeap", settings.heaps().client());
-        json.addProperty("sizes", quick ? "quick" : "full");
+        json.addProperty("kafka", kafkaJars.getFileName().toString());
+        json.addProperty("distribution", Objects.toString(distribution, "built"));
+        json.addProperty("brokerJavaHome", brokerJavaHome.toString());
+        json.addProperty("brokerOpts", brokerOptions);
+        json.addProperty("brokerConfig", String.join(" ", brokerSettings));
+        json.addProperty("brokerHeap", brokerHeap);
+        json.addProperty("clientHeap", clientHeap);
+        json.addProperty("sizes", quick ? "quick" : brief ? "short" : "full");
+        json.addProperty("profiled", profile);
         json.addProperty("repetitions", settings.repetitions());
-        json.addProperty("zookeepers", settings.zooKeepers());
+        json.addProperty("zookeepers", zooKeepers);
         JsonArray order = new JsonArray();
         settings.systems().forEach(order::add);
         json.add("systems", order);

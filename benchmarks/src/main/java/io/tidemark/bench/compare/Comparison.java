@@ -1,107 +1,263 @@
 package io.tidemark.bench.compare;
 
+import io.tidemark.bench.compare.JobRunner.Run;
+import io.tidemark.bench.disk.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * All sessions: in each repetition every system once, the order turned round each time, so that a machine that becomes slower
- * or busier does not harm one of them alone.
- */
+/** The phases: which clusters run, and in which order their jobs do. The systems swap places in each repetition. */
 final class Comparison {
+    /** The compilers' share is taken over whole passes through the loads, which last at least this long together. */
+    private static final int WARM_UP_ROUND_SECONDS = 30;
+
     private final Settings settings;
+    private final Workload workload;
     private final Instruments instruments;
+    private final Results results;
+    private final Tool tool;
+    private final Path logs;
+    private final Map<String, Client> clients = new HashMap<>();
+    private final Map<String, JobRunner> running = new HashMap<>();
+    /** By system: its latest throughput in {@link Job#FULL_LOAD}. */
+    private final Map<String, Double> fullLoads = new HashMap<>();
+    /** Also read by the shutdown hook. */
+    private final List<Contender> started = new CopyOnWriteArrayList<>();
 
-    Comparison(Settings settings, Instruments instruments) {
+    Comparison(Settings settings, Instruments instruments, Results results) throws IOException {
         this.settings = settings;
+        this.workload = settings.workload();
         this.instruments = instruments;
+        this.results = results;
+        this.logs = Files.createDirectories(settings.directory().resolve("logs"));
+        this.tool = new Tool(logs);
     }
 
-    /** Runs everything; says on standard error what it does. */
-    List<Sample> run() throws IOException, InterruptedException {
-        List<Job> jobs = jobs();
-        Payloads payloads = new Payloads(settings.directory());
-        payloads.write(Workload.SMALL_BYTES, Workload.LARGE_BYTES);
-        List<Sample> samples = new ArrayList<>();
+    /** Runs everything. Whatever happens, no process that it started outlives this one. */
+    void run() throws IOException, InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::killAll, "compare-killer"));
+        for (Phase phase : Phase.values()) {
+            List<Job> jobs = Row.jobs(settings.rows(), phase);
+            if (!jobs.isEmpty()) {
+                switch (phase) {
+                    case COLD -> cold(jobs);
+                    case STEADY -> warm(phase, jobs, workload.warmUpLimit());
+                    case TLS -> warm(phase, jobs, workload.briefWarmUp());
+                    case FAILOVER -> failover(jobs);
+                }
+            }
+            // The steady phase goes on with the last cold clusters.
+            if (phase != Phase.COLD) {
+                stopAll();
+            }
+        }
+        if (!settings.keep()) {
+            Workspace.remove(settings.clusters());
+        }
+    }
+
+    private void cold(List<Job> jobs) throws IOException, InterruptedException {
+        for (String system : order(1)) {
+            // A cluster that is not measured warms the client up, and gives the first repetition its half load.
+            JobRunner runner = start(Phase.COLD, system);
+            warmUp(Phase.COLD, runner, jobs, workload.briefWarmUp());
+            if (jobs.contains(Job.LATENCY)) {
+                attempt(runner, new Run(new Sample.Id(Phase.COLD, system, Job.FULL_LOAD, 0), workload, 0, false));
+            }
+            stop(system);
+        }
         for (int repetition = 1; repetition <= settings.repetitions(); repetition++) {
-            List<String> order = new ArrayList<>(settings.systems());
-            if (repetition % 2 == 0) {
-                Collections.reverse(order);
-            }
-            for (String system : order) {
-                samples.addAll(session(system, repetition, jobs, payloads));
+            stopAll();
+            int halfLoad = halfLoad();
+            for (String system : order(repetition)) {
+                JobRunner runner = start(Phase.COLD, system);
+                for (Job job : jobs) {
+                    attempt(
+                            runner,
+                            new Run(new Sample.Id(Phase.COLD, system, job, repetition), workload, halfLoad, true));
+                }
+                if (repetition < settings.repetitions()) {
+                    stop(system);
+                }
             }
         }
-        return samples;
     }
 
-    private List<Job> jobs() {
-        List<Job> once =
-                settings.rows().stream().map(Row::job).distinct().sorted().toList();
-        List<Job> jobs = new ArrayList<>(once);
-        for (int round = 1; round < settings.kills(); round++) {
-            once.stream().filter(Job::kills).forEach(jobs::add);
+    private void warm(Phase phase, List<Job> jobs, Duration limit) throws IOException, InterruptedException {
+        for (String system : order(1)) {
+            JobRunner runner = running.get(system);
+            results.add(warmUp(phase, runner == null ? start(phase, system) : runner, jobs, limit));
         }
-        return jobs;
+        // A thousand partitions change the cluster, so they come after all repetitions of the other jobs.
+        alternate(phase, jobs.stream().filter(job -> job != Job.PARTITIONS).toList());
+        alternate(phase, jobs.stream().filter(job -> job == Job.PARTITIONS).toList());
     }
 
-    private List<Sample> session(String system, int repetition, List<Job> jobs, Payloads payloads)
+    private void alternate(Phase phase, List<Job> jobs) throws IOException, InterruptedException {
+        for (int repetition = 1; repetition <= settings.repetitions(); repetition++) {
+            for (Job job : jobs) {
+                measureEach(phase, job, repetition);
+            }
+        }
+    }
+
+    private void measureEach(Phase phase, Job job, int repetition) throws IOException, InterruptedException {
+        if (job == Job.FLOOR) {
+            results.add(floor(new Sample.Id(phase, Floor.NAME, job, repetition)));
+        }
+        for (String system : order(repetition)) {
+            JobRunner runner = running.get(system);
+            if (runner != null) {
+                attempt(runner, new Run(new Sample.Id(phase, system, job, repetition), workload, halfLoad(), true));
+            }
+        }
+    }
+
+    private void failover(List<Job> jobs) throws IOException, InterruptedException {
+        for (String system : order(1)) {
+            start(Phase.FAILOVER, system);
+            for (int kill = 1; kill <= settings.kills(); kill++) {
+                failoverRound(jobs, kill);
+            }
+            stop(system);
+        }
+    }
+
+    private void failoverRound(List<Job> jobs, int kill) throws IOException, InterruptedException {
+        for (Job job : jobs) {
+            measureEach(Phase.FAILOVER, job, kill);
+        }
+    }
+
+    /** Runs the loads in turn, each at least once, until the cluster is steady or the time is up. */
+    private Sample warmUp(Phase phase, JobRunner runner, List<Job> jobs, Duration limit)
             throws IOException, InterruptedException {
-        System.err.printf(
-                "compare: repetition %d of %d, %s: start and warm-up%n", repetition, settings.repetitions(), system);
-        Path directory = settings.directory().resolve(system + "-" + repetition);
-        Path logs = Files.createDirectories(settings.directory().resolve("logs-" + system + "-" + repetition));
+        String system = runner.contender().name();
+        List<Job> loads = jobs.stream().filter(Job::warmsUp).toList();
+        long startNs = instruments.clock().monotonicNs();
+        Usage usage = Usage.NONE;
+        double seconds = 0;
+        while (!loads.isEmpty() && seconds <= limit.toSeconds() && !usage.isSteady()) {
+            CpuMeter meter = runner.meter();
+            double roundEnd = Math.min(seconds + WARM_UP_ROUND_SECONDS, (double) limit.toSeconds());
+            while (seconds <= roundEnd) {
+                for (Job job : loads) {
+                    Sample.Id id = new Sample.Id(phase, system, job, 0);
+                    attempt(runner, new Run(id, workload.forWarmUp(), (int) Math.max(1, runner.fullLoad() / 2), false));
+                }
+                seconds = instruments.secondsSince(startNs);
+            }
+            usage = meter.usage();
+            System.err.printf(
+                    "compare: %s: %.0f s of warm-up, compilers at %.1f %%%n", system, seconds, usage.compilerPercent());
+        }
+        return new Sample(new Sample.Id(phase, system, Job.WARM_UP, 0), Map.of(Metric.WARM_UP_SECONDS, seconds), usage);
+    }
+
+    /** A failure is a sample too, even while warming up. */
+    private void attempt(JobRunner runner, Run run) throws IOException, InterruptedException {
+        if (!runner.supports(run.job())) {
+            return;
+        }
+        tool.requireOpen();
         try {
-            Tool tool = new Tool(instruments.clock(), logs);
-            Contender contender = contender(system, directory, tool);
-            JobRunner runner = new JobRunner(contender, repetition, settings.workload(), payloads, tool, instruments);
-            return new Session(contender, runner, tool, repetition, Comparison::tell).run(jobs);
-        } finally {
-            if (settings.leftovers() == Settings.Leftovers.REMOVE) {
-                removeTree(directory);
+            Sample sample = runner.run(run);
+            if (run.counts()) {
+                results.add(sample);
             }
+        } catch (JobFailure failure) {
+            tool.requireOpen();
+            results.add(Sample.failed(run.id(), failure));
+        }
+        fullLoads.put(run.id().system(), runner.fullLoad());
+    }
+
+    private Sample floor(Sample.Id id) throws InterruptedException {
+        int batchBytes = Job.FLOOR.shape().batchBytes();
+        try {
+            // The first pass touches the page cache's memory, which costs a virtual machine more than using it again.
+            Floor.secondsPerGb(settings.clusters(), batchBytes, workload.storedBytes());
+            double cpu = Floor.secondsPerGb(settings.clusters(), batchBytes, workload.storedBytes());
+            return new Sample(id, Map.of(Metric.BROKER_CPU_SECONDS_PER_GB, cpu), Usage.NONE);
+        } catch (JobFailure failure) {
+            return Sample.failed(id, failure);
         }
     }
 
-    private Contender contender(String system, Path directory, Tool tool) {
-        Settings.Installation installation = settings.installation();
-        return system.equals("kafka")
-                ? new KafkaContender(directory, installation, settings.heaps(), tool, instruments.proc())
-                : new TidemarkContender(
-                        directory, installation, settings.heaps(), tool, instruments.proc(), settings.zooKeepers());
+    /** Records per second: half of what the slower system last reached. */
+    private int halfLoad() {
+        return (int) (fullLoads.values().stream().min(Double::compare).orElse(0.0) / 2);
     }
 
-    private static void tell(Sample sample) {
-        String failure = sample.failure();
-        if (failure != null) {
-            System.err.printf("compare:   %s: FAILED: %s%n", sample.job(), failure);
-            return;
+    private List<String> order(int repetition) {
+        List<String> order = new ArrayList<>(settings.systems());
+        if (repetition % 2 == 0) {
+            Collections.reverse(order);
         }
-        List<String> words = new ArrayList<>();
-        sample.values().forEach((metric, value) -> words.add(metric.key() + "=" + metric.format(value)));
-        System.err.printf(
-                Locale.ROOT,
-                "compare:   %s: %s (%.0f s, others %.0f %%)%n",
-                sample.job(),
-                String.join(" ", words),
-                sample.wallSeconds(),
-                sample.otherPercent());
+        return order;
     }
 
-    private static void removeTree(Path directory) throws IOException {
+    private JobRunner start(Phase phase, String system) throws IOException, InterruptedException {
+        System.err.printf("compare: %s: starting %s%n", phase.key(), system);
+        Path directory = settings.clusters().resolve(system + "-" + (started.size() + 1));
+        ClusterPlan plan = settings.plan();
+        if (phase == Phase.TLS) {
+            plan = plan.withCertificates(certificates());
+        }
+        Contender contender = plan.contender(system, directory, tool, instruments.clock());
+        started.add(contender);
+        contender.start();
+        Client client = clients.computeIfAbsent(
+                system, name -> new Client(settings.clientHeap(), logs.resolve("client-" + name + ".log")));
+        JobRunner runner = new JobRunner(contender, client, tool, instruments);
+        running.put(system, runner);
+        return runner;
+    }
+
+    private Path certificates() throws IOException, InterruptedException {
+        Path directory = settings.clusters().resolve("certificates");
         if (!Files.exists(directory)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
+            String script =
+                    settings.plan().distribution().resolve("bin/certs.sh").toString();
+            String path = directory.toString();
+            Duration limit = Duration.ofMinutes(1);
+            tool.run("certs", List.of(script, "ca", path), limit);
+            tool.run("certs", List.of(script, "client", path, "client"), limit);
+            for (int id = 1; id <= Workload.REPLICAS; id++) {
+                tool.run("certs", List.of(script, "broker", path, Integer.toString(id), "127.0.0.1"), limit);
             }
         }
+        return directory;
+    }
+
+    private void stopAll() throws IOException {
+        for (String system : settings.systems()) {
+            stop(system);
+        }
+    }
+
+    /** By SIGKILL, because a clean stop would first fsync data that nobody needs. */
+    private void stop(String system) throws IOException {
+        JobRunner runner = running.remove(system);
+        if (runner != null) {
+            runner.contender().kill();
+            for (Path data :
+                    settings.keep() ? List.<Path>of() : runner.contender().logDirectories()) {
+                Workspace.remove(data);
+            }
+        }
+    }
+
+    /** First the child processes, which might start something, then the clusters. */
+    private void killAll() {
+        tool.close();
+        started.forEach(Contender::kill);
     }
 }

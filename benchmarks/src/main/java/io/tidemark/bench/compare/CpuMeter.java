@@ -1,31 +1,26 @@
 package io.tidemark.bench.compare;
 
+import io.tidemark.bench.compare.ProcFs.Ticks;
+import io.tidemark.bench.compare.Usage.Cpu;
 import io.tidemark.runtime.Clock;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
-/**
- * Who used the cores between two moments: the cluster, the client (children of this process), others. It is sampled in
- * between, so that what a broker used before it was killed is counted as the cluster's. Used by one thread.
- */
+/** Measures the {@link Usage} from its creation on. Used by one thread. */
 final class CpuMeter {
-    private static final double NANOS_PER_SECOND = 1e9;
-    private static final double PERCENT = 100;
-
     private final ProcFs proc;
     private final Clock clock;
     private final Machine machine;
-    private final Supplier<? extends Collection<Long>> cluster;
-    private final Map<Long, Long> first = new TreeMap<>();
-    private final Map<Long, Long> latest = new TreeMap<>();
+    private final Collection<Long> cluster;
+    private final long client;
+    private final Map<Long, Ticks> latest = new HashMap<>();
+    private final Map<Long, Ticks> first;
+    private final Map<Long, Ticks> firstThreads;
     private final long startNs;
     private final long startBusy;
-    private final long startOwn;
-    private final long startChildren;
 
     /**
      * The machine.
@@ -35,53 +30,56 @@ final class CpuMeter {
      */
     record Machine(int cores, long ticksPerSecond) {}
 
-    /** Seconds of the clock and of processors; {@code otherPercent} is of all cores. */
-    record Usage(double wallSeconds, double clusterSeconds, double clientSeconds, double otherPercent) {}
-
-    /**
-     * Begins.
-     *
-     * @param cluster ids of the cluster's processes as they are now
-     */
-    CpuMeter(ProcFs proc, Clock clock, Machine machine, Supplier<? extends Collection<Long>> cluster)
-            throws IOException {
+    /** Takes process ids. The totals are read before the threads, which take longer. */
+    CpuMeter(ProcFs proc, Clock clock, Machine machine, Collection<Long> cluster, long client) throws IOException {
         this.proc = proc;
         this.clock = clock;
         this.machine = machine;
         this.cluster = cluster;
+        this.client = client;
+        sample();
+        this.first = Map.copyOf(latest);
         this.startNs = clock.monotonicNs();
         this.startBusy = proc.busyTicks();
-        this.startOwn = proc.ownTicks().orElse(0);
-        this.startChildren = proc.endedChildrenTicks().orElse(0);
-        for (long pid : cluster.get()) {
-            proc.ticks(pid).ifPresent(ticks -> first.put(pid, ticks));
-        }
-        sample();
+        this.firstThreads = threads();
     }
 
-    /** Looks at the cluster. A process that was not there at the beginning is counted from its own beginning. */
+    /** Reads the totals, so that what a broker used before it is killed is not counted as other load. */
     void sample() {
-        for (long pid : cluster.get()) {
-            OptionalLong ticks = proc.ticks(pid);
-            ticks.ifPresent(value -> latest.put(pid, value));
-        }
+        cluster.forEach(pid -> proc.ticks(pid).ifPresent(ticks -> latest.put(pid, ticks)));
+        proc.ticks(client).ifPresent(ticks -> latest.put(client, ticks));
     }
 
-    /** What was used since the beginning. */
     Usage usage() throws IOException {
         sample();
-        double wall = (clock.monotonicNs() - startNs) / NANOS_PER_SECOND;
-        long clusterTicks = latest.entrySet().stream()
-                .mapToLong(entry -> entry.getValue() - first.getOrDefault(entry.getKey(), 0L))
-                .sum();
-        long client = proc.endedChildrenTicks().orElse(startChildren) - startChildren;
-        long own = proc.ownTicks().orElse(startOwn) - startOwn;
-        long other = Math.max(0, proc.busyTicks() - startBusy - clusterTicks - client - own);
-        return new Usage(
-                wall,
-                seconds(clusterTicks),
-                seconds(client),
-                PERCENT * seconds(other) / Math.max(wall * machine.cores(), 1e-9));
+        double wall = (clock.monotonicNs() - startNs) / 1e9;
+        double busy = seconds(proc.busyTicks() - startBusy);
+        Cpu clusterCpu = cluster.stream().map(this::used).reduce(Cpu.ZERO, Cpu::plus);
+        Map<String, Cpu> groups = new TreeMap<>();
+        threads().forEach((id, ticks) -> groups.merge(group(ticks.name()), since(firstThreads, id, ticks), Cpu::plus));
+        groups.values().removeIf(cpu -> cpu.total() == 0);
+        double clientSeconds = used(client).total();
+        double other = Math.max(0, busy - clusterCpu.total() - clientSeconds);
+        return new Usage(wall, clusterCpu, groups, clientSeconds, 100 * other / Math.max(wall * machine.cores(), 1e-9));
+    }
+
+    private static String group(String thread) {
+        return thread.replaceAll("[-# 0-9]+$", "");
+    }
+
+    private Map<Long, Ticks> threads() {
+        Map<Long, Ticks> all = new HashMap<>();
+        cluster.forEach(pid -> all.putAll(proc.threads(pid)));
+        return all;
+    }
+
+    private Cpu used(long pid) {
+        return since(first, pid, latest.getOrDefault(pid, Ticks.NONE));
+    }
+
+    private Cpu since(Map<Long, Ticks> earlier, long id, Ticks now) {
+        Ticks before = earlier.getOrDefault(id, Ticks.NONE);
+        return new Cpu(seconds(now.user() - before.user()), seconds(now.system() - before.system()));
     }
 
     private double seconds(long ticks) {

@@ -12,8 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A server process that is no child of this one, in a session of its own: its processor time is not mixed with the clients',
- * and Ctrl-C does not reach it.
+ * A server process that is no child of this one, in a session of its own: Ctrl-C does not reach it.
  *
  * @param mark part of its command line: a pid that another process has taken over is not ours
  */
@@ -32,16 +31,6 @@ record Detached(long pid, String mark) {
                 .start();
         String told = new String(shell.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
         return new Detached(Long.parseLong(told), mark);
-    }
-
-    /** Asks it to stop, and kills it if it does not within {@code patience}. */
-    void stop(ProcFs proc, Duration patience) {
-        living(proc).ifPresent(process -> {
-            process.destroy();
-            if (!awaitEnd(process, patience)) {
-                kill(proc);
-            }
-        });
     }
 
     /** SIGKILL; returns when it is gone. */

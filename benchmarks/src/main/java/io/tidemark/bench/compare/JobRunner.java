@@ -1,193 +1,205 @@
 package io.tidemark.bench.compare;
 
-import com.google.gson.JsonObject;
-import io.tidemark.bench.compare.CpuMeter.Usage;
-import io.tidemark.bench.compare.Workload.Produce;
+import io.tidemark.bench.probe.Address;
+import io.tidemark.bench.probe.Consume;
+import io.tidemark.bench.probe.Kill;
+import io.tidemark.bench.probe.Produce;
+import io.tidemark.bench.probe.Window;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
-/** Runs jobs on one running cluster. Each has a topic of its own, which is deleted afterwards. */
+/** Runs jobs on one running cluster. A topic that is written in a window is deleted afterwards, except the large one. */
 final class JobRunner {
-    private static final double BYTES_PER_GB = 1e9;
-    private static final double BYTES_PER_MIB = 1024 * 1024;
-    private static final Duration ADMIN_LIMIT = Duration.ofMinutes(1);
-    private static final Duration FULL_SPEED_LIMIT = Duration.ofMinutes(4);
-    /** Beyond the time that a probe is told to measure for. */
-    private static final Duration PROBE_SLACK = Duration.ofSeconds(200);
+    /** Each connects to all three brokers. */
+    private static final int MANY_PRODUCERS = 34;
+
+    /** A consumer reads this share of a partition. The rest is longer than a sealed segment, and than a prefetch. */
+    private static final double READ_SHARE = 0.8;
+
+    private static final int FOLLOWER_WATCH_SECONDS = 8;
 
     private final Contender contender;
-    private final int repetition;
-    private final Workload workload;
-    private final Payloads payloads;
+    private final Client client;
     private final Tool tool;
     private final Instruments instruments;
+    private final ClusterAdmin admin;
+    private final Set<String> keptTopics = new HashSet<>();
     private final Map<Integer, Long> sparedUntilMs = new TreeMap<>();
-    private int failovers;
+    private final long startedNs;
+    private int topics;
+    private double fullLoad;
 
-    /** What a measured client printed, and what the machine did meanwhile. */
-    private record Measured(List<String> output, Usage usage) {}
+    /**
+     * One run of a job.
+     *
+     * @param perSecond of a job at half load
+     * @param counts false while warming up: then nothing is profiled, and nobody waits for a quiet machine
+     */
+    record Run(Sample.Id id, Workload workload, int perSecond, boolean counts) {
+        Job job() {
+            return id.job();
+        }
+    }
 
-    JobRunner(
-            Contender contender,
-            int repetition,
-            Workload workload,
-            Payloads payloads,
-            Tool tool,
-            Instruments instruments) {
+    JobRunner(Contender contender, Client client, Tool tool, Instruments instruments) {
         this.contender = contender;
-        this.repetition = repetition;
-        this.workload = workload;
-        this.payloads = payloads;
+        this.client = client;
         this.tool = tool;
         this.instruments = instruments;
+        this.admin = new ClusterAdmin(contender.address(false), instruments.clock());
+        this.startedNs = instruments.clock().monotonicNs();
     }
 
-    /** What a fresh cluster gets before anything is measured. */
-    void warmUp() throws IOException, InterruptedException {
-        createTopic("warm-up", Workload.PARTITIONS);
-        for (Produce load : workload.warmUp()) {
-            contender.produced(tool.run(
-                    "warm-up",
-                    contender.produceCommand(load, "warm-up", payloads.file(load.recordBytes())),
-                    FULL_SPEED_LIMIT));
+    Contender contender() {
+        return contender;
+    }
+
+    /** Records per second in the latest run of {@link Job#FULL_LOAD}; 0 before the first. */
+    double fullLoad() {
+        return fullLoad;
+    }
+
+    /** Whether the job can run on this system. */
+    boolean supports(Job job) {
+        return job != Job.FLOOR && (!job.usesGrpc() || contender.name().equals(Settings.TIDEMARK));
+    }
+
+    CpuMeter meter() throws IOException {
+        return instruments.meter(clusterPids(), client.pid());
+    }
+
+    /** @throws JobFailure if it gives no sample */
+    Sample run(Run run) throws IOException, InterruptedException {
+        return switch (run.job()) {
+            case CONSUME_HOT, GRPC_CONSUME -> consume(run, "hot", Map.of());
+            case CONSUME_SEALED ->
+                consume(
+                        run,
+                        "sealed",
+                        Map.of("segment.bytes", "" + run.workload().sealedSegmentBytes()));
+            case PARTITIONS -> produceToMany(run);
+            case MEMORY -> memory(run);
+            case FAILOVER_LEADER -> failover(run, "LEADER");
+            case FAILOVER_CONTROLLER -> failover(run, "LEADER_AND_CONTROLLER");
+            case FAILOVER_FOLLOWER -> failover(run, "FOLLOWER");
+            default -> produce(run);
+        };
+    }
+
+    private Sample produce(Run run) throws IOException, InterruptedException {
+        int perSecond = run.job().isAtHalfLoad() ? run.perSecond() : 0;
+        if (run.job().isAtHalfLoad() && perSecond == 0) {
+            throw new JobFailure("half load is unknown, because " + Job.FULL_LOAD.key() + " failed");
         }
-        deleteTopic("warm-up");
-    }
-
-    /** Runs a job; a failure is a sample too. */
-    Sample run(Job job) throws IOException, InterruptedException {
+        String topic = newTopic(Workload.PARTITIONS);
         try {
-            return switch (job) {
-                case PRODUCE_100B_16K -> produce(job, workload.small16K());
-                case PRODUCE_100B_256K -> produce(job, workload.small256K());
-                case PRODUCE_1K_16K -> produce(job, workload.large16K());
-                case PRODUCE_1K_256K -> produce(job, workload.large256K());
-                case LATENCY_10K -> latency(job, 10_000, 0);
-                case LATENCY_10K_LINGER -> latency(job, 10_000, 5);
-                case LATENCY_1K -> latency(job, 1_000, 0);
-                case CONSUME_1K -> consume(job);
-                case MEMORY -> memory(job);
-                case FAILOVER_LEADER -> failover(job, "LEADER");
-                case FAILOVER_CONTROLLER -> failover(job, "LEADER_AND_CONTROLLER");
-                case FAILOVER_FOLLOWER -> failover(job, "FOLLOWER");
-            };
-        } catch (JobFailure failure) {
-            return Sample.failed(contender.name(), repetition, job, String.valueOf(failure.getMessage()));
+            return measure(run, "produce", new Produce(topic, 0, 1, run.job().shape(), perSecond, Long.MAX_VALUE));
+        } finally {
+            delete(topic);
         }
     }
 
-    private Sample produce(Job job, Produce load) throws IOException, InterruptedException {
-        createTopic(topic(job), Workload.PARTITIONS);
-        Measured measured = measure(
-                job, contender.produceCommand(load, topic(job), payloads.file(load.recordBytes())), FULL_SPEED_LIMIT);
-        deleteTopic(topic(job));
-        return throughput(job, contender.produced(measured.output()), load, measured.usage());
-    }
-
-    private Sample consume(Job job) throws IOException, InterruptedException {
-        Produce load = workload.consumeFill();
-        createTopic(topic(job), Workload.PARTITIONS);
-        contender.produced(tool.run(
-                "fill",
-                contender.produceCommand(load, topic(job), payloads.file(load.recordBytes())),
-                FULL_SPEED_LIMIT));
-        Measured measured = measure(job, contender.consumeCommand(topic(job), load.records()), FULL_SPEED_LIMIT);
-        deleteTopic(topic(job));
-        return throughput(job, contender.consumed(measured.output()), load, measured.usage());
-    }
-
-    private Sample throughput(Job job, double recordsPerSecond, Produce load, Usage usage) {
-        double gigabytes = load.totalBytes() / BYTES_PER_GB;
-        return sample(
-                job,
-                Map.of(
-                        Metric.RECORDS_PER_SECOND,
-                        recordsPerSecond,
-                        Metric.MEBIBYTES_PER_SECOND,
-                        recordsPerSecond * load.recordBytes() / BYTES_PER_MIB,
-                        Metric.BROKER_CPU_SECONDS_PER_GB,
-                        usage.clusterSeconds() / gigabytes,
-                        Metric.CLIENT_CPU_SECONDS_PER_GB,
-                        usage.clientSeconds() / gigabytes),
-                usage);
-    }
-
-    private Sample latency(Job job, int rate, int lingerMs) throws IOException, InterruptedException {
-        createTopic(topic(job), Workload.PARTITIONS);
-        Map<String, String> arguments = new TreeMap<>();
-        arguments.put("topic", topic(job));
-        arguments.put("partitions", Integer.toString(Workload.PARTITIONS));
-        arguments.put("rate", Integer.toString(rate));
-        arguments.put("linger", Integer.toString(lingerMs));
-        arguments.put("warmup", Integer.toString(workload.latencyWarmUpSeconds()));
-        arguments.put("seconds", Integer.toString(workload.latencySeconds()));
-        arguments.put("payload", payloads.file(Workload.LARGE_BYTES).toString());
-        Duration limit = PROBE_SLACK.plusSeconds(workload.latencyWarmUpSeconds() + workload.latencySeconds());
-        Measured measured = measure(job, contender.probeCommand("latency", arguments), limit);
-        deleteTopic(topic(job));
-        JsonObject told = LastJson.of(measured.output());
-        if (told.get("failed").getAsInt() != 0) {
-            throw new JobFailure("records failed: " + told);
+    private Sample produceToMany(Run run) throws IOException, InterruptedException {
+        int partitions = run.workload().manyPartitions();
+        Produce load = new Produce("many", partitions, MANY_PRODUCERS, run.job().shape(), 0, Long.MAX_VALUE);
+        if (keptTopics.add(load.topic())) {
+            admin.create(load.topic(), partitions, Map.of());
+            // The first batch of a partition costs more, and the warm-up had no such load.
+            measure(new Run(run.id(), run.workload(), 0, false), "produce", load);
         }
-        return sample(
-                job,
-                valuesOf(
-                        told,
-                        Metric.RECORDS_PER_SECOND,
-                        Metric.P50_MS,
-                        Metric.P95_MS,
-                        Metric.P99_MS,
-                        Metric.P999_MS,
-                        Metric.MAX_MS),
-                measured.usage());
+        return measure(run, "produce", load);
     }
 
-    private Sample failover(Job job, String kind) throws IOException, InterruptedException {
-        // A topic that could not be deleted must not fail the later kills of its kind.
-        String topic = topic(job) + "-" + ++failovers;
-        createTopic(topic, Workload.FAILOVER_PARTITIONS);
-        contender.brokerPids().keySet().forEach(id -> sparedUntilMs.putIfAbsent(id, 0L));
-        Map<String, String> arguments = new TreeMap<>();
-        arguments.put("topic", topic);
-        arguments.put("replicas", Integer.toString(Workload.REPLICAS));
-        arguments.put("case", kind);
-        arguments.put("window", Integer.toString(workload.failoverWindowSeconds()));
-        arguments.put("payload", payloads.file(Workload.LARGE_BYTES).toString());
-        arguments.put("pids", byBroker(contender.brokerPids()));
-        arguments.put("spared", byBroker(sparedUntilMs));
-        Measured measured;
+    private Sample consume(Run run, String topic, Map<String, String> configs)
+            throws IOException, InterruptedException {
+        Produce.Shape shape = run.job().shape();
+        long stored = run.workload().storedRecords();
+        if (!keptTopics.contains(topic)) {
+            admin.create(topic, Workload.PARTITIONS, configs);
+            Produce fill = new Produce(topic, Workload.PARTITIONS, 1, shape, 0, stored * Workload.PARTITIONS);
+            client.call("produce", contender.address(false), fill);
+            client.call("result");
+            keptTopics.add(topic);
+        }
+        long rewindAt = (long) (stored * READ_SHARE);
+        return measure(run, "consume", new Consume(topic, Workload.PARTITIONS, shape.recordBytes(), rewindAt));
+    }
+
+    private Sample measure(Run run, String command, Object load) throws IOException, InterruptedException {
+        long profiled = contender.brokerPids().values().iterator().next();
+        if (run.counts()) {
+            // Else the kernel would write an earlier job's data to the disk during this one.
+            String directory = contender.logDirectories().get(0).toString();
+            tool.run("sync", List.of("sync", "--file-system", directory), Duration.ofMinutes(2));
+        }
+        // Waiting would let cold brokers finish compiling.
+        if (run.counts() && run.id().phase() != Phase.COLD) {
+            instruments.awaitQuiet(clusterPids(), client.pid());
+        }
+        client.call(command, contender.address(run.job().usesGrpc()), load);
+        instruments.sleep(run.workload().settle());
+        if (run.counts()) {
+            instruments.profiler().start(profiled);
+        }
+        client.call("begin");
+        CpuMeter meter = meter();
+        instruments.sleep(run.workload().window());
+        client.call("end");
+        Usage usage = meter.usage();
+        double ageSeconds = instruments.secondsSince(startedNs);
+        if (run.counts()) {
+            instruments.profiler().stop(profiled, run.id().key());
+        }
+        Window.Result result = client.call(Window.Result.class, () -> {}, "result");
+        if (result.records() == 0 && run.counts()) {
+            throw new JobFailure("no record was acknowledged or received within the window");
+        }
+        if (run.job() == Job.FULL_LOAD) {
+            fullLoad = result.records() / result.seconds();
+        }
+        Map<Metric, Double> values = Metric.of(run.job(), result, usage);
+        values.put(Metric.AGE_SECONDS, ageSeconds);
+        return new Sample(run.id(), values, usage);
+    }
+
+    private Sample failover(Run run, String kind) throws IOException, InterruptedException {
+        // Each broker leads one partition.
+        String topic = newTopic(Workload.REPLICAS);
+        Kill kill =
+                new Kill(topic, kind, Workload.REPLICAS, FOLLOWER_WATCH_SECONDS, contender.brokerPids(), sparedUntilMs);
+        Address address = contender.address(contender.name().equals(Settings.TIDEMARK));
+        Kill.Result result;
+        Usage usage;
         try {
-            Duration limit = PROBE_SLACK.plusSeconds(workload.failoverWindowSeconds());
-            measured = measure(job, contender.probeCommand("failover", arguments), limit);
+            instruments.awaitQuiet(clusterPids(), client.pid());
+            CpuMeter meter = meter();
+            result = client.call(Kill.Result.class, meter::sample, "kill", address, kill);
+            usage = meter.usage();
         } finally {
             restartTheDead();
-            deleteTopic(topic);
+            delete(topic);
         }
-        JsonObject told = LastJson.of(measured.output());
-        spare(told.get("victim").getAsInt(), told.get("killedAtMs").getAsLong());
-        if (told.get("measuredMs").getAsDouble() < 0) {
-            throw new JobFailure("nothing was acknowledged after the kill: " + told);
+        spare(result.victim(), result.killedAtMs());
+        if (result.measuredMs() < 0) {
+            throw new JobFailure("nothing was acknowledged after the kill: " + result);
         }
-        return sample(job, valuesOf(told, Metric.MEASURED_MS, Metric.FAILED_TRIES), measured.usage());
+        return new Sample(
+                run.id(),
+                Map.of(Metric.MEASURED_MS, result.measuredMs(), Metric.FAILED_TRIES, (double) result.failedTries()),
+                usage);
     }
 
     private void spare(int broker, long killedAtMs) {
         sparedUntilMs.put(broker, killedAtMs + contender.betweenDeaths().toMillis());
-    }
-
-    private static String byBroker(Map<Integer, Long> numbers) {
-        return numbers.entrySet().stream()
-                .map(each -> each.getKey() + ":" + each.getValue())
-                .collect(Collectors.joining(","));
     }
 
     private void restartTheDead() throws IOException, InterruptedException {
@@ -200,14 +212,14 @@ final class JobRunner {
         }
     }
 
-    private Sample memory(Job job) {
+    private Sample memory(Run run) {
         Map<Metric, Double> values = new EnumMap<>(Metric.class);
         values.put(
                 Metric.BROKER_RSS_MIB,
                 peakRssMib(contender.brokerPids().values()).orElseThrow(() -> new JobFailure("no broker is running")));
         peakRssMib(contender.coordinationPids())
                 .ifPresent(mebibytes -> values.put(Metric.COORDINATION_RSS_MIB, mebibytes));
-        return new Sample(contender.name(), repetition, job, values, 0, 0, null);
+        return new Sample(run.id(), values, Usage.NONE);
     }
 
     private OptionalDouble peakRssMib(Collection<Long> pids) {
@@ -218,49 +230,25 @@ final class JobRunner {
                 .max();
     }
 
-    private Measured measure(Job job, List<String> command, Duration limit) throws IOException, InterruptedException {
-        instruments.awaitQuiet(this::clusterPids);
-        CpuMeter meter = instruments.meter(this::clusterPids);
-        List<String> output = tool.run(topic(job), command, limit, meter::sample);
-        return new Measured(output, meter.usage());
-    }
-
     private Collection<Long> clusterPids() {
         Collection<Long> pids = new ArrayList<>(contender.brokerPids().values());
         pids.addAll(contender.coordinationPids());
         return pids;
     }
 
-    private Sample sample(Job job, Map<Metric, Double> values, Usage usage) {
-        return new Sample(contender.name(), repetition, job, values, usage.wallSeconds(), usage.otherPercent(), null);
+    private String newTopic(int partitions) throws IOException, InterruptedException {
+        String topic = "load" + ++topics;
+        admin.create(topic, partitions, Map.of());
+        return topic;
     }
 
-    private static Map<Metric, Double> valuesOf(JsonObject told, Metric... metrics) {
-        Map<Metric, Double> values = new EnumMap<>(Metric.class);
-        for (Metric metric : metrics) {
-            values.put(metric, told.get(metric.key()).getAsDouble());
-        }
-        return values;
-    }
-
-    private static String topic(Job job) {
-        return job.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    private void createTopic(String topic, int partitions) throws IOException, InterruptedException {
-        Map<String, String> arguments = Map.of(
-                "topic", topic,
-                "partitions", Integer.toString(partitions),
-                "replicas", Integer.toString(Workload.REPLICAS));
-        tool.run("create", contender.probeCommand("create", arguments), ADMIN_LIMIT);
-    }
-
-    /** A topic that stays costs room and nothing else: the figure that was measured on it counts. */
-    private void deleteTopic(String topic) throws IOException, InterruptedException {
+    /** A topic that stays only costs space: the figure that was measured on it counts. */
+    private void delete(String topic) throws IOException, InterruptedException {
+        tool.requireOpen();
         try {
-            tool.run("delete", contender.probeCommand("delete", Map.of("topic", topic)), ADMIN_LIMIT);
+            admin.delete(topic, contender.logDirectories());
         } catch (JobFailure failure) {
-            System.err.println("compare: could not delete topic " + topic + ": " + failure.getMessage());
+            System.err.println("compare: " + failure.getMessage());
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.tidemark.bench.compare;
 
-import io.tidemark.bench.compare.Settings.Heaps;
-import io.tidemark.bench.compare.Settings.Installation;
+import io.tidemark.bench.probe.Address;
 import io.tidemark.cli.dev.FreePorts;
+import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,19 +12,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Stream;
 
-/** Kafka: brokers that are controllers too (KRaft), and the tools that come with it. */
+/** Kafka: brokers that are controllers too (KRaft). Its jars include no logging backend. */
 final class KafkaContender implements Contender {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
-    private static final int READY_SECONDS = 90;
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
     private static final String LOOPBACK = "127.0.0.1:";
     /** Sixteen bytes, as Kafka wants them. */
     private static final String CLUSTER_ID = Base64.getUrlEncoder()
@@ -32,8 +28,8 @@ final class KafkaContender implements Contender {
             .encodeToString("tidemark-compare".getBytes(StandardCharsets.US_ASCII));
 
     private final Path directory;
-    private final Installation installation;
-    private final Heaps heaps;
+    private final ClusterPlan plan;
+    private final Clock clock;
     private final Tool tool;
     private final ProcFs proc;
     private final List<String> brokerAddresses = new ArrayList<>();
@@ -44,17 +40,17 @@ final class KafkaContender implements Contender {
     private volatile boolean killed;
 
     /** @param directory of the cluster, which does not exist yet */
-    KafkaContender(Path directory, Installation installation, Heaps heaps, Tool tool, ProcFs proc) {
+    KafkaContender(Path directory, ClusterPlan plan, Tool tool, ProcFs proc, Clock clock) {
         this.directory = directory;
-        this.installation = installation;
-        this.heaps = heaps;
+        this.plan = plan;
+        this.clock = clock;
         this.tool = tool;
         this.proc = proc;
     }
 
     @Override
     public String name() {
-        return "kafka";
+        return Settings.KAFKA;
     }
 
     @Override
@@ -70,6 +66,7 @@ final class KafkaContender implements Contender {
             tool.run(
                     "kafka-format",
                     kafka(
+                            List.of("-XX:TieredStopAtLevel=1"),
                             "kafka.tools.StorageTool",
                             "format",
                             "-t",
@@ -88,40 +85,26 @@ final class KafkaContender implements Contender {
     public void restart(int broker) throws IOException, InterruptedException {
         Detached before = brokers.get(broker);
         if (before != null) {
-            before.stop(proc, STOP_PATIENCE);
+            before.kill(proc);
         }
         launch(broker);
         awaitReady();
     }
 
     private void awaitReady() throws IOException, InterruptedException {
-        tool.run(
-                "kafka-ready",
-                probeCommand(
-                        "ready",
-                        Map.of(
-                                "brokers",
-                                Integer.toString(Workload.REPLICAS),
-                                "seconds",
-                                Integer.toString(READY_SECONDS))),
-                START_LIMIT);
+        new ClusterAdmin(address(false), clock).awaitBrokers();
     }
 
     private void launch(int id) throws IOException {
-        List<String> flags = new ArrayList<>(List.of(
-                "-Xms" + heaps.broker(),
-                "-Xmx" + heaps.broker(),
+        List<String> flags = List.of(
+                "-Xms" + plan.heap(),
+                "-Xmx" + plan.heap(),
                 "-XX:+UseG1GC",
                 "-XX:MaxGCPauseMillis=20",
                 "-XX:InitiatingHeapOccupancyPercent=35",
                 "-XX:+ExplicitGCInvokesConcurrent",
-                "-Djava.awt.headless=true"));
-        flags.addAll(logging(node(id).resolve("broker.log")));
-        List<String> command = JavaCommands.java(
-                flags,
-                installation.peerClassPath(),
-                "kafka.Kafka",
-                List.of(config(id).toString()));
+                "-Djava.awt.headless=true");
+        List<String> command = kafka(flags, "kafka.Kafka", config(id).toString());
         Detached broker = Detached.start(command, node(id), config(id).toString());
         brokers.put(id, broker);
         if (killed) {
@@ -135,15 +118,16 @@ final class KafkaContender implements Contender {
         for (int i = 0; i < controllerAddresses.size(); i++) {
             voters.append(i == 0 ? "" : ",").append(i + 1).append('@').append(controllerAddresses.get(i));
         }
-        return List.of(
+        String protocol = plan.certificates() == null ? "PLAINTEXT" : "SSL";
+        List<String> lines = new ArrayList<>(List.of(
                 "process.roles=broker,controller",
                 "node.id=" + id,
                 "controller.quorum.voters=" + voters,
-                "listeners=PLAINTEXT://" + brokerAddresses.get(at) + ",CONTROLLER://" + controllerAddresses.get(at),
-                "advertised.listeners=PLAINTEXT://" + brokerAddresses.get(at),
+                "listeners=BROKER://" + brokerAddresses.get(at) + ",CONTROLLER://" + controllerAddresses.get(at),
+                "advertised.listeners=BROKER://" + brokerAddresses.get(at),
                 "controller.listener.names=CONTROLLER",
-                "inter.broker.listener.name=PLAINTEXT",
-                "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "inter.broker.listener.name=BROKER",
+                "listener.security.protocol.map=CONTROLLER:PLAINTEXT,BROKER:" + protocol,
                 "log.dirs=" + node(id).resolve("data"),
                 "default.replication.factor=" + Workload.REPLICAS,
                 "min.insync.replicas=2",
@@ -151,13 +135,20 @@ final class KafkaContender implements Contender {
                 "transaction.state.log.replication.factor=" + Workload.REPLICAS,
                 "transaction.state.log.min.isr=2",
                 "group.initial.rebalance.delay.ms=0",
-                "auto.create.topics.enable=false");
-    }
-
-    @Override
-    public void stop() {
-        brokers.values().forEach(broker -> broker.stop(proc, STOP_PATIENCE));
-        brokers.clear();
+                // Else no deleted topic is removed from the disk in the first 30 s.
+                "log.initial.task.delay.ms=1000",
+                "auto.create.topics.enable=false"));
+        lines.addAll(plan.settings());
+        Path certificates = plan.certificates();
+        if (certificates != null) {
+            lines.addAll(List.of(
+                    "ssl.client.auth=required",
+                    "ssl.truststore.type=PEM",
+                    "ssl.truststore.location=" + certificates.resolve("ca.crt"),
+                    "ssl.keystore.type=PEM",
+                    "ssl.keystore.location=" + certificates.resolve("broker-" + id + ".pem")));
+        }
+        return lines;
     }
 
     @Override
@@ -184,90 +175,17 @@ final class KafkaContender implements Contender {
     }
 
     @Override
-    public List<String> produceCommand(Workload.Produce load, String topic, Path payload) {
-        return kafka(
-                "org.apache.kafka.tools.ProducerPerformance",
-                "--topic",
-                topic,
-                "--num-records",
-                Integer.toString(load.records()),
-                "--payload-file",
-                payload.toString(),
-                "--throughput",
-                "-1",
-                "--producer-props",
-                "bootstrap.servers=" + kafkaBootstrap(),
-                "acks=all",
-                "linger.ms=5",
-                "batch.size=" + load.batchBytes());
+    public Address address(boolean grpc) {
+        return new Address(grpc, String.join(",", brokerAddresses), Objects.toString(plan.certificates(), null));
     }
 
     @Override
-    public List<String> consumeCommand(String topic, int records) {
-        return kafka(
-                "org.apache.kafka.tools.ConsumerPerformance",
-                "--bootstrap-server",
-                kafkaBootstrap(),
-                "--topic",
-                topic,
-                "--messages",
-                Integer.toString(records),
-                "--timeout",
-                "20000",
-                "--group",
-                "compare-" + topic,
-                "--hide-header");
+    public List<Path> logDirectories() {
+        return brokers.keySet().stream().map(id -> node(id).resolve("data")).toList();
     }
 
-    @Override
-    public double produced(List<String> output) {
-        return KafkaOutput.produced(output);
-    }
-
-    @Override
-    public double consumed(List<String> output) {
-        return KafkaOutput.consumed(output);
-    }
-
-    @Override
-    public List<String> probeCommand(String command, Map<String, String> arguments) {
-        Map<String, String> all = new LinkedHashMap<>();
-        all.put("bootstrap", kafkaBootstrap());
-        all.putAll(arguments);
-        return JavaCommands.probe(clientFlags(), probeClassPath(), name(), command, all);
-    }
-
-    /** Kafka's libraries first; of ours only what the probe itself needs. */
-    private String probeClassPath() {
-        try (Stream<Path> jars = Files.list(installation.distribution().resolve("lib"))) {
-            String ports = jars.filter(jar -> jar.getFileName().toString().startsWith("tidemark-proto-"))
-                    .map(Path::toString)
-                    .findFirst()
-                    .orElseThrow(() -> new JobFailure("no tidemark-proto-*.jar in " + installation.distribution()));
-            return String.join(
-                    ":", installation.peerClassPath(), installation.benchmarks().toString(), ports);
-        } catch (IOException e) {
-            throw new JobFailure("cannot list " + installation.distribution() + ": " + e.getMessage());
-        }
-    }
-
-    private List<String> kafka(String mainClass, String... arguments) {
-        return JavaCommands.java(clientFlags(), installation.peerClassPath(), mainClass, List.of(arguments));
-    }
-
-    private List<String> clientFlags() {
-        List<String> flags = new ArrayList<>(List.of("-Xmx" + heaps.client()));
-        flags.addAll(logging(directory.resolve("client.log")));
-        return flags;
-    }
-
-    private List<String> logging(Path file) {
-        return List.of("-Dlog4j.configuration=" + installation.peerLogging().toUri(), "-Dbench.log=" + file);
-    }
-
-    @Override
-    public String kafkaBootstrap() {
-        return String.join(",", brokerAddresses);
+    private List<String> kafka(List<String> flags, String mainClass, String... arguments) {
+        return JavaCommands.java(flags, plan.kafkaJars() + "/*", mainClass, List.of(arguments));
     }
 
     private Path node(int id) {

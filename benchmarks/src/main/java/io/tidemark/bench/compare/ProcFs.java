@@ -1,10 +1,14 @@
 package io.tidemark.bench.compare;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** What Linux counts, read from {@code /proc}. Times are in clock ticks. */
 final class ProcFs {
@@ -13,12 +17,15 @@ final class ProcFs {
     private static final int USER_TICKS = 11;
 
     private static final int SYSTEM_TICKS = 12;
-    private static final int CHILDREN_USER_TICKS = 13;
-    private static final int CHILDREN_SYSTEM_TICKS = 14;
     /** Of the line {@code cpu}: user, nice, system, interrupts, soft interrupts; not idle, waiting, stolen. */
     private static final int[] BUSY_FIELDS = {1, 2, 3, 6, 7};
 
     private final Path root;
+
+    /** What a process or thread has used. Linux keeps 15 characters of its name. */
+    record Ticks(String name, long user, long system) {
+        static final Ticks NONE = new Ticks("", 0, 0);
+    }
 
     ProcFs(Path root) {
         this.root = root;
@@ -40,18 +47,21 @@ final class ProcFs {
     }
 
     /** Ticks that a process has worked; empty if it is gone. */
-    OptionalLong ticks(long pid) {
-        return sum(Long.toString(pid), USER_TICKS, SYSTEM_TICKS);
+    Optional<Ticks> ticks(long pid) {
+        return stat(root.resolve(Long.toString(pid)));
     }
 
-    /** Ticks of this process. */
-    OptionalLong ownTicks() {
-        return sum("self", USER_TICKS, SYSTEM_TICKS);
-    }
-
-    /** Ticks of the children of this process that have ended. */
-    OptionalLong endedChildrenTicks() {
-        return sum("self", CHILDREN_USER_TICKS, CHILDREN_SYSTEM_TICKS);
+    /** The threads of a process by their ids; none if it is gone. */
+    Map<Long, Ticks> threads(long pid) {
+        Map<Long, Ticks> threads = new HashMap<>();
+        try (Stream<Path> tasks = Files.list(root.resolve(pid + "/task"))) {
+            tasks.forEach(task -> stat(task)
+                    .ifPresent(
+                            ticks -> threads.put(Long.valueOf(task.getFileName().toString()), ticks)));
+            return threads;
+        } catch (IOException | UncheckedIOException gone) {
+            return Map.of();
+        }
     }
 
     /** The most memory that a process has had in RAM, in MiB; empty if it is gone. */
@@ -79,14 +89,16 @@ final class ProcFs {
         }
     }
 
-    private OptionalLong sum(String process, int first, int second) {
+    private static Optional<Ticks> stat(Path task) {
         try {
-            String stat = Files.readString(root.resolve(process).resolve("stat"));
+            String stat = Files.readString(task.resolve("stat"));
             // The name may hold spaces and parentheses: what follows the last one is fields.
             String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
-            return OptionalLong.of(Long.parseLong(fields[first]) + Long.parseLong(fields[second]));
+            String name = stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')'));
+            return Optional.of(
+                    new Ticks(name, Long.parseLong(fields[USER_TICKS]), Long.parseLong(fields[SYSTEM_TICKS])));
         } catch (IOException gone) {
-            return OptionalLong.empty();
+            return Optional.empty();
         }
     }
 }

@@ -1,117 +1,139 @@
 package io.tidemark.bench.compare;
 
-import java.util.Arrays;
+import static io.tidemark.bench.compare.Metric.BROKER_CPU_SECONDS_PER_GB;
+import static io.tidemark.bench.compare.Metric.BROKER_RSS_MIB;
+import static io.tidemark.bench.compare.Metric.MEASURED_MS;
+import static io.tidemark.bench.compare.Metric.MEBIBYTES_PER_SECOND;
+import static io.tidemark.bench.compare.Metric.P50_MS;
+import static io.tidemark.bench.compare.Metric.P99_MS;
+import static io.tidemark.bench.compare.Metric.RECORDS_PER_SECOND;
+import static io.tidemark.bench.compare.Settings.KAFKA;
+import static io.tidemark.bench.compare.Settings.TIDEMARK;
+import static io.tidemark.bench.compare.Target.ratioAtLeast;
+import static io.tidemark.bench.compare.Target.ratioAtMost;
+import static io.tidemark.bench.compare.Target.valueAtMost;
+
 import java.util.List;
-import java.util.Locale;
+import java.util.stream.Stream;
 
-/** The rows of the table: one figure of one job, and what it must reach. */
-enum Row {
-    PRODUCE_100B_16K(
-            "produce acks=all 100 B, 16 KiB batches",
-            Job.PRODUCE_100B_16K,
-            Metric.RECORDS_PER_SECOND,
-            Target.ratioAtLeast(2)),
-    PRODUCE_100B_256K(
-            "produce acks=all 100 B, 256 KiB batches",
-            Job.PRODUCE_100B_256K,
-            Metric.RECORDS_PER_SECOND,
-            Target.ratioAtLeast(2)),
-    PRODUCE_1K_16K(
-            "produce acks=all 1 KiB, 16 KiB batches",
-            Job.PRODUCE_1K_16K,
-            Metric.MEBIBYTES_PER_SECOND,
-            Target.ratioAtLeast(2)),
-    PRODUCE_1K_256K(
-            "produce acks=all 1 KiB, 256 KiB batches",
-            Job.PRODUCE_1K_256K,
-            Metric.MEBIBYTES_PER_SECOND,
-            Target.ratioAtLeast(2)),
-    LATENCY_10K_P99(
-            "p99 at 10,000 rec/s of 1 KiB, warm client", Job.LATENCY_10K, Metric.P99_MS, Target.ratioAtMost(0.2)),
-    LATENCY_10K_LINGER_P99(
-            "p99 at 10,000 rec/s of 1 KiB, warm client, linger 5 ms",
-            Job.LATENCY_10K_LINGER,
-            Metric.P99_MS,
-            Target.ratioAtMost(0.2)),
-    LATENCY_1K_P50("p50 at 1,000 rec/s of 1 KiB, warm client", Job.LATENCY_1K, Metric.P50_MS, Target.ratioAtMost(0.5)),
-    CONSUME_1K("consume 1 KiB, hot cache", Job.CONSUME_1K, Metric.MEBIBYTES_PER_SECOND, Target.ratioAtLeast(1.5)),
-    CPU_1K_16K(
-            "broker CPU per GB, 1 KiB, 16 KiB batches",
-            Job.PRODUCE_1K_16K,
-            Metric.BROKER_CPU_SECONDS_PER_GB,
-            Target.ratioAtMost(0.7)),
-    CPU_1K_256K(
-            "broker CPU per GB, 1 KiB, 256 KiB batches",
-            Job.PRODUCE_1K_256K,
-            Metric.BROKER_CPU_SECONDS_PER_GB,
-            Target.ratioAtMost(0.7)),
-    FAILOVER_LEADER(
-            "leader killed, to the next acknowledgement",
-            Job.FAILOVER_LEADER,
-            Metric.MEASURED_MS,
-            Target.valueAtMost(1_000)),
-    FAILOVER_CONTROLLER(
-            "leader killed that is also controller",
-            Job.FAILOVER_CONTROLLER,
-            Metric.MEASURED_MS,
-            Target.valueAtMost(1_000)),
-    FAILOVER_FOLLOWER(
-            "follower killed, longest produce", Job.FAILOVER_FOLLOWER, Metric.MEASURED_MS, Target.valueAtMost(500)),
-    PEAK_RSS("peak RSS of the largest broker", Job.MEMORY, Metric.BROKER_RSS_MIB, Target.ratioAtMost(1));
+/**
+ * A row of a table: one figure of one of Tidemark's jobs, and what it must reach.
+ *
+ * @param key by which it is selected
+ * @param reference what the figure is divided by: Kafka's figure of the same job, unless the title says otherwise
+ */
+record Row(Phase phase, String key, String title, Job job, Metric metric, Target target, Series reference) {
+    /** The samples of one job on one system. */
+    record Series(String system, Job job) {}
 
-    private final String title;
-    private final Job job;
-    private final Metric metric;
-    private final Target.Kind targetKind;
-    private final double targetBound;
+    private static final List<Row> MAIN = List.of(
+            of("produce-100b-16k", "produce 100 B, 16 KiB batches", Job.PRODUCE_100B_16K, RECORDS_PER_SECOND, 2),
+            of("produce-1k-16k", "produce 1 KiB, 16 KiB batches", Job.PRODUCE_1K_16K, MEBIBYTES_PER_SECOND, 2),
+            of("produce-100b-256k", "produce 100 B, 256 KiB batches", Job.PRODUCE_100B_256K, RECORDS_PER_SECOND, 1.15),
+            of("produce-1k-256k", "produce 1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K, MEBIBYTES_PER_SECOND, 1.15),
+            cpu("cpu-100b-16k", "100 B, 16 KiB batches", Job.PRODUCE_100B_16K, 0.5),
+            cpu("cpu-1k-16k", "1 KiB, 16 KiB batches", Job.PRODUCE_1K_16K, 0.5),
+            cpu("cpu-100b-256k", "100 B, 256 KiB batches", Job.PRODUCE_100B_256K, 0.8),
+            cpu("cpu-1k-256k", "1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K, 0.8),
+            of("consume-hot", "consume, active segment", Job.CONSUME_HOT, MEBIBYTES_PER_SECOND, 1),
+            cpu("consume-hot-cpu", "consume, active segment", Job.CONSUME_HOT, 1),
+            of("latency-p50", "p50 at half load", Job.LATENCY, P50_MS, 0.7),
+            of("latency-p99", "p99 at half load", Job.LATENCY, P99_MS, 0.5),
+            of("peak-rss", "peak RSS of the largest broker", Job.MEMORY, BROKER_RSS_MIB, 1));
 
-    Row(String title, Job job, Metric metric, Target target) {
-        this.title = title;
-        this.job = job;
-        this.metric = metric;
-        this.targetKind = target.kind();
-        this.targetBound = target.bound();
+    private static final List<Row> STEADY_ONLY = List.of(
+            cpu("floor", "1 KiB, 256 KiB batches, against the floor", Job.PRODUCE_1K_256K, 2)
+                    .against(Floor.NAME, Job.FLOOR),
+            of("consume-sealed", "consume, sealed segments", Job.CONSUME_SEALED, MEBIBYTES_PER_SECOND, 1),
+            cpu("consume-sealed-cpu", "consume, sealed segments", Job.CONSUME_SEALED, 1),
+            of("zstd", "produce with zstd", Job.ZSTD, MEBIBYTES_PER_SECOND, 1),
+            cpu("zstd-cpu", "zstd", Job.ZSTD, 1),
+            of("partitions", "produce, 1,000 partitions, 102 connections", Job.PARTITIONS, MEBIBYTES_PER_SECOND, 1),
+            cpu("partitions-cpu", "1,000 partitions", Job.PARTITIONS, 1),
+            cpu("partitions-scaling", "1,000 partitions, against our 6", Job.PARTITIONS, 2)
+                    .against(TIDEMARK, Job.PRODUCE_1K_16K),
+            of("grpc-produce-100b", "our client: produce 100 B", Job.GRPC_100B_16K, RECORDS_PER_SECOND, 1)
+                    .against(KAFKA, Job.PRODUCE_100B_16K),
+            of("grpc-produce-1k", "our client: produce 1 KiB", Job.GRPC_1K_16K, MEBIBYTES_PER_SECOND, 1)
+                    .against(KAFKA, Job.PRODUCE_1K_16K),
+            of("grpc-consume", "our client: consume, active segment", Job.GRPC_CONSUME, MEBIBYTES_PER_SECOND, 1)
+                    .against(KAFKA, Job.CONSUME_HOT),
+            of("grpc-latency-p50", "our client: p50 at half load", Job.GRPC_LATENCY, P50_MS, 1)
+                    .against(KAFKA, Job.LATENCY),
+            of("grpc-latency-p99", "our client: p99 at half load", Job.GRPC_LATENCY, P99_MS, 1)
+                    .against(KAFKA, Job.LATENCY));
+
+    private static final List<Row> TLS = List.of(
+            of("tls-produce", "produce 1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K, MEBIBYTES_PER_SECOND, 1),
+            cpu("tls-produce-cpu", "1 KiB, 256 KiB batches", Job.PRODUCE_1K_256K, 1));
+
+    private static final List<Row> FAILOVER = List.of(
+            failover("leader killed, to the next acknowledgement", Job.FAILOVER_LEADER, 1_000),
+            failover("leader killed that is also controller", Job.FAILOVER_CONTROLLER, 1_000),
+            failover("follower killed, longest produce", Job.FAILOVER_FOLLOWER, 500));
+
+    static final List<Row> ALL = Stream.of(
+                    MAIN.stream().map(row -> row.notBehindIn(Phase.COLD)),
+                    MAIN.stream(),
+                    STEADY_ONLY.stream(),
+                    TLS.stream().map(row -> row.notBehindIn(Phase.TLS)),
+                    FAILOVER.stream())
+            .flatMap(rows -> rows)
+            .toList();
+
+    private static Row of(String key, String title, Job job, Metric metric, double ratio) {
+        boolean moreIsBetter = metric == RECORDS_PER_SECOND || metric == MEBIBYTES_PER_SECOND;
+        Target target = moreIsBetter ? ratioAtLeast(ratio) : ratioAtMost(ratio);
+        return new Row(Phase.STEADY, key, title, job, metric, target, new Series(KAFKA, job));
     }
 
-    /** The name by which it is selected. */
-    String key() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    private static Row cpu(String key, String title, Job job, double ratio) {
+        return of(key, "broker CPU, " + title, job, BROKER_CPU_SECONDS_PER_GB, ratio);
     }
 
-    String title() {
-        return title;
+    private static Row failover(String title, Job job, double ms) {
+        return new Row(Phase.FAILOVER, job.key(), title, job, MEASURED_MS, valueAtMost(ms), new Series(KAFKA, job));
     }
 
-    Job job() {
-        return job;
+    private Row against(String system, Job other) {
+        return new Row(phase, key, title, job, metric, target, new Series(system, other));
     }
 
-    Metric metric() {
-        return metric;
+    private Row notBehindIn(Phase other) {
+        return new Row(other, key, title, job, metric, new Target(target.kind(), 1), reference);
     }
 
-    Target target() {
-        return new Target(targetKind, targetBound);
+    static List<String> keys() {
+        return ALL.stream().map(Row::key).distinct().toList();
     }
 
     /**
-     * The rows whose key one of {@code names} is or begins.
+     * The rows of these phases whose key one of {@code names} is or begins.
      *
      * @throws IllegalArgumentException if a name fits none
      */
-    static List<Row> select(List<String> names) {
+    static List<Row> select(List<String> names, List<Phase> phases) {
         for (String name : names) {
-            if (Arrays.stream(values()).noneMatch(row -> row.isCalled(name))) {
-                throw new IllegalArgumentException("there is no row " + name + "; rows: "
-                        + String.join(" ", Arrays.stream(values()).map(Row::key).toList()));
+            if (ALL.stream().noneMatch(row -> row.isCalled(name))) {
+                throw new IllegalArgumentException("there is no row " + name + "; rows: " + String.join(" ", keys()));
             }
         }
-        return Arrays.stream(values())
-                .filter(row -> names.stream().anyMatch(row::isCalled))
+        return ALL.stream()
+                .filter(row -> phases.contains(row.phase) && names.stream().anyMatch(row::isCalled))
+                .toList();
+    }
+
+    /** What the rows of a phase need, in the order in which it runs. */
+    static List<Job> jobs(List<Row> rows, Phase phase) {
+        return rows.stream()
+                .filter(row -> row.phase == phase)
+                .flatMap(row -> Stream.of(row.job, row.reference.job, row.job.isAtHalfLoad() ? Job.FULL_LOAD : row.job))
+                .distinct()
+                .sorted()
                 .toList();
     }
 
     private boolean isCalled(String name) {
-        return key().equals(name) || key().startsWith(name + "-");
+        return key.equals(name) || key.startsWith(name + "-");
     }
 }

@@ -8,27 +8,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of one job.
  *
- * @param repetition from 1
  * @param values empty if it failed
- * @param wallSeconds how long the client ran
- * @param otherPercent of all cores, used meanwhile by processes that have no part in it
+ * @param usage of the processors within its window
  * @param failure why there are no values
  */
 record Sample(
-        String system,
-        int repetition,
-        Job job,
+        Id id,
         Map<Metric, Double> values,
-        double wallSeconds,
-        double otherPercent,
+        Usage usage,
         @Nullable String failure) {
+    /** @param repetition from 1 */
+    record Id(Phase phase, String system, Job job, int repetition) {
+        String key() {
+            return String.join("-", phase.key(), system, job.key(), Integer.toString(repetition));
+        }
+    }
+
     Sample {
         Map<Metric, Double> copy = new EnumMap<>(Metric.class);
         copy.putAll(values);
         values = Collections.unmodifiableMap(copy);
     }
 
-    static Sample failed(String system, int repetition, Job job, String why) {
-        return new Sample(system, repetition, job, Map.of(), 0, 0, why);
+    Sample(Id id, Map<Metric, Double> values, Usage usage) {
+        this(id, values, usage, null);
+    }
+
+    static Sample failed(Id id, JobFailure why) {
+        return new Sample(id, Map.of(), Usage.NONE, String.valueOf(why.getMessage()));
     }
 }

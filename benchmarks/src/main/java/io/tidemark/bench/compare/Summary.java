@@ -2,24 +2,32 @@ package io.tidemark.bench.compare;
 
 import io.tidemark.bench.report.Spread;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
-/** What the samples say about a row. Pure. */
-record Summary(Row row, Optional<Figures> kafka, Optional<Figures> tidemark, Optional<Figures> ratio) {
+/**
+ * What the samples say about a row. Pure.
+ *
+ * @param ratio ours to the reference: of the medians, with the spread of the repetitions, each against its own partner
+ */
+record Summary(Row row, Optional<Figures> reference, Optional<Figures> tidemark, Optional<Spread> ratio) {
     /**
      * Figures of several repetitions.
      *
      * @param count how many there are
      * @param failed repetitions that gave none
      * @param maxOtherPercent the most that others used of all cores in one of them
+     * @param maxCompilerPercent the compiler threads' largest share of the cluster's processor time
      */
-    record Figures(double median, double min, double max, int count, int failed, double maxOtherPercent) {
-        static Figures of(double[] values, int failed, double maxOtherPercent) {
-            Spread spread = Spread.of(values);
-            return new Figures(spread.median(), spread.min(), spread.max(), values.length, failed, maxOtherPercent);
-        }
-    }
+    record Figures(
+            double median,
+            double min,
+            double max,
+            int count,
+            int failed,
+            double maxOtherPercent,
+            double maxCompilerPercent) {}
 
     /** One summary per row, in the rows' order. */
     static List<Summary> of(List<Row> rows, List<Sample> samples) {
@@ -27,56 +35,70 @@ record Summary(Row row, Optional<Figures> kafka, Optional<Figures> tidemark, Opt
     }
 
     private static Summary of(Row row, List<Sample> samples) {
-        Optional<Figures> kafka = figures(row, samples, "kafka");
-        Optional<Figures> tidemark = figures(row, samples, "tidemark");
-        return new Summary(row, kafka, tidemark, ratio(row, samples, kafka, tidemark));
+        List<Sample> theirs = select(row.phase(), row.reference(), samples);
+        List<Sample> ours = select(row.phase(), new Row.Series(Settings.TIDEMARK, row.job()), samples);
+        return new Summary(
+                row, figures(row, theirs), figures(row, ours), ratio(values(row, ours), values(row, theirs)));
     }
 
-    private static Optional<Figures> figures(Row row, List<Sample> samples, String system) {
-        List<Sample> own = samples.stream()
-                .filter(sample -> sample.job() == row.job() && sample.system().equals(system))
+    /** Repetition 0 is the warm-up. */
+    private static List<Sample> select(Phase phase, Row.Series series, List<Sample> samples) {
+        return samples.stream()
+                .filter(sample -> sample.id().phase() == phase
+                        && sample.id().repetition() > 0
+                        && series.equals(
+                                new Row.Series(sample.id().system(), sample.id().job())))
                 .toList();
-        double[] values = own.stream()
-                .map(sample -> sample.values().get(row.metric()))
-                .filter(Objects::nonNull)
-                .mapToDouble(Double::doubleValue)
-                .toArray();
-        double other = own.stream().mapToDouble(Sample::otherPercent).max().orElse(0);
-        return values.length == 0
-                ? Optional.empty()
-                : Optional.of(Figures.of(values, own.size() - values.length, other));
     }
 
-    /** Ours to Kafka's: of the medians; the spread is that of the repetitions, each with its own partner. */
-    private static Optional<Figures> ratio(
-            Row row, List<Sample> samples, Optional<Figures> kafka, Optional<Figures> tidemark) {
-        if (kafka.isEmpty() || tidemark.isEmpty() || kafka.get().median() == 0) {
+    /** By repetition. */
+    private static Map<Integer, Double> values(Row row, List<Sample> samples) {
+        Map<Integer, Double> values = new TreeMap<>();
+        for (Sample sample : samples) {
+            Double value = sample.values().get(row.metric());
+            if (value != null) {
+                values.put(sample.id().repetition(), value);
+            }
+        }
+        return values;
+    }
+
+    private static Spread spread(Map<Integer, Double> values) {
+        return Spread.of(
+                values.values().stream().mapToDouble(Double::doubleValue).toArray());
+    }
+
+    private static Optional<Figures> figures(Row row, List<Sample> samples) {
+        Map<Integer, Double> values = values(row, samples);
+        if (values.isEmpty()) {
             return Optional.empty();
         }
-        double ofMedians = tidemark.get().median() / kafka.get().median();
-        double[] pairs = samples.stream()
-                .filter(sample -> sample.job() == row.job() && sample.system().equals("tidemark"))
-                .map(ours -> pairRatio(row, ours, samples))
-                .flatMap(Optional::stream)
-                .mapToDouble(Double::doubleValue)
-                .toArray();
-        if (pairs.length == 0) {
-            return Optional.of(new Figures(ofMedians, ofMedians, ofMedians, 1, 0, 0));
-        }
-        Figures spread = Figures.of(pairs, 0, 0);
-        return Optional.of(new Figures(ofMedians, spread.min(), spread.max(), pairs.length, 0, 0));
+        Spread spread = spread(values);
+        List<Usage> usages = samples.stream().map(Sample::usage).toList();
+        return Optional.of(new Figures(
+                spread.median(),
+                spread.min(),
+                spread.max(),
+                values.size(),
+                samples.size() - values.size(),
+                usages.stream().mapToDouble(Usage::otherPercent).max().orElse(0),
+                usages.stream().mapToDouble(Usage::compilerPercent).max().orElse(0)));
     }
 
-    private static Optional<Double> pairRatio(Row row, Sample ours, List<Sample> samples) {
-        Double our = ours.values().get(row.metric());
-        return samples.stream()
-                .filter(sample -> sample.job() == row.job()
-                        && sample.system().equals("kafka")
-                        && sample.repetition() == ours.repetition())
-                .map(sample -> sample.values().get(row.metric()))
-                .filter(theirs -> theirs != null && theirs != 0 && our != null)
-                .map(theirs -> Objects.requireNonNull(our) / theirs)
-                .findFirst();
+    private static Optional<Spread> ratio(Map<Integer, Double> ours, Map<Integer, Double> theirs) {
+        if (ours.isEmpty() || theirs.isEmpty() || spread(theirs).median() == 0) {
+            return Optional.empty();
+        }
+        double ofMedians = spread(ours).median() / spread(theirs).median();
+        Map<Integer, Double> pairs = new TreeMap<>();
+        ours.forEach((repetition, value) -> {
+            double partner = theirs.getOrDefault(repetition, 0.0);
+            if (partner != 0) {
+                pairs.put(repetition, value / partner);
+            }
+        });
+        Spread spread = pairs.isEmpty() ? Spread.of(ofMedians) : spread(pairs);
+        return Optional.of(new Spread(ofMedians, spread.min(), spread.max()));
     }
 
     /** Whether the target is met; empty where that cannot be said. */
@@ -86,6 +108,6 @@ record Summary(Row row, Optional<Figures> kafka, Optional<Figures> tidemark, Opt
             return Optional.empty();
         }
         return Optional.of(
-                target.isMet(tidemark.get().median(), ratio.map(Figures::median).orElse(Double.NaN)));
+                target.isMet(tidemark.get().median(), ratio.map(Spread::median).orElse(Double.NaN)));
     }
 }

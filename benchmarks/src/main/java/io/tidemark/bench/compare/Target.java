@@ -1,7 +1,5 @@
 package io.tidemark.bench.compare;
 
-import java.util.Locale;
-
 /**
  * What a row must reach.
  *
@@ -41,8 +39,8 @@ record Target(Kind kind, double bound) {
 
     String text(Metric metric) {
         return switch (kind) {
-            case RATIO_AT_LEAST -> String.format(Locale.ROOT, ">= %.1fx", bound);
-            case RATIO_AT_MOST -> String.format(Locale.ROOT, "<= %.1fx", bound);
+            case RATIO_AT_LEAST -> ">= " + bound + "x";
+            case RATIO_AT_MOST -> "<= " + bound + "x";
             case VALUE_AT_MOST -> "<= " + metric.format(bound) + " " + metric.unit();
         };
     }

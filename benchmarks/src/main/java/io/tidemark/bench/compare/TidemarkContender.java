@@ -3,8 +3,7 @@ package io.tidemark.bench.compare;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tidemark.bench.compare.Settings.Heaps;
-import io.tidemark.bench.compare.Settings.Installation;
+import io.tidemark.bench.probe.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,19 +11,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Tidemark: {@code tidemark dev} starts it, {@code tidemark perf} measures it. */
+/** Tidemark, as {@code tidemark dev} starts it. */
 final class TidemarkContender implements Contender {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
 
     private final Path directory;
-    private final Installation installation;
-    private final Heaps heaps;
+    private final ClusterPlan plan;
     private final Tool tool;
     private final ProcFs proc;
     private final int zooKeepers;
@@ -34,23 +31,19 @@ final class TidemarkContender implements Contender {
     private volatile SortedMap<Integer, Long> brokers = new TreeMap<>();
     private volatile List<Long> coordination = List.of();
 
-    /**
-     * @param directory of the cluster, which does not exist yet
-     * @param zooKeepers how many servers agree; one is that of {@code tidemark dev}
-     */
-    TidemarkContender(Path directory, Installation installation, Heaps heaps, Tool tool, ProcFs proc, int zooKeepers) {
+    /** @param directory of the cluster, which does not exist yet */
+    TidemarkContender(Path directory, ClusterPlan plan, Tool tool, ProcFs proc) {
         this.directory = directory;
-        this.installation = installation;
-        this.zooKeepers = zooKeepers;
-        this.ensemble = new ZooKeeperEnsemble(directory.resolve("ensemble"), classPath(installation), proc);
-        this.heaps = heaps;
+        this.plan = plan;
+        this.zooKeepers = plan.tuning().zooKeepers();
+        this.ensemble = new ZooKeeperEnsemble(directory.resolve("ensemble"), plan.distribution() + "/lib/*", proc);
         this.tool = tool;
         this.proc = proc;
     }
 
     @Override
     public String name() {
-        return "tidemark";
+        return Settings.TIDEMARK;
     }
 
     @Override
@@ -63,9 +56,8 @@ final class TidemarkContender implements Contender {
                 "--dir",
                 directory.toString(),
                 "--broker-heap",
-                heaps.broker(),
-                "--config",
-                "min.insync.replicas=2"));
+                plan.heap()));
+        settings().forEach(setting -> words.addAll(List.of("--config", setting)));
         if (zooKeepers > 1) {
             ensemble.start(zooKeepers);
             words.addAll(List.of("--zookeeper", ensemble.connect()));
@@ -77,6 +69,18 @@ final class TidemarkContender implements Contender {
         }
     }
 
+    private List<String> settings() {
+        List<String> settings = new ArrayList<>(List.of("min.insync.replicas=2"));
+        settings.addAll(plan.settings());
+        settings.addAll(plan.tuning().settings());
+        Path certificates = plan.certificates();
+        if (certificates != null) {
+            settings.add("tls.cert.file=" + certificates.resolve("broker-{id}.pem"));
+            settings.add("tls.ca.file=" + certificates.resolve("ca.crt"));
+        }
+        return settings;
+    }
+
     @Override
     public void restart(int broker) throws IOException, InterruptedException {
         try {
@@ -86,22 +90,6 @@ final class TidemarkContender implements Contender {
                     START_LIMIT);
         } finally {
             readCluster();
-        }
-    }
-
-    @Override
-    public void stop() throws IOException, InterruptedException {
-        if (brokers.isEmpty()) {
-            ensemble.kill();
-            return;
-        }
-        try {
-            tool.run("dev-stop", cli("dev", "stop", "--dir", directory.toString()), START_LIMIT);
-            ensemble.stop();
-        } finally {
-            kill();
-            brokers = new TreeMap<>();
-            coordination = List.of();
         }
     }
 
@@ -139,8 +127,15 @@ final class TidemarkContender implements Contender {
     }
 
     @Override
-    public String kafkaBootstrap() {
-        return kafkaBootstrap;
+    public Address address(boolean grpc) {
+        return new Address(grpc, grpc ? bootstrap : kafkaBootstrap, Objects.toString(plan.certificates(), null));
+    }
+
+    @Override
+    public List<Path> logDirectories() {
+        return brokers.keySet().stream()
+                .map(id -> directory.resolve("broker-" + id + "/data"))
+                .toList();
     }
 
     @Override
@@ -159,81 +154,11 @@ final class TidemarkContender implements Contender {
         return coordination;
     }
 
-    @Override
-    public List<String> produceCommand(Workload.Produce load, String topic, Path payload) {
-        return cli(
-                "perf",
-                "produce",
-                topic,
-                "--bootstrap",
-                bootstrap,
-                "--records",
-                Integer.toString(load.records()),
-                "--payload-file",
-                payload.toString(),
-                "--batch-size",
-                Integer.toString(load.batchBytes()),
-                "--linger",
-                "5",
-                "--acks",
-                "all",
-                "-o",
-                "json");
-    }
-
-    @Override
-    public List<String> consumeCommand(String topic, int records) {
-        return cli(
-                "perf",
-                "consume",
-                topic,
-                "--bootstrap",
-                bootstrap,
-                "--records",
-                Integer.toString(records),
-                "-o",
-                "json");
-    }
-
-    @Override
-    public double produced(List<String> output) {
-        return recordsPerSecond(output);
-    }
-
-    @Override
-    public double consumed(List<String> output) {
-        return recordsPerSecond(output);
-    }
-
-    private static double recordsPerSecond(List<String> output) {
-        JsonObject report = LastJson.of(output);
-        if (report.get("failed").getAsLong() != 0) {
-            throw new JobFailure("records failed: " + report);
-        }
-        return report.get("recordsPerSecond").getAsDouble();
-    }
-
-    @Override
-    public List<String> probeCommand(String command, Map<String, String> arguments) {
-        Map<String, String> all = new LinkedHashMap<>();
-        all.put("bootstrap", bootstrap);
-        all.putAll(arguments);
-        List<String> flags = List.of(
-                "-Xmx" + heaps.client(),
-                "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=error");
-        return JavaCommands.probe(flags, classPath(installation), name(), command, all);
-    }
-
-    private static String classPath(Installation installation) {
-        return installation.benchmarks() + ":" + installation.distribution().resolve("lib") + "/*";
-    }
-
     private List<String> cli(String... words) {
         List<String> command = new ArrayList<>();
         command.add("env");
-        command.add("TIDEMARK_HEAP_OPTS=-Xmx" + heaps.client());
-        command.add(installation.distribution().resolve("bin/tidemark").toString());
+        plan.tuning().environment().forEach((name, value) -> command.add(name + "=" + value));
+        command.add(plan.distribution().resolve("bin/tidemark").toString());
         command.addAll(List.of(words));
         return command;
     }

@@ -1,78 +1,51 @@
 package io.tidemark.bench.compare;
 
-import java.util.List;
+import java.time.Duration;
 
 /**
  * How much is done, the same for both systems.
  *
- * @param warmUp runs that a fresh cluster gets first
- * @param consumeRecords of 1 KiB that are written, then read
- * @param latencyWarmUpSeconds in the same client process
- * @param latencySeconds that are measured
- * @param failoverWindowSeconds how long produces are watched after a follower's death; one that waits is watched to its end
+ * @param settle how long a load runs before its window
+ * @param warmUpLimit of each system in the steady phase
+ * @param briefWarmUp of the client before the cold phase, and the limit of each system with TLS
+ * @param storedRecords of 1 KiB in each partition that is consumed
+ * @param manyPartitions of {@link Job#PARTITIONS}
  */
 record Workload(
-        List<Produce> warmUp,
-        Produce small16K,
-        Produce small256K,
-        Produce large16K,
-        Produce large256K,
-        int consumeRecords,
-        int latencyWarmUpSeconds,
-        int latencySeconds,
-        int failoverWindowSeconds) {
-    /** Partitions of every topic that is written at full speed or at a fixed rate. */
+        Duration settle,
+        Duration window,
+        Duration warmUpLimit,
+        Duration briefWarmUp,
+        int storedRecords,
+        int manyPartitions) {
+    static final int REPLICAS = 3;
     static final int PARTITIONS = 6;
 
-    /** Partitions of the topic of a failover: each broker leads one. */
-    static final int FAILOVER_PARTITIONS = 3;
+    static final Workload FULL = new Workload(seconds(2), seconds(6), seconds(600), seconds(45), 100_000, 1_000);
+    static final Workload SHORT = new Workload(seconds(1), seconds(3), seconds(40), seconds(10), 50_000, 1_000);
+    /** Enough to see that it works. */
+    static final Workload QUICK = new Workload(Duration.ofMillis(500), seconds(1), seconds(0), seconds(0), 5_000, 102);
 
-    static final int REPLICAS = 3;
-    static final int SMALL_BYTES = 100;
-    static final int LARGE_BYTES = 1024;
-
-    private static final int BATCH_16K = 16 * 1024;
-    private static final int BATCH_256K = 256 * 1024;
-
-    /** A producer at full speed: acks=all, linger 5 ms. */
-    record Produce(int recordBytes, int batchBytes, int records) {
-        long totalBytes() {
-            return (long) recordBytes * records;
-        }
+    private static Duration seconds(int count) {
+        return Duration.ofSeconds(count);
     }
 
-    /** As much as the peer's published figures were measured with. */
-    static Workload full() {
-        Produce warmSmall = new Produce(SMALL_BYTES, BATCH_16K, 2_000_000);
-        Produce warmLarge = new Produce(LARGE_BYTES, BATCH_256K, 300_000);
-        return new Workload(
-                List.of(warmSmall, warmLarge, warmSmall, warmLarge),
-                new Produce(SMALL_BYTES, BATCH_16K, 3_000_000),
-                new Produce(SMALL_BYTES, BATCH_256K, 6_000_000),
-                new Produce(LARGE_BYTES, BATCH_16K, 500_000),
-                new Produce(LARGE_BYTES, BATCH_256K, 1_000_000),
-                1_500_000,
-                12,
-                12,
-                8);
+    Workload with(Duration otherWindow, Duration otherLimit) {
+        return new Workload(settle, otherWindow, otherLimit, briefWarmUp, storedRecords, manyPartitions);
     }
 
-    /** Enough to see that it works; its figures mean nothing. */
-    static Workload quick() {
-        return new Workload(
-                List.of(new Produce(SMALL_BYTES, BATCH_16K, 10_000)),
-                new Produce(SMALL_BYTES, BATCH_16K, 50_000),
-                new Produce(SMALL_BYTES, BATCH_256K, 50_000),
-                new Produce(LARGE_BYTES, BATCH_16K, 10_000),
-                new Produce(LARGE_BYTES, BATCH_256K, 10_000),
-                20_000,
-                2,
-                2,
-                12);
+    /** For warming up: short windows, so that the loads alternate often. */
+    Workload forWarmUp() {
+        return with(window.dividedBy(3), warmUpLimit);
     }
 
-    /** How the data that is consumed is written. */
-    Produce consumeFill() {
-        return new Produce(LARGE_BYTES, BATCH_256K, consumeRecords);
+    /** A tenth of a partition that is consumed; Kafka accepts no less than 1 MiB. */
+    int sealedSegmentBytes() {
+        return Math.max(1 << 20, 1024 * storedRecords / 10);
+    }
+
+    /** Bytes of records in a topic that is consumed. */
+    long storedBytes() {
+        return 1024L * storedRecords * PARTITIONS;
     }
 }

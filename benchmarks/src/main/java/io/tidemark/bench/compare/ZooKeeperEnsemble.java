@@ -5,7 +5,6 @@ import io.tidemark.runtime.SystemRandomness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,7 +13,6 @@ import java.util.List;
  * {@code tidemark dev} sets up its one, so that sessions have the same timeouts.
  */
 final class ZooKeeperEnsemble {
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
     private static final String LOOPBACK = "127.0.0.1";
     private static final int PORTS_EACH = 3;
 
@@ -82,10 +80,6 @@ final class ZooKeeperEnsemble {
 
     List<Long> pids() {
         return servers.stream().map(Detached::pid).toList();
-    }
-
-    void stop() {
-        servers.forEach(server -> server.stop(proc, STOP_PATIENCE));
     }
 
     void kill() {

@@ -1,5 +1,6 @@
 package io.tidemark.bench.probe;
 
+import io.tidemark.bench.probe.ProbeTarget.Batching;
 import io.tidemark.bench.probe.ProbeTarget.Idempotence;
 import io.tidemark.bench.probe.ProbeTarget.PartitionView;
 import io.tidemark.bench.probe.ProbeTarget.SinkSettings;
@@ -34,9 +35,9 @@ final class Failover {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(300);
     private static final Duration BREATH = Duration.ofMillis(2);
     private static final SinkSettings SHORT_ATTEMPTS =
-            new SinkSettings(Idempotence.OFF, 0, Duration.ofMillis(500), Duration.ofMillis(600));
+            new SinkSettings(Idempotence.OFF, 0, Duration.ofMillis(500), Duration.ofMillis(600), Batching.DEFAULT);
     private static final SinkSettings LONG_ATTEMPTS =
-            new SinkSettings(Idempotence.OFF, 0, Duration.ofSeconds(40), Duration.ofSeconds(45));
+            new SinkSettings(Idempotence.OFF, 0, Duration.ofSeconds(40), Duration.ofSeconds(45), Batching.DEFAULT);
 
     /** Who dies. */
     enum Case {

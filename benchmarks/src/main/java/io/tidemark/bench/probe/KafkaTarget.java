@@ -1,40 +1,46 @@
 package io.tidemark.bench.probe;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Kafka through its client. */
+/** Either system through Kafka's client. */
 final class KafkaTarget implements ProbeTarget {
-    private final String bootstrap;
+    private final Address address;
     private final Admin admin;
 
-    KafkaTarget(String bootstrap) {
-        this.bootstrap = bootstrap;
-        this.admin = Admin.create(Map.of(
-                "bootstrap.servers", bootstrap, "request.timeout.ms", "10000", "default.api.timeout.ms", "25000"));
+    KafkaTarget(Address address) {
+        this.address = address;
+        Map<String, Object> config = address.kafkaConfig();
+        config.put("request.timeout.ms", "10000");
+        config.put("default.api.timeout.ms", "25000");
+        this.admin = Admin.create(config);
     }
 
     /** What is quick to find the next leader here is quick in Tidemark's client by default. */
     @Override
     public RecordSink open(SinkSettings settings) {
-        Map<String, Object> config = new HashMap<>();
-        config.put("bootstrap.servers", bootstrap);
+        Map<String, Object> config = address.kafkaConfig();
+        config.put("batch.size", settings.batching().batchBytes());
+        config.put("buffer.memory", settings.batching().bufferBytes());
+        config.put("compression.type", settings.batching().zstd() ? "zstd" : "none");
         config.put("acks", "all");
         config.put("linger.ms", Integer.toString(settings.lingerMs()));
         if (settings.idempotence() == Idempotence.OFF) {
@@ -53,21 +59,14 @@ final class KafkaTarget implements ProbeTarget {
     }
 
     @Override
-    public void createTopic(String topic, int partitions, int replicationFactor)
-            throws ExecutionException, InterruptedException, TimeoutException {
-        NewTopic creation = new NewTopic(topic, partitions, (short) replicationFactor)
-                .configs(Map.of("min.insync.replicas", Integer.toString(Math.min(2, replicationFactor))));
-        await(admin.createTopics(List.of(creation)).all());
-    }
-
-    @Override
-    public void deleteTopic(String topic) throws ExecutionException, InterruptedException, TimeoutException {
-        await(admin.deleteTopics(List.of(topic)).all());
-    }
-
-    @Override
-    public int liveBrokers() throws ExecutionException, InterruptedException, TimeoutException {
-        return await(admin.describeCluster().nodes()).size();
+    public RecordSource read(String topic, int partitions) {
+        var consumer =
+                new KafkaConsumer<>(address.kafkaConfig(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        consumer.assign(IntStream.range(0, partitions)
+                .mapToObj(each -> new TopicPartition(topic, each))
+                .toList());
+        consumer.assignment().forEach(each -> consumer.seek(each, 0));
+        return new Source(consumer, topic);
     }
 
     /** {@code describeCluster} names any broker as controller; the quorum knows. */
@@ -109,13 +108,33 @@ final class KafkaTarget implements ProbeTarget {
         return Long.toString(duration.toMillis());
     }
 
+    /** Its consumer. */
+    private record Source(KafkaConsumer<byte[], byte[]> consumer, String topic) implements RecordSource {
+        @Override
+        public void poll(Handler handler) {
+            for (var each : consumer.poll(POLL)) {
+                handler.accept(each.partition(), each.offset(), each.value().length);
+            }
+        }
+
+        @Override
+        public void rewind(int partition) {
+            consumer.seek(new TopicPartition(topic, partition), 0);
+        }
+
+        @Override
+        public void close() {
+            consumer.close();
+        }
+    }
+
     /** Its producer. */
     private record Sink(KafkaProducer<byte[], byte[]> producer) implements RecordSink {
         @Override
         public void send(String topic, int partition, byte[] value, Answer answer) {
             try {
                 var ignored = producer.send(
-                        new ProducerRecord<>(topic, partition, null, value),
+                        new ProducerRecord<>(topic, partition == ANY_PARTITION ? null : partition, null, value),
                         (written, failure) -> answer.done(failure));
             } catch (KafkaException refused) {
                 answer.done(refused);

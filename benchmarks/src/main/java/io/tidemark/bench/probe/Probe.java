@@ -1,162 +1,103 @@
 package io.tidemark.bench.probe;
 
-import io.tidemark.bench.probe.ProbeTarget.SinkSettings;
+import com.google.gson.Gson;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.SystemClock;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
- * A client process of the comparison: {@code Probe kafka|tidemark COMMAND key=value...}. It prints one line of JSON, and ends
- * with 0 if it did what it was told.
+ * The client process. It lives through all rows, so that its code stays compiled. A request is a line of standard input: a
+ * command and its arguments in JSON, separated by tabs. The response is a line of JSON; {@code error} says what failed.
  *
  * <pre>
- *   ready     bootstrap brokers seconds          waits until so many brokers are live
- *   create    bootstrap topic partitions replicas
- *   delete    bootstrap topic
- *   latency   bootstrap topic partitions rate linger warmup seconds payload
- *   failover  bootstrap topic replicas case window payload pids=1:4711,2:... spared=1:UNIX_MS,2:...
+ *   produce   Address Produce     starts a load
+ *   consume   Address Consume
+ *   begin, end                    of the load's window; the load stops after the end
+ *   result                        waits until the load has stopped; Window.Result
+ *   kill      Address Kill        Kill.Result
  * </pre>
  */
 public final class Probe {
-    private static final double NANOS_PER_MS = 1e6;
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
-
+    private final Gson gson = new Gson();
     private final Clock clock = new SystemClock();
-    private final Arguments arguments;
-    private final ProbeTarget target;
-    private long killedAtMs;
+    private Window window = new Window(clock);
+    private Thread load = new Thread("probe-load");
 
-    private Probe(Arguments arguments, ProbeTarget target) {
-        this.arguments = arguments;
-        this.target = target;
+    private Probe() {}
+
+    /** Serves requests until standard input ends. */
+    public static void main(String[] words) throws IOException {
+        Probe probe = new Probe();
+        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+            System.out.println(probe.respond(line.split("\t", -1)));
+        }
+        System.exit(0);
     }
 
-    /** Does what its arguments say, and ends the process: no thread of a client may keep it. */
-    public static void main(String[] words) {
-        int status = 1;
+    private String respond(String[] request) {
         try {
-            Arguments arguments = Arguments.of(List.of(words));
-            String bootstrap = arguments.text("bootstrap");
-            try (ProbeTarget target =
-                    arguments.system().equals("kafka") ? new KafkaTarget(bootstrap) : new TidemarkTarget(bootstrap)) {
-                System.out.println(new Probe(arguments, target).run());
-            }
-            status = 0;
+            return gson.toJson(run(request));
         } catch (Exception failure) {
-            System.err.println(
-                    "probe: " + failure + (failure.getCause() == null ? "" : ", caused by " + failure.getCause()));
+            failure.printStackTrace();
+            String cause = failure.getCause() == null ? "" : ": " + failure.getCause();
+            return gson.toJson(Map.of("error", failure.getMessage() + cause));
         }
-        System.out.flush();
-        System.exit(status);
     }
 
-    private String run() throws IOException, ExecutionException, InterruptedException, TimeoutException {
-        switch (arguments.command()) {
-            case "ready" -> awaitBrokers(arguments.number("brokers"), Duration.ofSeconds(arguments.number("seconds")));
-            case "create" ->
-                target.createTopic(
-                        arguments.text("topic"), arguments.number("partitions"), arguments.number("replicas"));
-            case "delete" -> target.deleteTopic(arguments.text("topic"));
-            case "latency" -> {
-                return latency();
+    private Object run(String[] request) throws ExecutionException, InterruptedException, TimeoutException {
+        switch (request[0]) {
+            case "produce" -> {
+                Produce produce = gson.fromJson(request[2], Produce.class);
+                start(request[1], target -> produce.run(target::open, window, clock, LockSupport::parkNanos));
             }
-            case "failover" -> {
-                return failover();
+            case "consume" -> {
+                Consume consume = gson.fromJson(request[2], Consume.class);
+                start(request[1], target -> {
+                    try (RecordSource source = target.read(consume.topic(), consume.partitions())) {
+                        consume.run(source, window);
+                    }
+                });
             }
-            default -> throw new IllegalArgumentException("no such command: " + arguments.command());
-        }
-        return "{}";
-    }
-
-    private void awaitBrokers(int wanted, Duration limit) throws InterruptedException {
-        long startNs = clock.monotonicNs();
-        while (live() < wanted) {
-            if (clock.monotonicNs() - startNs > limit.toNanos()) {
-                throw new IllegalStateException(
-                        "there were no " + wanted + " live brokers within " + limit.toSeconds() + " s");
+            case "begin" -> window.begin();
+            case "end" -> window.end();
+            case "result" -> {
+                load.join();
+                return window.result();
             }
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            case "kill" -> {
+                try (ProbeTarget target = connect(request[1])) {
+                    return gson.fromJson(request[2], Kill.class).run(target, clock);
+                }
+            }
+            default -> throw new IllegalArgumentException("no such command: " + request[0]);
         }
+        return Map.of();
     }
 
-    private int live() throws InterruptedException {
-        try {
-            return target.liveBrokers();
-        } catch (ExecutionException | TimeoutException notYet) {
-            return 0;
-        }
+    private void start(String address, Consumer<ProbeTarget> work) {
+        window = new Window(clock);
+        load = new Thread(
+                () -> {
+                    try (ProbeTarget target = connect(address)) {
+                        work.accept(target);
+                    }
+                },
+                "probe-load");
+        load.setUncaughtExceptionHandler((thread, failure) -> window.fail(failure));
+        load.start();
     }
 
-    private String latency() throws IOException, InterruptedException {
-        FixedRate.Load load = new FixedRate.Load(
-                arguments.text("topic"),
-                arguments.number("partitions"),
-                arguments.number("rate"),
-                arguments.number("seconds"));
-        try (RecordSink sink = target.open(SinkSettings.ordinary(arguments.number("linger")))) {
-            FixedRate rate = new FixedRate(sink, clock, payload(), LockSupport::parkNanos);
-            rate.run(load.lasting(arguments.number("warmup")));
-            FixedRate.Outcome outcome = rate.run(load);
-            return String.format(
-                    Locale.ROOT,
-                    "{\"recordsPerSecond\":%.1f,\"failed\":%d,\"p50Ms\":%.3f,\"p95Ms\":%.3f,\"p99Ms\":%.3f,"
-                            + "\"p99.9Ms\":%.3f,\"maxMs\":%.3f}",
-                    outcome.perSecond(),
-                    outcome.failed(),
-                    outcome.quantileNs(0.5) / NANOS_PER_MS,
-                    outcome.quantileNs(0.95) / NANOS_PER_MS,
-                    outcome.quantileNs(0.99) / NANOS_PER_MS,
-                    outcome.quantileNs(0.999) / NANOS_PER_MS,
-                    outcome.quantileNs(1) / NANOS_PER_MS);
-        }
-    }
-
-    private String failover() throws IOException, ExecutionException, InterruptedException, TimeoutException {
-        Failover failover = new Failover(
-                target,
-                clock,
-                this::kill,
-                arguments.byBroker("spared"),
-                payload().get(0),
-                LockSupport::parkNanos);
-        Failover.Outcome outcome = failover.run(
-                Failover.Case.valueOf(arguments.text("case")),
-                arguments.text("topic"),
-                arguments.number("replicas"),
-                Duration.ofSeconds(arguments.number("window")));
-        return String.format(
-                Locale.ROOT,
-                "{\"victim\":%d,\"killedAtMs\":%d,\"measuredMs\":%.1f,\"failedTries\":%d}",
-                outcome.victim(),
-                killedAtMs,
-                outcome.measuredNs() < 0 ? -1 : outcome.measuredNs() / NANOS_PER_MS,
-                outcome.failedTries());
-    }
-
-    private void kill(int broker) {
-        killedAtMs = clock.wallMs();
-        boolean killed = Optional.ofNullable(arguments.byBroker("pids").get(broker))
-                .flatMap(ProcessHandle::of)
-                .map(ProcessHandle::destroyForcibly)
-                .orElse(false);
-        if (!killed) {
-            throw new IllegalStateException("cannot kill broker " + broker + ": it is not running");
-        }
-    }
-
-    private List<byte[]> payload() throws IOException {
-        return Files.readAllLines(Path.of(arguments.text("payload")), StandardCharsets.US_ASCII).stream()
-                .map(line -> line.getBytes(StandardCharsets.US_ASCII))
-                .toList();
+    private ProbeTarget connect(String json) {
+        Address address = gson.fromJson(json, Address.class);
+        return address.grpc() ? new TidemarkTarget(address.bootstrap()) : new KafkaTarget(address);
     }
 }

@@ -6,24 +6,32 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster as the probe sees it, through the system's own client. Used by one thread. */
-public interface ProbeTarget extends AutoCloseable {
+/** A cluster as the probe sees it, through one of the two clients. Used by one thread. */
+interface ProbeTarget extends AutoCloseable {
     /** How long an administrative call may take. */
     Duration PATIENCE = Duration.ofSeconds(30);
 
+    /** How long a poll waits for records. */
+    Duration POLL = Duration.ofMillis(100);
+
     /**
-     * How a sink sends: acks=all, no linger.
+     * How a sink sends: acks=all.
      *
      * @param idempotence whether the client repeats what may have been written
      * @param lingerMs how long a batch waits for more
      * @param request how long one attempt may take
      * @param delivery how long a send may take, retries included
      */
-    record SinkSettings(Idempotence idempotence, int lingerMs, Duration request, Duration delivery) {
-        /** The client as it comes. */
-        static SinkSettings ordinary(int lingerMs) {
-            return new SinkSettings(Idempotence.ON, lingerMs, Duration.ofSeconds(30), Duration.ofMinutes(2));
+    record SinkSettings(Idempotence idempotence, int lingerMs, Duration request, Duration delivery, Batching batching) {
+        /** Kafka's defaults, apart from the batching. */
+        static SinkSettings ordinary(Batching batching) {
+            return new SinkSettings(Idempotence.ON, 5, Duration.ofSeconds(30), Duration.ofMinutes(2), batching);
         }
+    }
+
+    /** The sizes and compression of a producer's batches. */
+    record Batching(int batchBytes, long bufferBytes, boolean zstd) {
+        static final Batching DEFAULT = new Batching(16 << 10, 32 << 20, false);
     }
 
     /** Whether the client numbers its batches. */
@@ -35,15 +43,8 @@ public interface ProbeTarget extends AutoCloseable {
     /** Opens a producer. */
     RecordSink open(SinkSettings settings);
 
-    /** Creates a topic whose min.insync.replicas is 2, or 1 where there is one replica. */
-    void createTopic(String topic, int partitions, int replicationFactor)
-            throws ExecutionException, InterruptedException, TimeoutException;
-
-    /** Deletes a topic. */
-    void deleteTopic(String topic) throws ExecutionException, InterruptedException, TimeoutException;
-
-    /** How many brokers the cluster counts as live. */
-    int liveBrokers() throws ExecutionException, InterruptedException, TimeoutException;
+    /** Opens a consumer with the client's default settings, outside any group. */
+    RecordSource read(String topic, int partitions);
 
     /** The broker that is the active controller. */
     int controller() throws ExecutionException, InterruptedException, TimeoutException;

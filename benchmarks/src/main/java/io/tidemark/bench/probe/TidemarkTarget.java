@@ -3,12 +3,15 @@ package io.tidemark.bench.probe;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.net.Metadata;
-import io.tidemark.client.net.Wire;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.Codec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,33 +40,31 @@ final class TidemarkTarget implements ProbeTarget {
                 ? ProducerConfig.Idempotence.ON
                 : ProducerConfig.Idempotence.OFF;
         ProducerConfig base = ProducerConfig.of(bootstrap);
+        Batching batching = settings.batching();
         Duration maxBlock = settings.delivery();
         return new Sink(Tidemark.producer(new ProducerConfig(
                 bootstrap,
                 base.acks(),
                 idempotence,
-                base.codec(),
-                base.limits(),
+                batching.zstd() ? Codec.ZSTD : Codec.NONE,
+                new ProducerConfig.Limits(
+                        batching.batchBytes(),
+                        base.limits().maxBatchBytes(),
+                        batching.bufferBytes(),
+                        base.limits().inFlight()),
                 new ProducerConfig.Times(
                         Duration.ofMillis(settings.lingerMs()), settings.request(), settings.delivery(), maxBlock))));
     }
 
     @Override
-    public void createTopic(String topic, int partitions, int replicationFactor)
-            throws ExecutionException, InterruptedException, TimeoutException {
-        SortedMap<String, String> configs = new TreeMap<>();
-        configs.put("min.insync.replicas", Integer.toString(Math.min(2, replicationFactor)));
-        await(admin.createTopic(new Wire.TopicCreation(topic, partitions, replicationFactor, configs)));
-    }
-
-    @Override
-    public void deleteTopic(String topic) throws ExecutionException, InterruptedException, TimeoutException {
-        await(admin.deleteTopic(topic));
-    }
-
-    @Override
-    public int liveBrokers() throws ExecutionException, InterruptedException, TimeoutException {
-        return await(admin.describeCluster()).brokers().size();
+    public RecordSource read(String topic, int partitions) {
+        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            offsets.put(new TopicPartition(topic, partition), 0L);
+        }
+        Consumer consumer = Tidemark.consumer(ConsumerConfig.of(bootstrap));
+        consumer.assign(offsets);
+        return new Source(consumer, topic);
     }
 
     @Override
@@ -95,11 +96,38 @@ final class TidemarkTarget implements ProbeTarget {
         return future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** Its consumer. */
+    private record Source(Consumer consumer, String topic) implements RecordSource {
+        @Override
+        public void poll(Handler handler) {
+            for (var each : consumer.poll(POLL)) {
+                ByteBuffer value = each.record().value();
+                handler.accept(each.partition().partition(), each.offset(), value == null ? -1 : value.remaining());
+            }
+        }
+
+        @Override
+        public void rewind(int partition) {
+            consumer.seek(new TopicPartition(topic, partition), 0);
+        }
+
+        @Override
+        public void close() {
+            consumer.close();
+        }
+    }
+
     /** Its producer. */
     private record Sink(Producer producer) implements RecordSink {
         @Override
         public void send(String topic, int partition, byte[] value, Answer answer) {
-            ProducerRecord entry = new ProducerRecord(topic, partition, null, null, ByteBuffer.wrap(value), List.of());
+            ProducerRecord entry = new ProducerRecord(
+                    topic,
+                    partition == ANY_PARTITION ? null : partition,
+                    null,
+                    null,
+                    ByteBuffer.wrap(value),
+                    List.of());
             try {
                 producer.send(entry, (written, offset, failure) -> answer.done(failure));
             } catch (TidemarkException refused) {

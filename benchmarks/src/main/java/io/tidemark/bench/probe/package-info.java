@@ -1,5 +1,2 @@
-/**
- * What runs in the client's process of a comparison: the same measuring code for both systems, over one port with two
- * implementations. It needs nothing but {@code proto} beside the client that it measures.
- */
+/** The client process of the comparison: the same measuring code over Kafka's client and over Tidemark's. */
 package io.tidemark.bench.probe;

@@ -2,12 +2,14 @@ package io.tidemark.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.bench.compare.Usage.Cpu;
 import io.tidemark.core.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,26 +24,24 @@ final class ProcFsTest {
     void setUp() throws IOException {
         proc = new ProcFs(root);
         busy(0);
-        process("self", 0, 0);
     }
 
     private void busy(long userTicks) throws IOException {
         Files.writeString(root.resolve("stat"), "cpu  " + userTicks + " 0 0 77 88 0 0 99 0 0\ncpu0 1 2 3\n");
     }
 
-    private void process(String pid, long ticks, long childrenTicks) throws IOException {
-        Path directory = Files.createDirectories(root.resolve(pid));
-        String stat = "1 (a (b) c) S 1 1 1 0 -1 0 0 0 0 0 " + ticks + " 0 " + childrenTicks + " 0 20 0 9\n";
-        Files.writeString(directory.resolve("stat"), stat);
+    private void task(String path, String name, long userTicks, long systemTicks) throws IOException {
+        String stat = "1 (" + name + ") S 1 1 1 0 -1 0 0 0 0 0 " + userTicks + " " + systemTicks + " 5 6 20 0 9\n";
+        Files.writeString(Files.createDirectories(root.resolve(path)).resolve("stat"), stat);
     }
 
     @Test
     void shouldReadTicksBehindANameWithParentheses() throws IOException {
         // given
-        process("4711", 42, 7);
+        task("4711", "a (b) c", 42, 7);
 
         // then
-        assertThat(proc.ticks(4711)).hasValue(42);
+        assertThat(proc.ticks(4711)).hasValue(new ProcFs.Ticks("a (b) c", 42, 7));
         assertThat(proc.ticks(4712)).isEmpty();
     }
 
@@ -67,22 +67,30 @@ final class ProcFsTest {
 
     @Test
     void shouldTellClusterClientAndOthersApartAlsoWhenABrokerDies() throws IOException {
-        // given a broker that has worked before, on two cores that count hundredths
-        process("4711", 1_000, 0);
+        // given two brokers and a client that have worked before, on two cores that count hundredths
+        task("4711", "java", 1_000, 0);
+        task("4712", "java", 500, 500);
+        task("4712/task/1", "peer-out-1-1", 400, 400);
+        task("99", "java", 70, 0);
         ManualClock clock = new ManualClock();
-        CpuMeter meter = new CpuMeter(proc, clock, new CpuMeter.Machine(2, 100), () -> List.of(4711L, 4712L));
+        CpuMeter meter = new CpuMeter(proc, clock, new CpuMeter.Machine(2, 100), List.of(4711L, 4712L), 99);
 
-        // when it works on and dies, another is started, a client comes and goes, and somebody else works
-        process("4711", 1_100, 0);
+        // when one works on and dies, the other starts threads, and the client and somebody else work
+        task("4711", "java", 1_100, 0);
         meter.sample();
         Files.delete(root.resolve("4711").resolve("stat"));
-        process("4712", 50, 0);
-        process("self", 10, 200);
-        busy(100 + 50 + 10 + 200 + 40);
+        task("4712", "java", 575, 525);
+        task("4712/task/1", "peer-out-1-1", 425, 425);
+        task("4712/task/2", "peer-out-1-2", 25, 0);
+        task("4712/task/3", "C1 CompilerThre", 25, 0);
+        task("99", "java", 170, 50);
+        busy(100 + 100 + 150 + 50);
         clock.advance(Duration.ofSeconds(2));
-        CpuMeter.Usage usage = meter.usage();
+        Usage usage = meter.usage();
 
         // then
-        assertThat(usage).isEqualTo(new CpuMeter.Usage(2, 1.5, 2, 10));
+        Map<String, Cpu> threads = Map.of("peer-out", new Cpu(0.5, 0.25), "C1 CompilerThre", new Cpu(0.25, 0));
+        assertThat(usage).isEqualTo(new Usage(2, new Cpu(1.75, 0.25), threads, 1.5, 12.5));
+        assertThat(usage.compilerPercent()).isEqualTo(12.5);
     }
 }

@@ -7,16 +7,41 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RowTest {
+    private static final List<Phase> PHASES = List.of(Phase.values());
+
     @Test
-    void shouldSelectByNameOrBeginning() {
-        assertThat(Row.select(List.of("failover", "consume-1k")))
-                .containsExactly(Row.CONSUME_1K, Row.FAILOVER_LEADER, Row.FAILOVER_CONTROLLER, Row.FAILOVER_FOLLOWER);
+    void shouldSelectByNameOrBeginningWithinThePhases() {
+        assertThat(Row.select(List.of("failover-leader", "latency"), List.of(Phase.COLD, Phase.FAILOVER)))
+                .extracting(row -> row.phase() + " " + row.key())
+                .containsExactly("COLD latency-p50", "COLD latency-p99", "FAILOVER failover-leader");
     }
 
     @Test
     void shouldNameTheRowsWhenThereIsNoSuch() {
-        assertThatThrownBy(() -> Row.select(List.of("consume", "latency-5k")))
+        assertThatThrownBy(() -> Row.select(List.of("consume", "latency-5k"), PHASES))
                 .hasMessageContaining("latency-5k;")
-                .hasMessageContaining("latency-10k-p99");
+                .hasMessageContaining("latency-p99");
+    }
+
+    @Test
+    void shouldAskOfColdBrokersOnlyThatTheyAreNotBehind() {
+        assertThat(Row.select(List.of("produce-1k-16k", "cpu-1k-16k"), PHASES))
+                .extracting(row -> row.phase() + " " + row.target().text(row.metric()))
+                .containsExactly("COLD >= 1.0x", "COLD <= 1.0x", "STEADY >= 2.0x", "STEADY <= 0.5x");
+    }
+
+    @Test
+    void shouldRunWhatARowIsComparedWithAndFullLoadBeforeHalfLoad() {
+        List<Row> rows = Row.select(List.of("grpc-latency-p50", "floor", "partitions-cpu"), PHASES);
+
+        assertThat(Row.jobs(rows, Phase.STEADY))
+                .containsExactly(
+                        Job.PRODUCE_1K_16K,
+                        Job.PRODUCE_1K_256K,
+                        Job.FLOOR,
+                        Job.LATENCY,
+                        Job.GRPC_LATENCY,
+                        Job.PARTITIONS);
+        assertThat(Row.jobs(rows, Phase.COLD)).isEmpty();
     }
 }

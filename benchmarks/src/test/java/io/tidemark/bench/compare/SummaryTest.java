@@ -3,24 +3,60 @@ package io.tidemark.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tidemark.bench.compare.Summary.Figures;
+import io.tidemark.bench.compare.Usage.Cpu;
+import io.tidemark.bench.probe.Window;
+import io.tidemark.bench.report.Spread;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class SummaryTest {
-    private static Sample latency(String system, int repetition, double p99Ms, double otherPercent) {
-        return new Sample(system, repetition, Job.LATENCY_10K, Map.of(Metric.P99_MS, p99Ms), 12, otherPercent, null);
+    private static List<Row> rows(String... keys) {
+        return Row.select(List.of(keys), List.of(Phase.STEADY, Phase.FAILOVER));
     }
 
-    private static Sample failover(String system, int repetition, double measuredMs) {
-        return new Sample(system, repetition, Job.FAILOVER_LEADER, Map.of(Metric.MEASURED_MS, measuredMs), 10, 0, null);
+    private static Summary summary(String key, Sample... samples) {
+        return Summary.of(rows(key), List.of(samples)).get(0);
+    }
+
+    private static Sample.Id id(String system, Job job, int repetition) {
+        return new Sample.Id(Phase.STEADY, system, job, repetition);
+    }
+
+    /** Ten seconds of the cluster's processor time in five seconds. */
+    private static Usage usage(double compilerSeconds, double otherPercent) {
+        return new Usage(5, new Cpu(8, 2), Map.of("C2 CompilerThre", new Cpu(compilerSeconds, 0)), 1, otherPercent);
+    }
+
+    private static Sample latency(String system, int repetition, double p99Ms, double otherPercent) {
+        Map<Metric, Double> values = Map.of(Metric.P99_MS, p99Ms, Metric.RECORDS_PER_SECOND, 9_000.0);
+        return new Sample(id(system, Job.LATENCY, repetition), values, usage(0.5, otherPercent));
+    }
+
+    private static Sample cpu(String system, Job job, double secondsPerGb) {
+        return new Sample(id(system, job, 1), Map.of(Metric.BROKER_CPU_SECONDS_PER_GB, secondsPerGb), Usage.NONE);
+    }
+
+    private static Sample failover(double measuredMs) {
+        Sample.Id id = new Sample.Id(Phase.FAILOVER, "tidemark", Job.FAILOVER_LEADER, 1);
+        return new Sample(id, Map.of(Metric.MEASURED_MS, measuredMs), Usage.NONE);
+    }
+
+    private static Sample failed(String system, int repetition) {
+        return Sample.failed(id(system, Job.LATENCY, repetition), new JobFailure("it exited"));
     }
 
     @Test
     void shouldCompareMediansAndPairRepetitionsForTheSpread() {
-        // given
-        List<Sample> samples = List.of(
+        Summary summary = summary(
+                "latency-p99",
                 latency("kafka", 1, 100, 1),
                 latency("tidemark", 1, 30, 2),
                 latency("tidemark", 2, 10, 25),
@@ -28,73 +64,90 @@ final class SummaryTest {
                 latency("kafka", 3, 400, 0),
                 latency("tidemark", 3, 40, 0));
 
-        // when
-        Summary summary = Summary.of(List.of(Row.LATENCY_10K_P99), samples).get(0);
-
-        // then
-        assertThat(summary.kafka()).contains(new Figures(200, 100, 400, 3, 0, 3));
-        assertThat(summary.tidemark()).contains(new Figures(30, 10, 40, 3, 0, 25));
-        Figures ratio = summary.ratio().orElseThrow();
-        assertThat(ratio.median()).isCloseTo(0.15, within(1e-9));
-        assertThat(ratio.min()).isCloseTo(0.05, within(1e-9));
-        assertThat(ratio.max()).isCloseTo(0.3, within(1e-9));
+        assertThat(summary.reference()).contains(new Figures(200, 100, 400, 3, 0, 3, 5));
+        assertThat(summary.tidemark()).contains(new Figures(30, 10, 40, 3, 0, 25, 5));
+        assertThat(summary.ratio()).contains(new Spread(0.15, 0.05, 0.3));
         assertThat(summary.isMet()).contains(true);
     }
 
     @Test
-    void shouldTakeTheMiddleOfTwoMedians() {
-        assertThat(Figures.of(new double[] {4, 1, 3, 2}, 0, 0).median()).isEqualTo(2.5);
-    }
-
-    @Test
-    void shouldCountFailedRepetitionsAndSayNothingWithoutAPartner() {
-        // given
-        List<Sample> samples = List.of(
+    void shouldCountFailedRepetitionsButNotTheWarmUpAndSayNothingWithoutAPartner() {
+        Summary summary = summary(
+                "latency-p99",
+                failed("tidemark", 0),
                 latency("tidemark", 1, 30, 0),
-                Sample.failed("tidemark", 2, Job.LATENCY_10K, "it ended"),
-                Sample.failed("kafka", 1, Job.LATENCY_10K, "it ended"));
+                failed("tidemark", 2),
+                failed("kafka", 1));
 
-        // when
-        Summary summary = Summary.of(List.of(Row.LATENCY_10K_P99), samples).get(0);
-
-        // then
-        assertThat(summary.kafka()).isEmpty();
+        assertThat(summary.reference()).isEmpty();
         assertThat(summary.tidemark().map(Figures::failed)).contains(1);
         assertThat(summary.ratio()).isEmpty();
         assertThat(summary.isMet()).isEmpty();
     }
 
     @Test
-    void shouldHoldAFigureOfOurOwnToItsBoundWithoutAPartner() {
-        // given
-        List<Row> rows = List.of(Row.FAILOVER_LEADER);
+    void shouldDivideEachRowByItsOwnReferenceInItsOwnPhase() {
+        Sample.Id cold = new Sample.Id(Phase.COLD, "tidemark", Job.PRODUCE_1K_256K, 1);
+        Sample[] samples = {
+            cpu("floor", Job.FLOOR, 2),
+            cpu("kafka", Job.PRODUCE_1K_256K, 12),
+            cpu("tidemark", Job.PRODUCE_1K_256K, 6),
+            cpu("kafka", Job.PRODUCE_1K_16K, 40),
+            cpu("tidemark", Job.PRODUCE_1K_16K, 20),
+            cpu("tidemark", Job.PARTITIONS, 30),
+            new Sample(cold, Map.of(Metric.BROKER_CPU_SECONDS_PER_GB, 99.0), Usage.NONE)
+        };
 
-        // then
-        assertThat(Summary.of(rows, List.of(failover("tidemark", 1, 1_000)))
-                        .get(0)
-                        .isMet())
-                .contains(true);
-        assertThat(Summary.of(rows, List.of(failover("tidemark", 1, 1_001)))
-                        .get(0)
-                        .isMet())
-                .contains(false);
+        assertThat(summary("cpu-1k-256k", samples).ratio()).contains(Spread.of(0.5));
+        assertThat(summary("floor", samples).ratio()).contains(Spread.of(3));
+        assertThat(summary("floor", samples).isMet()).contains(false);
+        assertThat(summary("partitions-scaling", samples).ratio()).contains(Spread.of(1.5));
     }
 
     @Test
-    void shouldPrintTheSameCellsForPeopleAndInMarkdown() {
-        // given
-        List<Sample> samples = List.of(latency("kafka", 1, 100, 1), latency("tidemark", 1, 30, 26));
-        Table table = new Table(Summary.of(List.of(Row.LATENCY_10K_P99, Row.PEAK_RSS), samples));
+    void shouldHoldAFigureOfOurOwnToItsBoundWithoutAPartner() {
+        assertThat(summary("failover-leader", failover(1_000)).isMet()).contains(true);
+        assertThat(summary("failover-leader", failover(1_001)).isMet()).contains(false);
+    }
 
-        // when
-        List<String> lines = table.markdown().lines().toList();
+    @Test
+    void shouldDivideProcessorTimeByTheBytesOfTheSameInterval() {
+        // 2,000,000 records of 100 bytes per second: 1 GB in the five seconds for which processor time was read.
+        Window.Result result = new Window.Result(8_000_000, 4, 0, 0, 0, 0);
 
-        // then
-        assertThat(lines)
-                .contains(
-                        "| p99 at 10,000 rec/s of 1 KiB, warm client | ms | 100.00 (100.00-100.00) | 30.00"
-                                + " (30.00-30.00) | 0.30x (0.30-0.30) | <= 0.2x | no | 1/26 |",
-                        "| peak RSS of the largest broker | MiB | - | - | - | <= 1.0x | - | -/- |");
-        assertThat(table.text()).contains("0.30x (0.30-0.30)  <= 0.2x").doesNotContain("|");
+        Map<Metric, Double> values = Metric.of(Job.PRODUCE_100B_16K, result, usage(0, 0));
+
+        assertThat(values.get(Metric.BROKER_CPU_SECONDS_PER_GB)).isCloseTo(10, within(1e-9));
+        assertThat(values.get(Metric.CLIENT_CPU_SECONDS_PER_GB)).isCloseTo(1, within(1e-9));
+        assertThat(values.get(Metric.MEBIBYTES_PER_SECOND)).isCloseTo(190.7, within(0.1));
+    }
+
+    @Test
+    void shouldWriteATableForEachPhaseAfterEverySample(@TempDir Path directory) throws IOException {
+        Results results =
+                new Results(directory.resolve("run"), new JsonObject(), rows("latency-p99", "failover-leader"));
+
+        results.add(new Sample(id("kafka", Job.WARM_UP, 0), Map.of(Metric.WARM_UP_SECONDS, 600.0), usage(0.5, 0)));
+        results.add(new Sample(id("tidemark", Job.WARM_UP, 0), Map.of(Metric.WARM_UP_SECONDS, 90.0), usage(0.4, 0)));
+        results.add(latency("kafka", 1, 100, 1));
+        results.add(latency("tidemark", 1, 60, 26));
+
+        assertThat(Files.readAllLines(directory.resolve("run.md")))
+                .containsSubsequence(
+                        "### Steady",
+                        "| p99 at half load | ms | 100.00 (100.00-100.00) | 60.00 (60.00-60.00) | 0.60x (0.60-0.60)"
+                                + " | <= 0.5x | no | 5/5 | 1/26 |",
+                        "- kafka was NOT steady after 600 s of warm-up: compiler threads at 5.0 %.",
+                        "- tidemark was steady after 90 s of warm-up: compiler threads at 4.0 %.",
+                        "### Failover, on clusters of their own",
+                        "| leader killed, to the next acknowledgement | ms | - | - | - | <= 1,000 ms | - | -/- | -/- |");
+        JsonObject json = JsonParser.parseString(Files.readString(directory.resolve("run.json")))
+                .getAsJsonObject();
+        assertThat(json.getAsJsonArray("rows").get(0).toString())
+                .contains("\"kafka\":{\"median\":100.0", "\"met\":false");
+        assertThat(json.getAsJsonArray("samples").get(3).toString())
+                .contains("\"threadSeconds\":{\"C2 CompilerThre\":{\"user\":0.5,\"system\":0.0}}");
+        assertThat(results.text()).contains("0.60x (0.60-0.60)  <= 0.5x").doesNotContain("|");
+        assertThat(results.hasFailure()).isFalse();
     }
 }

@@ -55,14 +55,8 @@ final class FailoverTest {
         }
 
         @Override
-        public void createTopic(String topic, int partitions, int replicationFactor) {}
-
-        @Override
-        public void deleteTopic(String topic) {}
-
-        @Override
-        public int liveBrokers() {
-            return 3;
+        public RecordSource read(String topic, int partitions) {
+            throw new UnsupportedOperationException();
         }
 
         @Override
