@@ -9,14 +9,18 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * A producing load: acks=all, idempotent, linger 5 ms, and 32 MiB of buffer that the producers share.
+ * A producing load: acks=all, idempotent, linger 5 ms.
  *
  * @param partitions get a batch's worth of records in turn, each always from the same producer; 0 leaves the choice to the client
  * @param perSecond 0 for full speed
  * @param records after which it stops by itself
  */
 public record Produce(String topic, int partitions, int producers, Shape shape, int perSecond, long records) {
+    /** Of all producers together. */
     private static final long BUFFER_BYTES = 32 << 20;
+    /** Far more than can be in flight. A longer queue would only take seconds to drain after the window. */
+    private static final long BUFFERED_BATCHES = 256;
+
     private static final int BATCH_OVERHEAD_BYTES = 64;
     private static final int RECORD_OVERHEAD_BYTES = 10;
 
@@ -29,7 +33,8 @@ public record Produce(String topic, int partitions, int producers, Shape shape, 
      * @param pauseNs waits for so many nanoseconds, or less
      */
     void run(Function<SinkSettings, RecordSink> open, Window window, Clock clock, LongConsumer pauseNs) {
-        Batching batching = new Batching(shape.batchBytes(), BUFFER_BYTES / producers, shape.zstd());
+        long bufferBytes = Math.min(BUFFER_BYTES / producers, BUFFERED_BATCHES * shape.batchBytes());
+        Batching batching = new Batching(shape.batchBytes(), bufferBytes, shape.zstd());
         List<RecordSink> sinks = new ArrayList<>();
         long sent;
         try {
