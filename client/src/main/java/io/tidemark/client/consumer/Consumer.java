@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads committed records of assigned partitions, in offset order per partition. One thread polls at a time; the next
- * fetch is under way while the last one is read. Memory is bounded by one answer per leader.
+ * fetch is under way while the last one is read. Per leader it holds at most partitionMaxBytes and one response.
  *
  * <p>A position belongs to one topic, not to its name. If that topic is deleted, {@link #poll} throws {@link
  * TopicDeletedException}, and nothing of a new topic of the same name is read until the application seeks.
