@@ -14,12 +14,19 @@ public final class DeleteRecords {
      *     all that is committed
      * @param timeoutMs for the replicas to follow; what the leader has deleted stays deleted when it passes
      * @param topicId null to go by name alone
+     * @param validateOnly whether to give the result without deleting anything
      */
     public record Request(
             TopicPartition partition,
             long beforeOffset,
             int timeoutMs,
-            @Nullable TopicId topicId) {
+            @Nullable TopicId topicId,
+            boolean validateOnly) {
+        /** One that deletes. */
+        public Request(TopicPartition partition, long beforeOffset, int timeoutMs, @Nullable TopicId topicId) {
+            this(partition, beforeOffset, timeoutMs, topicId, false);
+        }
+
         /** By name alone. */
         public Request(TopicPartition partition, long beforeOffset, int timeoutMs) {
             this(partition, beforeOffset, timeoutMs, null);

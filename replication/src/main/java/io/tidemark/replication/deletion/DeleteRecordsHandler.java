@@ -139,7 +139,7 @@ public final class DeleteRecordsHandler {
                                 + " is only compacted: its cleanup.policy does not allow deleting records");
                 return;
             }
-            RecordDeletion outcome = partition.deleteRecords(request.beforeOffset());
+            RecordDeletion outcome = partition.deleteRecords(request.beforeOffset(), request.validateOnly());
             if (outcome instanceof RecordDeletion.Refused refused) {
                 finish(new DeleteRecords.Result(
                         refused.error(),
@@ -151,6 +151,12 @@ public final class DeleteRecordsHandler {
                 return;
             }
             RecordDeletion.Deleted deleted = (RecordDeletion.Deleted) outcome;
+            if (request.validateOnly()) {
+                long start = Math.max(deleted.beforeOffset(), partition.log().startOffset());
+                finish(new DeleteRecords.Result(
+                        ErrorCode.NONE, "", start, partition.view().highWatermark(), -1, -1));
+                return;
+            }
             replicas.signals().startMoved(partition.partition());
             partition.log().recordStartOffset();
             await(partition, deleted);

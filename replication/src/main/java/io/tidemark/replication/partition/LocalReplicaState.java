@@ -297,7 +297,7 @@ final class LocalReplicaState {
     }
 
     /** To be called as a leader only. */
-    RecordDeletion deleteRecords(long beforeOffset) {
+    RecordDeletion deleteRecords(long beforeOffset, boolean validateOnly) {
         int epoch = published.view().leaderEpoch();
         long end = highWatermark.offset();
         boolean all = beforeOffset == RecordDeletion.TO_HIGH_WATERMARK;
@@ -305,7 +305,7 @@ final class LocalReplicaState {
             return refusedDeletion(refused.error(), "the high watermark is not known yet; try again");
         }
         long target = all ? end : beforeOffset;
-        if (target < 0 || !log.advanceStartOffset(target)) {
+        if (target < 0 || (validateOnly ? target > end : !log.advanceStartOffset(target))) {
             return refusedDeletion(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
                     "records can be deleted before an offset from " + log.startOffset() + " to the high watermark "

@@ -406,11 +406,16 @@ public final class Partition {
      * @param beforeOffset first offset to keep, or {@link RecordDeletion#TO_HIGH_WATERMARK}
      */
     public RecordDeletion deleteRecords(long beforeOffset) {
+        return deleteRecords(beforeOffset, false);
+    }
+
+    /** The same, or only its outcome. */
+    public RecordDeletion deleteRecords(long beforeOffset, boolean validateOnly) {
         return locked(() -> {
             LocalReplicaState.Published now = replica.published();
             ErrorCode error = Fencing.client(now.view(), now.idleError(), Fencing.ANY_EPOCH);
             return error == ErrorCode.NONE
-                    ? replica.deleteRecords(beforeOffset)
+                    ? replica.deleteRecords(beforeOffset, validateOnly)
                     : new RecordDeletion.Refused(
                             error,
                             Fencing.message(error, partition()),
