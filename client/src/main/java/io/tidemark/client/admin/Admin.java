@@ -102,6 +102,12 @@ public final class Admin implements AutoCloseable {
         return future;
     }
 
+    /** The cluster's id, without the cost of describing its topics. */
+    public CompletableFuture<String> clusterId() {
+        return metadata(new Wire.MetadataCall(List.of(), Wire.MetadataCall.Scope.NAMED))
+                .thenApply(Metadata::clusterId);
+    }
+
     /** The cluster with one topic, whose error says whether it exists. */
     public CompletableFuture<Metadata> describeTopic(String topic) {
         return metadata(new Wire.MetadataCall(List.of(topic), Wire.MetadataCall.Scope.NAMED));
@@ -130,7 +136,12 @@ public final class Admin implements AutoCloseable {
 
     /** The same, and safe to repeat: a topic of that name with another id stays, and counts as unknown. */
     public CompletableFuture<String> deleteTopic(String topic, String topicId) {
-        return change(AdminRequests.deleteTopic(topic, topicId));
+        return deleteTopic(topic, topicId, Wire.Effect.APPLIED);
+    }
+
+    /** The same, or only its check. */
+    public CompletableFuture<String> deleteTopic(String topic, String topicId, Wire.Effect effect) {
+        return change(AdminRequests.deleteTopic(topic, topicId).withEffect(effect));
     }
 
     /** Changes a topic's overrides; answers all that it has afterwards, when that is durable. */
@@ -206,11 +217,20 @@ public final class Admin implements AutoCloseable {
 
     /** The same, but another topic of that name is left alone: the call fails with INCONSISTENT_TOPIC_ID. */
     public CompletableFuture<Long> deleteRecords(TopicPartition partition, long beforeOffset, String topicId) {
+        return deleteRecords(partition, beforeOffset, topicId, Wire.Effect.APPLIED);
+    }
+
+    /** The same, or only its check by the leader. */
+    public CompletableFuture<Long> deleteRecords(
+            TopicPartition partition, long beforeOffset, String topicId, Wire.Effect effect) {
         // Older brokers ignore the id in the request.
         return describeTopic(partition.topic()).thenCompose(metadata -> {
             String current = metadata.topicId(partition.topic());
             return current.isEmpty() || topicId.isEmpty() || current.equals(topicId)
-                    ? send(Kind.CHANGE_AT_LEADER, AdminRequests.deleteRecords(partition, beforeOffset, topicId))
+                    ? send(
+                            Kind.CHANGE_AT_LEADER,
+                            AdminRequests.deleteRecords(partition, beforeOffset, topicId)
+                                    .withEffect(effect))
                     : CompletableFuture.failedFuture(new TidemarkException(
                             ErrorCode.INCONSISTENT_TOPIC_ID,
                             "topic " + partition.topic() + " was deleted and created again"));
@@ -333,7 +353,12 @@ public final class Admin implements AutoCloseable {
 
     /** Ends the controller's term of that epoch unless it has ended; answers the epoch, without waiting for the next election. */
     public CompletableFuture<Integer> resignController(int controllerEpoch) {
-        return ask(AdminRequests.resignController(controllerEpoch));
+        return resignController(controllerEpoch, Wire.Effect.APPLIED);
+    }
+
+    /** The same, or only its check. */
+    public CompletableFuture<Integer> resignController(int controllerEpoch, Wire.Effect effect) {
+        return ask(AdminRequests.resignController(controllerEpoch).withEffect(effect));
     }
 
     /**
@@ -361,7 +386,12 @@ public final class Admin implements AutoCloseable {
 
     /** Creates, changes or deletes a SASL user; completes when that is durable. */
     public CompletableFuture<UserChange.Result> alterUser(UserChange change) {
-        return change(AdminRequests.alterUser(change));
+        return alterUser(change, Wire.Effect.APPLIED);
+    }
+
+    /** The same, or only its check. */
+    public CompletableFuture<UserChange.Result> alterUser(UserChange change, Wire.Effect effect) {
+        return change(AdminRequests.alterUser(change).withEffect(effect));
     }
 
     /** Releases connections; what is open fails. */

@@ -8,6 +8,7 @@ import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.ClusterClient;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
+import io.tidemark.client.net.Wire;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
@@ -84,13 +85,25 @@ public final class GroupAdmin {
      */
     public CompletableFuture<SortedMap<TopicPartition, ErrorCode>> alterOffsets(
             String group, SortedMap<TopicPartition, CommittedOffset> offsets) {
-        return call(group, GroupMapper.commit(group, "", -1, "", offsets));
+        return alterOffsets(group, offsets, Wire.Effect.APPLIED);
+    }
+
+    /** The same, or only its check. */
+    public CompletableFuture<SortedMap<TopicPartition, ErrorCode>> alterOffsets(
+            String group, SortedMap<TopicPartition, CommittedOffset> offsets, Wire.Effect effect) {
+        return call(group, GroupMapper.commit(group, "", -1, "", offsets).withEffect(effect));
     }
 
     /** Returns each partition's outcome: GROUP_SUBSCRIBED_TO_TOPIC where members subscribe to its topic. */
     public CompletableFuture<SortedMap<TopicPartition, ErrorCode>> deleteOffsets(
             String group, Collection<TopicPartition> partitions) {
-        return call(group, GroupAdminMapper.deleteOffsets(group, partitions));
+        return deleteOffsets(group, partitions, Wire.Effect.APPLIED);
+    }
+
+    /** The same, or only its check. */
+    public CompletableFuture<SortedMap<TopicPartition, ErrorCode>> deleteOffsets(
+            String group, Collection<TopicPartition> partitions, Wire.Effect effect) {
+        return call(group, GroupAdminMapper.deleteOffsets(group, partitions).withEffect(effect));
     }
 
     /**
@@ -98,7 +111,12 @@ public final class GroupAdmin {
      * not exist, which is also the outcome of a retry after a lost response.
      */
     public CompletableFuture<String> delete(String group) {
-        return call(group, GroupAdminMapper.delete(group));
+        return delete(group, Wire.Effect.APPLIED);
+    }
+
+    /** The same, or only its check. */
+    public CompletableFuture<String> delete(String group, Wire.Effect effect) {
+        return call(group, GroupAdminMapper.delete(group).withEffect(effect));
     }
 
     /** On the loop. */

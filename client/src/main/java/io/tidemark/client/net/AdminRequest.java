@@ -12,6 +12,18 @@ import java.util.function.Function;
  * @param value of a response without an error; throws {@link IllegalArgumentException} if that is malformed
  */
 public record AdminRequest<Q, A extends Message, T>(MethodDescriptor<Q, A> method, Q message, Function<A, T> value) {
+    /**
+     * This call, or its dry run. For messages without {@code validate_only}: the dry run of rpc X is the rpc ValidateX, which an older
+     * broker refuses, whereas it would ignore a new field and make the change.
+     */
+    public AdminRequest<Q, A, T> withEffect(Wire.Effect effect) {
+        if (effect == Wire.Effect.APPLIED) {
+            return this;
+        }
+        String name = method.getFullMethodName().replace("/", "/Validate");
+        return new AdminRequest<>(method.toBuilder().setFullMethodName(name).build(), message, value);
+    }
+
     /** What a response means. A refusal names the broker, so that a person knows whose word it is. */
     public Reply<T> reply(A response, String broker) {
         ErrorCode error = AdminMapper.error(response);
