@@ -124,6 +124,23 @@ public sealed interface GroupEvent {
     /** Gets {@link Response.Deleted}. */
     record DeleteGroups(long token, SortedSet<String> groups) implements Request {}
 
+    /** Gets the response that a {@link CommitOffsets}, {@link DeleteOffsets} or the deletion of the group would get, and writes nothing. */
+    record Validation(String group, Request change) implements GroupRequest {
+        public Validation {
+            if (!(change instanceof CommitOffsets
+                    || change instanceof DeleteOffsets
+                    || change instanceof DeleteGroups)) {
+                throw new IllegalArgumentException(
+                        "cannot validate " + change.getClass().getSimpleName());
+            }
+        }
+
+        @Override
+        public long token() {
+            return change.token();
+        }
+    }
+
     /** The client no longer waits for this request. If the request is still open, it gets its reply now. */
     record Abandoned(long token) implements GroupEvent {}
 

@@ -205,7 +205,18 @@ public final class GroupShard {
             Group group = existing(id);
             return update(group, () -> offsets.delete(group, delete));
         }
-        return existing(id).describe();
+        return request instanceof GroupEvent.Validation validation
+                ? validate(validation)
+                : existing(id).describe();
+    }
+
+    private Response validate(GroupEvent.Validation request) {
+        shard.validateOnly = true;
+        try {
+            return request.change() instanceof GroupRequest change ? respond(change) : delete(request.group());
+        } finally {
+            shard.validateOnly = false;
+        }
     }
 
     private ClassicGroup classicForJoin(Join request) {

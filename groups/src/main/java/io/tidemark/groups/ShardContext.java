@@ -29,6 +29,9 @@ final class ShardContext {
     long heapBytesElsewhere;
     long rebalances;
 
+    /** While set, {@link #writeOrRefuse} checks its records and drops them. */
+    boolean validateOnly;
+
     private final List<GroupRecord> records = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
     private long batchBytes;
@@ -49,7 +52,9 @@ final class ShardContext {
                     error, "the change exceeds the limit of " + settings.maxBatchBytes() + " bytes for one write");
         }
         checkMemory(more.stream().mapToLong(group::growth).sum());
-        more.forEach(record -> write(group, record));
+        if (!validateOnly) {
+            more.forEach(record -> write(group, record));
+        }
     }
 
     /** What does not grow is never refused, so that groups can commit, and shrink, at the limit. */

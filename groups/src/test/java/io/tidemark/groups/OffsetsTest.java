@@ -28,6 +28,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 final class OffsetsTest {
@@ -111,6 +112,30 @@ final class OffsetsTest {
         PartitionResults results = (PartitionResults) shard.send(t -> new DeleteOffsets(t, GROUP, both));
         assertThat(results.errors().values()).containsExactly(GroupError.GROUP_SUBSCRIBED_TO_TOPIC, GroupError.NONE);
         assertThat(shard.offsets(GROUP)).containsExactly(5L);
+    }
+
+    @Test
+    void shouldRespondToAValidationAsToItsChangeAndKeepNothing() {
+        shard.commit(GROUP, Identity.NONE, -1, 0, 5);
+        SortedMap<TopicPartition, Commit> offsets = new TreeMap<>(Map.of(
+                new TopicPartition("orders", 0), new Commit(9, 0, "", null),
+                new TopicPartition("absent", 0), new Commit(9, 0, "", null)));
+        List<LongFunction<GroupEvent.Request>> changes = List.of(
+                t -> new CommitOffsets(t, GROUP, Identity.NONE, -1, offsets),
+                t -> new DeleteOffsets(t, GROUP, new TreeSet<>(offsets.keySet())));
+
+        assertThat(shard.send(
+                        t -> new GroupEvent.Validation(GROUP, new DeleteGroups(t, new TreeSet<>(List.of(GROUP))))))
+                .isEqualTo(new Response.Done());
+        assertThat(shard.offsets(GROUP)).containsExactly(5L);
+        for (LongFunction<GroupEvent.Request> change : changes) {
+            var before = shard.offsets(GROUP);
+            Response validated = shard.send(t -> new GroupEvent.Validation(GROUP, change.apply(t)));
+            assertThat(shard.last.records()).isEmpty();
+            assertThat(shard.offsets(GROUP)).isEqualTo(before);
+            assertThat(shard.send(change::apply)).isEqualTo(validated);
+            assertThat(shard.offsets(GROUP)).isNotEqualTo(before);
+        }
     }
 
     /** Redpanda's issue 4900. */

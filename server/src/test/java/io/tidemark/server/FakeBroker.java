@@ -192,7 +192,7 @@ public final class FakeBroker implements AutoCloseable {
                 new AdminService(
                         new AdminApi(
                                 controllerChannel,
-                                (request, timeout, answer) -> {
+                                (request, validateOnly, timeout, answer) -> {
                                     answer.accept(new Forwarded.NotSent<>("nobody leads"));
                                     return () -> {};
                                 },

@@ -110,10 +110,15 @@ final class BrokerSession {
             if (now.controllerEpoch() > before.controllerEpoch() && now.controllerId() != before.controllerId()) {
                 return Optional.empty();
             }
-            var unused = cluster.answer("the controller cannot resign", admin.resignController(now.controllerEpoch()));
+            resign(now, Wire.Effect.APPLIED);
             return Optional.of("broker " + before.controllerId() + " has not yet been replaced as the controller");
         });
         return Objects.requireNonNull(last.get());
+    }
+
+    void resign(Metadata now, Wire.Effect effect) {
+        var unused =
+                cluster.answer("the controller cannot resign", admin.resignController(now.controllerEpoch(), effect));
     }
 
     /** Asks until nothing is missing any more; says now and then what is, and fails with that when the time is over. */

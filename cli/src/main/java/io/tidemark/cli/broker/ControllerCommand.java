@@ -75,7 +75,11 @@ public final class ControllerCommand {
                 throw new CommandFailure(
                         ExitCode.REFUSED, "no other live broker can take over", "tidemark broker list --all");
             }
-            return dryRun.isAsked() ? before : session.replaceController(before, cluster.timeout());
+            if (dryRun.isAsked()) {
+                session.resign(before, dryRun.effect());
+                return before;
+            }
+            return session.replaceController(before, cluster.timeout());
         }
     }
 

@@ -13,6 +13,7 @@ import io.tidemark.cli.support.Seconds;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.model.BrokerAction;
 import io.tidemark.model.Endpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -115,6 +116,14 @@ public final class RollingRestartCommand implements Callable<Integer> {
                 plan.forEach(step -> output.output().note("plan: broker " + step.brokerId() + ": " + step.command()));
                 confirmation.require("These brokers will be restarted in this order.", "no broker was restarted");
                 run(session, journal, plan);
+            } else {
+                // Each step's first change. Only a live broker is drained.
+                plan.stream()
+                        .map(Step::brokerId)
+                        .forEach(id -> session.alter(
+                                id,
+                                metadata.brokers().containsKey(id) ? BrokerAction.DRAIN : BrokerAction.UNDRAIN,
+                                dryRun.effect()));
             }
             output.output()
                     .list(

@@ -67,8 +67,8 @@ final class GroupDelete extends GroupSubcommand {
             String loss =
                     offsets.isEmpty() ? "" : " It loses its position in " + GroupFormat.partitions(partitions) + ".";
             confirmation.require(group, "This deletes " + subject + "." + loss, "nothing was deleted");
-            delete(admin, what, partitions);
         }
+        delete(admin, what, partitions);
         JsonObject json = new JsonObject();
         json.addProperty("group", group);
         json.addProperty("topic", topic);
@@ -87,11 +87,11 @@ final class GroupDelete extends GroupSubcommand {
 
     private void delete(Admin admin, String what, List<TopicPartition> partitions) {
         if (topic == null) {
-            unlessActive(what, admin.groups().delete(group));
+            unlessActive(what, admin.groups().delete(group, dryRun.effect()));
             return;
         }
         SortedMap<TopicPartition, ErrorCode> results =
-                unlessActive(what, admin.groups().deleteOffsets(group, partitions));
+                unlessActive(what, admin.groups().deleteOffsets(group, partitions, dryRun.effect()));
         if (results.containsValue(ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC)) {
             throw active(what);
         }

@@ -74,19 +74,17 @@ abstract class OffsetsCommand extends GroupSubcommand {
         if (before.isEmpty()) {
             out.progress("group " + group + " has no offsets yet");
         }
-        if (dryRun.isAsked()) {
-            print(plan);
-            return ExitCode.OK;
+        if (!dryRun.isAsked()) {
+            List<String> question = new ArrayList<>();
+            plan.forEach(each ->
+                    question.add(each.name() + ": " + GroupFormat.number(each.before()) + " -> " + each.after()));
+            question.add("These offsets of group " + group + " will be changed.");
+            confirmation.require(group, question, "the offsets of group " + group + " were not changed");
         }
-        List<String> question = new ArrayList<>();
-        plan.forEach(
-                each -> question.add(each.name() + ": " + GroupFormat.number(each.before()) + " -> " + each.after()));
-        question.add("These offsets of group " + group + " will be changed.");
-        confirmation.require(group, question, "the offsets of group " + group + " were not changed");
         SortedMap<TopicPartition, CommittedOffset> commits = new TreeMap<>();
         plan.forEach(each -> commits.put(each.wanted().partition(), each.commit()));
         SortedMap<TopicPartition, ErrorCode> results =
-                unlessActive(what(), admin.groups().alterOffsets(group, commits));
+                unlessActive(what(), admin.groups().alterOffsets(group, commits, dryRun.effect()));
         List<OffsetChange> done = plan.stream()
                 .filter(each -> results.get(each.wanted().partition()) == ErrorCode.NONE)
                 .toList();
@@ -96,7 +94,8 @@ abstract class OffsetsCommand extends GroupSubcommand {
         if (done.size() < plan.size()) {
             throw new CommandFailure(
                     ExitCode.FAILED,
-                    "changed " + done.size() + " of " + plan.size() + " offsets; not changed: " + refusals(results),
+                    (dryRun.isAsked() ? "would change " : "changed ") + done.size() + " of " + plan.size()
+                            + " offsets; not changed: " + refusals(results),
                     "tidemark error NAME explains an error");
         }
         return ExitCode.OK;

@@ -5,6 +5,7 @@ import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.Confirmation;
 import io.tidemark.cli.support.DryRun;
 import io.tidemark.cli.support.ExitCode;
+import io.tidemark.client.net.Wire;
 import io.tidemark.client.reassign.ClusterLayout;
 import io.tidemark.client.reassign.Plan;
 import io.tidemark.client.reassign.PlanCheck;
@@ -105,6 +106,12 @@ public abstract class DecommissionCommand extends SessionCommand {
                                 + PlanFormat.count(plan.unsatisfiable().size(), "partition") + " cannot leave broker "
                                 + broker,
                         "add a broker, or see --allow-rf-reduction, --allow-rack-reduction and --disk-limit");
+            }
+            if (layout.brokers().containsKey(broker)) {
+                session.cluster()
+                        .answer(
+                                "cannot drain broker " + broker,
+                                session.admin().alterBroker(broker, BrokerAction.DRAIN, Wire.Effect.VALIDATE_ONLY));
             }
             if (!submission.approve(session, check, layout, "Broker " + broker + " will be drained and emptied")) {
                 return ExitCode.OK;

@@ -20,6 +20,13 @@ public final class Explanation {
                     what + ": no broker responded; tried " + tried + " (" + failure.getMessage() + ")",
                     "check that the cluster is running and that --bootstrap or TIDEMARK_BOOTSTRAP lists its brokers");
         }
+        if (failure.error() == ErrorCode.INVALID_REQUEST
+                && String.valueOf(failure.getMessage()).contains("UNIMPLEMENTED")) {
+            return new CommandFailure(
+                    ExitCode.FAILED,
+                    what + ": " + failure.getMessage(),
+                    "nothing was changed; the broker runs an older version, so upgrade it first");
+        }
         return new CommandFailure(exitCode(failure.error()), what + ": " + failure.getMessage(), next(failure.error()));
     }
 

@@ -121,8 +121,8 @@ public final class TopicCommand {
             if (!dryRun.isAsked()) {
                 confirmation.require(
                         name, "All records of " + name + " will be deleted.", "topic " + name + " was not deleted");
-                cluster.ask(what, admin -> admin.deleteTopic(name, id));
             }
+            cluster.ask(what, admin -> admin.deleteTopic(name, id, dryRun.effect()));
             JsonObject json = new JsonObject();
             json.addProperty("name", name);
             json.addProperty("topicId", id);

@@ -123,19 +123,8 @@ final class TopicTrim implements Callable<Integer> {
     /** Answers where the partition starts afterwards; in a dry run, where it would. */
     private long carryOut(Admin admin, Metadata.Topic topic, Start wanted) {
         String what = "cannot delete records of " + PartitionName.of(wanted.partition());
-        if (!dryRun.isAsked()) {
-            return cluster.answer(what, admin.deleteRecords(wanted.partition(), wanted.offset(), topic.topicId()));
-        }
-        if ("compact".equals(topic.configs().get("cleanup.policy"))) {
-            throw new CommandFailure(ExitCode.FAILED, what + ": the topic's cleanup.policy is compact only");
-        }
-        long end = cluster.answer(what, admin.listOffset(wanted.partition(), LogPosition.LATEST));
-        if (wanted.offset() > end) {
-            throw new CommandFailure(
-                    ExitCode.FAILED, what + ": " + wanted.offset() + " is above the high watermark " + end);
-        }
-        return Math.max(
-                wanted.offset(), cluster.answer(what, admin.listOffset(wanted.partition(), LogPosition.EARLIEST)));
+        return cluster.answer(
+                what, admin.deleteRecords(wanted.partition(), wanted.offset(), topic.topicId(), dryRun.effect()));
     }
 
     private void show(List<Start> starts) {

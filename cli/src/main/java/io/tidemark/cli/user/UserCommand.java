@@ -84,6 +84,9 @@ public final class UserCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
+        @Mixin
+        private DryRun dryRun = new DryRun();
+
         Principal user() {
             try {
                 return UserChange.requireClient(new Principal(name));
@@ -92,30 +95,21 @@ public final class UserCommand {
             }
         }
 
-        int apply(UserChange.Kind kind, Principal user, List<ScramCredential> credentials, String done) {
+        int apply(
+                UserChange.Kind kind, Principal user, List<ScramCredential> credentials, String done, String planned) {
             UserChange change = UserChange.of(kind, user, credentials);
-            UserChange.Result result = cluster.ask("cannot change user " + name, admin -> admin.alterUser(change));
+            UserChange.Result result =
+                    cluster.ask("cannot change user " + name, admin -> admin.alterUser(change, dryRun.effect()));
             if (result == UserChange.Result.ALREADY_EXISTS) {
                 throw new CommandFailure(
                         ExitCode.FAILED, "user " + name + " already exists", "tidemark user set-password " + name);
             } else if (result == UserChange.Result.NOT_FOUND) {
                 throw notFound();
             }
-            return report(done, true);
-        }
-
-        void requireExists(Principal user) {
-            if (cluster.ask("cannot list the users", Admin::describeUsers).stream()
-                    .noneMatch(each -> each.name().equals(user))) {
-                throw notFound();
-            }
-        }
-
-        int report(String done, boolean changed) {
             JsonObject json = new JsonObject();
             json.addProperty("name", name);
-            json.addProperty("changed", changed);
-            output.output().sentence(json, name, done + " user " + name + ".");
+            json.addProperty("changed", !dryRun.isAsked());
+            output.output().sentence(json, name, (dryRun.isAsked() ? planned : done) + " user " + name + ".");
             return ExitCode.OK;
         }
 
@@ -142,7 +136,11 @@ public final class UserCommand {
         @Override
         public Integer call() {
             return edit.apply(
-                    UserChange.Kind.CREATE, edit.user(), password.credentials(new SystemRandomness()), "Created");
+                    UserChange.Kind.CREATE,
+                    edit.user(),
+                    password.credentials(new SystemRandomness()),
+                    "Created",
+                    "Would create");
         }
     }
 
@@ -170,7 +168,8 @@ public final class UserCommand {
                     UserChange.Kind.REPLACE,
                     edit.user(),
                     password.credentials(new SystemRandomness()),
-                    "Changed the password of");
+                    "Changed the password of",
+                    "Would change the password of");
         }
     }
 
@@ -187,20 +186,16 @@ public final class UserCommand {
         private Edit edit = new Edit();
 
         @Mixin
-        private DryRun dryRun = new DryRun();
-
-        @Mixin
         private Confirmation confirmation = new Confirmation();
 
         @Override
         public Integer call() {
             Principal user = edit.user();
-            if (dryRun.isAsked()) {
-                edit.requireExists(user);
-                return edit.report("Would delete", false);
+            if (!edit.dryRun.isAsked()) {
+                confirmation.require(
+                        "User " + user + " will no longer be able to connect.", "the user was not deleted");
             }
-            confirmation.require("User " + user + " will no longer be able to connect.", "the user was not deleted");
-            return edit.apply(UserChange.Kind.DELETE, user, List.of(), "Deleted");
+            return edit.apply(UserChange.Kind.DELETE, user, List.of(), "Deleted", "Would delete");
         }
     }
 }

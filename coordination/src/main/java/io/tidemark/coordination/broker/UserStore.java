@@ -53,7 +53,7 @@ public final class UserStore {
      */
     public record Outcome(ErrorCode error, String message, List<UserChange.Result> results) {}
 
-    private record Pending(List<UserChange> changes, Consumer<Outcome> callback) {}
+    private record Pending(List<UserChange> changes, boolean validateOnly, Consumer<Outcome> callback) {}
 
     /** @param listener gets all users after each change, and maybe in between */
     public UserStore(ZkSession session, EventLoop loop, Randomness randomness, Consumer<StoredUsers> listener) {
@@ -75,12 +75,17 @@ public final class UserStore {
 
     /** Calls back once, when the changes are durable and the listener has them. */
     public void alter(List<UserChange> changes, Consumer<Outcome> callback) {
+        alter(changes, false, callback);
+    }
+
+    /** The same, or only its outcome. */
+    public void alter(List<UserChange> changes, boolean validateOnly, Consumer<Outcome> callback) {
         loop.execute(() -> {
             if (waiting.size() == MAX_WAITING) {
                 callback.accept(new Outcome(ErrorCode.THROTTLED, "too many changes of users are waiting", List.of()));
                 return;
             }
-            waiting.add(new Pending(changes, callback));
+            waiting.add(new Pending(changes, validateOnly, callback));
             if (waiting.size() == 1) {
                 attempt(1);
             }
@@ -124,6 +129,10 @@ public final class UserStore {
             refuse(
                     ErrorCode.POLICY_VIOLATION,
                     "a cluster has at most " + User.MAX_USERS + " users, in " + MAX_NODE_BYTES + " bytes");
+            return;
+        }
+        if (waiting.element().validateOnly()) {
+            finish(new Outcome(ErrorCode.NONE, "", after.results()));
             return;
         }
         Consumer<ZkResult<ZkStat>> written = result -> {

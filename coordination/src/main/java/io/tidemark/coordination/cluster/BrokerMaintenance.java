@@ -142,7 +142,7 @@ final class BrokerMaintenance {
         }
         // Ahead of the resignation, which would answer NOT_CONTROLLER in its place.
         draft.command(new Command.Reply(request.token(), new Answer.Done()));
-        if (request.controllerEpoch() == draft.controllerEpoch()) {
+        if (request.controllerEpoch() == draft.controllerEpoch() && request.effect() == ClusterEvent.Effect.APPLIED) {
             draft.command(new Command.Resign());
         }
     }

@@ -153,7 +153,11 @@ public sealed interface ClusterEvent {
     record BrokerConfigsRequested(long token, ConfigChange change, Effect effect) implements BrokerRequest {}
 
     /** Ends the term of that controller epoch, if it has not ended yet. Answered by {@link Answer.Done}. */
-    record ResignationRequested(long token, int controllerEpoch) implements BrokerRequest {}
+    record ResignationRequested(long token, int controllerEpoch, Effect effect) implements BrokerRequest {
+        public ResignationRequested(long token, int controllerEpoch) {
+            this(token, controllerEpoch, Effect.APPLIED);
+        }
+    }
 
     /** A leader wants another in-sync set. Answered by {@link Answer.IsrState} or {@link Answer.Refused}. */
     record IsrProposed(long token, int proposerId, long proposerEpoch, IsrProposal proposal) implements Request {}
@@ -206,7 +210,11 @@ public sealed interface ClusterEvent {
      *
      * @param id that the topic must have; empty for whichever has the name
      */
-    record TopicDeletionRequested(long token, String topic, Optional<TopicId> id) implements Request {
+    record TopicDeletionRequested(long token, String topic, Optional<TopicId> id, Effect effect) implements Request {
+        public TopicDeletionRequested(long token, String topic, Optional<TopicId> id) {
+            this(token, topic, id, Effect.APPLIED);
+        }
+
         public TopicDeletionRequested(long token, String topic) {
             this(token, topic, Optional.empty());
         }

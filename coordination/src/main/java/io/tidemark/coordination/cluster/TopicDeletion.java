@@ -8,6 +8,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -29,6 +30,9 @@ final class TopicDeletion {
                     request.token(),
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                     "topic " + request.topic() + " has another id now: " + named.id());
+        } else if (named != null && request.effect() != ClusterEvent.Effect.APPLIED) {
+            Optional<Answer.Refused> refusal = underWay == null ? PendingDeletions.refusal(draft) : Optional.empty();
+            draft.reply(request.token(), refusal.isPresent() ? refusal.get() : new Answer.Done());
         } else if (underWay != null) {
             List<Long> waiting = new ArrayList<>(underWay.waiting());
             waiting.add(request.token());

@@ -153,6 +153,9 @@ final class BrokerMaintenanceTest {
         Command done = new Command.Reply(TOKEN, new Answer.Done());
         ClusterEvent request = new ClusterEvent.ResignationRequested(TOKEN, 1);
 
+        assertThat(cluster.on(new ClusterEvent.ResignationRequested(TOKEN, 1, ClusterEvent.Effect.SAID))
+                        .commands())
+                .containsExactly(done);
         assertThat(cluster.on(request).commands()).containsExactly(done, new Command.Resign());
         play("failover");
         assertThat(cluster.on(request).commands()).containsExactly(done);

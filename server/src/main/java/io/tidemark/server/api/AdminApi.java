@@ -11,6 +11,7 @@ import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import io.tidemark.wire.v1.DescribeReplicasResponse;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,7 +58,9 @@ public final class AdminApi {
         ControllerCalls.ALL.forEach(call -> forward(call, route));
         // Replaces the plain forwarding: the controller decides only the first half of a removal.
         serve(AdminRequest.REMOVE_STRAYS, retried(AdminOperation.removeStrays(route, strays)));
-        serve(AdminRequest.DELETE_RECORDS, this::deleteRecords);
+        for (var kind : List.of(AdminRequest.DELETE_RECORDS, AdminRequest.VALIDATE_DELETE_RECORDS)) {
+            serve(kind, (caller, request, responder) -> deleteRecords(caller, request, kind.isValidation(), responder));
+        }
         serve(AdminRequest.DESCRIBE_REPLICAS, (caller, request, responder) -> describeReplicas(responder));
         serve(
                 AdminRequest.LIST_STRAYS,
@@ -91,10 +94,13 @@ public final class AdminApi {
     }
 
     private void deleteRecords(
-            Caller caller, DeleteRecordsRequest request, Responder<DeleteRecordsResponse> responder) {
+            Caller caller,
+            DeleteRecordsRequest request,
+            boolean validateOnly,
+            Responder<DeleteRecordsResponse> responder) {
         String objection = DeleteRecordsMapper.objection(request);
         if (objection.isEmpty()) {
-            retried(AdminOperation.deleteRecords(leaders)).handle(caller, request, responder);
+            retried(AdminOperation.deleteRecords(leaders, validateOnly)).handle(caller, request, responder);
         } else {
             responder.respond(
                     DeleteRecordsMapper.refused(ErrorCode.INVALID_REQUEST, objection), ErrorCode.INVALID_REQUEST);

@@ -54,12 +54,12 @@ final class AdminCall<Q, A extends Message> {
                 return;
             }
             // One that is deposed answers so for what it had begun.
-            mayBeDone = true;
+            mayBeDone = !operation.validateOnly();
             again(AdminMapper.errorMessage(message));
         } else if (reply instanceof Forwarded.NotSent<A> notSent) {
             again(notSent.reason());
         } else if (reply instanceof Forwarded.Unknown<A> unknown) {
-            mayBeDone = true;
+            mayBeDone = !operation.validateOnly();
             again(unknown.reason());
         }
     }

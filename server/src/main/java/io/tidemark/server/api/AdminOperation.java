@@ -20,17 +20,24 @@ import java.util.function.Consumer;
  * @param absent what the caller is told if nobody could be asked
  * @param overtaken the answer of somebody who does not decide any more, but may have begun: the next attempt goes elsewhere
  * @param refusal makes an answer that says no
+ * @param validateOnly whether no attempt changes anything, so that the outcome is never unknown
  */
 record AdminOperation<Q, A>(
-        Attempt<Q, A> attempt, ErrorCode absent, ErrorCode overtaken, BiFunction<ErrorCode, String, A> refusal) {
+        Attempt<Q, A> attempt,
+        ErrorCode absent,
+        ErrorCode overtaken,
+        BiFunction<ErrorCode, String, A> refusal,
+        boolean validateOnly) {
 
     /** Deletes records at the partition's leader; to do it again does no harm. */
-    static AdminOperation<DeleteRecordsRequest, DeleteRecordsResponse> deleteRecords(LeaderRoute leaders) {
+    static AdminOperation<DeleteRecordsRequest, DeleteRecordsResponse> deleteRecords(
+            LeaderRoute leaders, boolean validateOnly) {
         return new AdminOperation<>(
-                leaders::deleteRecords,
+                (request, timeout, answer) -> leaders.deleteRecords(request, validateOnly, timeout, answer),
                 ErrorCode.LEADER_NOT_AVAILABLE,
                 ErrorCode.NOT_LEADER_OR_FOLLOWER,
-                DeleteRecordsMapper::refused);
+                DeleteRecordsMapper::refused,
+                validateOnly);
     }
 
     /** Asks the controller what is assigned to this broker, and then removes here what is not. */
@@ -53,7 +60,11 @@ record AdminOperation<Q, A>(
             return () -> {};
         };
         return new AdminOperation<>(
-                attempt, ErrorCode.NOT_CONTROLLER, ErrorCode.NOT_CONTROLLER, ControllerCalls.REMOVE_STRAYS::refusal);
+                attempt,
+                ErrorCode.NOT_CONTROLLER,
+                ErrorCode.NOT_CONTROLLER,
+                ControllerCalls.REMOVE_STRAYS::refusal,
+                false);
     }
 
     /** The controller decides, and goes on with what it was asked, whoever still waits. */
@@ -65,7 +76,8 @@ record AdminOperation<Q, A>(
                 },
                 ErrorCode.NOT_CONTROLLER,
                 ErrorCode.NOT_CONTROLLER,
-                call::refusal);
+                call::refusal,
+                call.kind().isValidation());
     }
 
     /** One way to whoever decides. */

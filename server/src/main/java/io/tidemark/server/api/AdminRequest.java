@@ -136,6 +136,13 @@ public final class AdminRequest<Q, A extends Message> {
     public static final AdminRequest<CheckStopRequest, CheckStopResponse> CHECK_STOP =
             new AdminRequest<>("CheckStop", CheckStopResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
 
+    public static final AdminRequest<DeleteTopicRequest, DeleteTopicResponse> VALIDATE_DELETE_TOPIC =
+            DELETE_TOPIC.validation();
+    public static final AdminRequest<DeleteRecordsRequest, DeleteRecordsResponse> VALIDATE_DELETE_RECORDS =
+            DELETE_RECORDS.validation();
+    public static final AdminRequest<ResignControllerRequest, ResignControllerResponse> VALIDATE_RESIGN_CONTROLLER =
+            RESIGN_CONTROLLER.validation();
+
     public static final List<AdminRequest<?, ?>> ALL = List.of(
             CREATE_TOPIC,
             ADD_PARTITIONS,
@@ -157,7 +164,12 @@ public final class AdminRequest<Q, A extends Message> {
             LIST_STRAYS,
             LIST_REASSIGNMENTS,
             DESCRIBE_BROKERS,
-            CHECK_STOP);
+            CHECK_STOP,
+            VALIDATE_DELETE_TOPIC,
+            VALIDATE_DELETE_RECORDS,
+            VALIDATE_RESIGN_CONTROLLER);
+
+    private static final String VALIDATE = "Validate";
 
     private final String name;
     private final A emptyResponse;
@@ -172,6 +184,15 @@ public final class AdminRequest<Q, A extends Message> {
         this.name = name;
         this.emptyResponse = emptyResponse;
         this.right = right;
+    }
+
+    /** The dry run of this request, which needs the same right. */
+    private AdminRequest<Q, A> validation() {
+        return new AdminRequest<>(VALIDATE + name, emptyResponse, right);
+    }
+
+    boolean isValidation() {
+        return name.startsWith(VALIDATE);
     }
 
     /** As in {@code admin.proto}; also a label of the request metrics. */

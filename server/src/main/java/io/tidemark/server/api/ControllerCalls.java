@@ -31,6 +31,7 @@ import io.tidemark.wire.v1.AlterTopicRequest;
 import io.tidemark.wire.v1.AlterTopicResponse;
 import io.tidemark.wire.v1.CreateTopicRequest;
 import io.tidemark.wire.v1.CreateTopicResponse;
+import io.tidemark.wire.v1.DeleteTopicRequest;
 import io.tidemark.wire.v1.DeleteTopicResponse;
 import io.tidemark.wire.v1.ElectLeadersRequest;
 import io.tidemark.wire.v1.MovePartitionsRequest;
@@ -38,6 +39,7 @@ import io.tidemark.wire.v1.MovePartitionsResponse;
 import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.RemoveStraysRequest;
 import io.tidemark.wire.v1.RemoveStraysResponse;
+import io.tidemark.wire.v1.ResignControllerRequest;
 import io.tidemark.wire.v1.ResignControllerResponse;
 import io.tidemark.wire.v1.StartReassignmentRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
@@ -88,16 +90,8 @@ public final class ControllerCalls {
                     added -> AddPartitionsResponse.newBuilder()
                             .addAllAssignment(AdminMapper.replicaLists(added.assignment()))
                             .build()),
-            ControllerCall.of(
-                    AdminRequest.DELETE_TOPIC,
-                    (request, context) -> {
-                        Optional<TopicId> id = Optional.of(request.getTopicId())
-                                .filter(text -> !text.isEmpty())
-                                .map(TopicId::parse);
-                        return token -> new ClusterEvent.TopicDeletionRequested(token, request.getName(), id);
-                    },
-                    Answer.Done.class,
-                    done -> DeleteTopicResponse.getDefaultInstance()),
+            deleteTopic(AdminRequest.DELETE_TOPIC),
+            deleteTopic(AdminRequest.VALIDATE_DELETE_TOPIC),
             ControllerCall.of(
                     AdminRequest.ADOPT_TOPIC,
                     (request, context) -> adoptTopic(request),
@@ -143,12 +137,8 @@ public final class ControllerCalls {
                     (request, context) -> token -> new ClusterEvent.StopAsked(token, request.getBrokerIdsList()),
                     Answer.StopObstacles.class,
                     told -> BrokersMapper.obstaclesToWire(told.obstacles())),
-            ControllerCall.of(
-                    AdminRequest.RESIGN_CONTROLLER,
-                    (request, context) ->
-                            token -> new ClusterEvent.ResignationRequested(token, request.getControllerEpoch()),
-                    Answer.Done.class,
-                    done -> ResignControllerResponse.getDefaultInstance()),
+            resign(AdminRequest.RESIGN_CONTROLLER),
+            resign(AdminRequest.VALIDATE_RESIGN_CONTROLLER),
             ControllerCall.of(
                     AdminRequest.ALTER_BROKER_CONFIGS,
                     (request, context) -> alterBrokerConfigs(request),
@@ -173,6 +163,29 @@ public final class ControllerCalls {
         long start = context.randomness().nextLong();
         return token ->
                 new ClusterEvent.TopicCreationRequested(token, spec, id, start, effect(request.getValidateOnly()));
+    }
+
+    private static ControllerCall<?, ?> deleteTopic(AdminRequest<DeleteTopicRequest, DeleteTopicResponse> kind) {
+        return ControllerCall.of(
+                kind,
+                (request, context) -> {
+                    Optional<TopicId> id = Optional.of(request.getTopicId())
+                            .filter(text -> !text.isEmpty())
+                            .map(TopicId::parse);
+                    return token -> new ClusterEvent.TopicDeletionRequested(
+                            token, request.getName(), id, effect(kind.isValidation()));
+                },
+                Answer.Done.class,
+                done -> DeleteTopicResponse.getDefaultInstance());
+    }
+
+    private static ControllerCall<?, ?> resign(AdminRequest<ResignControllerRequest, ResignControllerResponse> kind) {
+        return ControllerCall.of(
+                kind,
+                (request, context) -> token -> new ClusterEvent.ResignationRequested(
+                        token, request.getControllerEpoch(), effect(kind.isValidation())),
+                Answer.Done.class,
+                done -> ResignControllerResponse.getDefaultInstance());
     }
 
     private static ControllerCall<AlterTopicRequest, AlterTopicResponse> ofTopicConfigs(

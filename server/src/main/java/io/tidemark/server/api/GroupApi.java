@@ -5,10 +5,13 @@ import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent.Commit;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
+import io.tidemark.groups.GroupEvent.DeleteGroups;
 import io.tidemark.groups.GroupEvent.DeleteOffsets;
 import io.tidemark.groups.GroupEvent.Describe;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
 import io.tidemark.groups.GroupEvent.GroupRequest;
+import io.tidemark.groups.GroupEvent.Request;
+import io.tidemark.groups.GroupEvent.Validation;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
@@ -79,10 +82,10 @@ public final class GroupApi {
             return NOTHING_TO_CANCEL;
         } else if (!caller.isRestricted()) {
             return coordinator.submit(request, callback);
-        } else if (request instanceof CommitOffsets commit) {
-            return commit(caller, commit, callback);
-        } else if (request instanceof DeleteOffsets delete) {
-            return deleteOffsets(caller, delete, callback);
+        } else if (subject(request) instanceof CommitOffsets commit) {
+            return commit(caller, commit, request instanceof Validation, callback);
+        } else if (subject(request) instanceof DeleteOffsets delete) {
+            return deleteOffsets(caller, delete, request instanceof Validation, callback);
         } else if (request instanceof FetchOffsets fetch) {
             return fetch(caller, fetch, callback);
         }
@@ -110,7 +113,13 @@ public final class GroupApi {
         if (request instanceof Describe || request instanceof FetchOffsets) {
             return Operation.DESCRIBE;
         }
-        return request instanceof DeleteOffsets ? Operation.DELETE : Operation.READ;
+        Request subject = subject(request);
+        return subject instanceof DeleteOffsets || subject instanceof DeleteGroups ? Operation.DELETE : Operation.READ;
+    }
+
+    /** A validation needs the rights of its change. */
+    private static Request subject(GroupRequest request) {
+        return request instanceof Validation validation ? validation.change() : request;
     }
 
     private void heartbeat(Caller caller, ConsumerHeartbeat request, Consumer<Response> callback) {
@@ -169,33 +178,44 @@ public final class GroupApi {
                 callback);
     }
 
-    private Cancellable commit(Caller caller, CommitOffsets request, Consumer<Response> callback) {
+    private Cancellable commit(
+            Caller caller, CommitOffsets request, boolean validateOnly, Consumer<Response> callback) {
         SortedMap<TopicPartition, Commit> allowed = new TreeMap<>(request.offsets());
         SortedSet<TopicPartition> refused = removeRefused(caller, Operation.READ, allowed.keySet());
         return change(
                 new CommitOffsets(request.token(), request.group(), request.member(), request.epoch(), allowed),
                 allowed.isEmpty(),
+                validateOnly,
                 refused,
                 callback);
     }
 
-    private Cancellable deleteOffsets(Caller caller, DeleteOffsets request, Consumer<Response> callback) {
+    private Cancellable deleteOffsets(
+            Caller caller, DeleteOffsets request, boolean validateOnly, Consumer<Response> callback) {
         SortedSet<TopicPartition> allowed = new TreeSet<>(request.partitions());
         SortedSet<TopicPartition> refused = removeRefused(caller, Operation.READ, allowed);
         return change(
-                new DeleteOffsets(request.token(), request.group(), allowed), allowed.isEmpty(), refused, callback);
+                new DeleteOffsets(request.token(), request.group(), allowed),
+                allowed.isEmpty(),
+                validateOnly,
+                refused,
+                callback);
     }
 
     /** Submits the allowed part of a request, and adds the refused partitions to its results. */
     private Cancellable change(
-            GroupRequest allowed, boolean isEmpty, SortedSet<TopicPartition> refused, Consumer<Response> callback) {
+            GroupRequest allowed,
+            boolean isEmpty,
+            boolean validateOnly,
+            SortedSet<TopicPartition> refused,
+            Consumer<Response> callback) {
         SortedMap<TopicPartition, GroupError> errors = new TreeMap<>();
         refused.forEach(partition -> errors.put(partition, GroupError.TOPIC_AUTHORIZATION_FAILED));
         if (isEmpty && !refused.isEmpty()) {
             callback.accept(new Response.PartitionResults(errors));
             return NOTHING_TO_CANCEL;
         }
-        return coordinator.submit(allowed, response -> {
+        return coordinator.submit(validateOnly ? new Validation(allowed.group(), allowed) : allowed, response -> {
             if (response instanceof Response.PartitionResults results) {
                 errors.putAll(results.errors());
                 callback.accept(new Response.PartitionResults(errors));

@@ -19,5 +19,8 @@ public interface LeaderRoute {
      * @return for a caller that is gone: nobody waits for the replicas any more, and {@code answer} may not be called
      */
     Cancellable deleteRecords(
-            DeleteRecordsRequest request, Duration timeout, Consumer<Forwarded<DeleteRecordsResponse>> answer);
+            DeleteRecordsRequest request,
+            boolean validateOnly,
+            Duration timeout,
+            Consumer<Forwarded<DeleteRecordsResponse>> answer);
 }

@@ -27,9 +27,12 @@ public final class LocalLeader {
      * @return for a caller that is gone: {@code answer} is then not called
      */
     public Cancellable deleteRecords(
-            DeleteRecordsRequest request, Duration timeout, Consumer<DeleteRecordsResponse> answer) {
+            DeleteRecordsRequest request,
+            boolean validateOnly,
+            Duration timeout,
+            Consumer<DeleteRecordsResponse> answer) {
         return deletions.delete(
-                DeleteRecordsMapper.fromWire(request, timeout.minus(RESERVE)),
+                DeleteRecordsMapper.fromWire(request, validateOnly, timeout.minus(RESERVE)),
                 result -> answer.accept(DeleteRecordsMapper.toWire(result)));
     }
 }

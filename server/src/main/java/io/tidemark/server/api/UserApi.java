@@ -22,7 +22,7 @@ public final class UserApi {
     /** {@link UserStore#alter}, whose contract this is. */
     @FunctionalInterface
     public interface Store {
-        void alter(List<UserChange> changes, Consumer<UserStore.Outcome> callback);
+        void alter(List<UserChange> changes, boolean validateOnly, Consumer<UserStore.Outcome> callback);
     }
 
     /** The suppliers give what this broker has now. */
@@ -42,7 +42,8 @@ public final class UserApi {
      * Needs ALL on the cluster, as a change of ACLs does: whoever sets a password gains that principal's rights. Only a super user
      * may change a super user, whose access no ACL could revoke. {@code callback} is called exactly once, on any thread.
      */
-    public void alter(Caller caller, List<UserChange> changes, Consumer<UserStore.Outcome> callback)
+    public void alter(
+            Caller caller, List<UserChange> changes, boolean validateOnly, Consumer<UserStore.Outcome> callback)
             throws NotAuthorizedException {
         authorizeAlter(caller);
         AclPolicy now = policy.get();
@@ -55,10 +56,10 @@ public final class UserApi {
                         + " is not a super user, so it may not change the super user " + change.user()));
             }
         }
-        store.alter(changes, outcome -> {
+        store.alter(changes, validateOnly, outcome -> {
             for (int i = 0; i < outcome.results().size(); i++) {
                 UserChange change = changes.get(i);
-                if (outcome.results().get(i) == UserChange.Result.APPLIED) {
+                if (!validateOnly && outcome.results().get(i) == UserChange.Result.APPLIED) {
                     LOG.info(
                             "{} changed user {}: {}, set {}, removed {}",
                             caller.principal(),

@@ -64,6 +64,7 @@ final class AccessRules implements ServerInterceptor {
                 AclServiceGrpc.getAlterAclsMethod(),
                 UserServiceGrpc.getDescribeUsersMethod(),
                 UserServiceGrpc.getAlterUserMethod(),
+                UserServiceGrpc.getValidateAlterUserMethod(),
                 LagServiceGrpc.getDescribeLagMethod(),
                 PlainServiceGrpc.getPublishMethod(),
                 PlainServiceGrpc.getPublishStreamMethod(),
@@ -89,6 +90,7 @@ final class AccessRules implements ServerInterceptor {
                 BrokerCommandServiceGrpc.getProbePeerMethod(),
                 BrokerCommandServiceGrpc.getDescribeLogEndsMethod(),
                 LeaderServiceGrpc.getDeleteRecordsMethod(),
+                LeaderServiceGrpc.getValidateDeleteRecordsMethod(),
                 LeaderServiceGrpc.getMeasureLagMethod()));
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
         // For the plain API behind NAT. A broker may do all of this at the client listener too.

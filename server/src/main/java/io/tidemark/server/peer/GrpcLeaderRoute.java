@@ -1,12 +1,15 @@
 package io.tidemark.server.peer;
 
+import io.grpc.Status;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Forwarded;
 import io.tidemark.server.api.LeaderRoute;
 import io.tidemark.server.api.LocalLeader;
+import io.tidemark.server.api.mapping.DeleteRecordsMapper;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.peer.UnaryCall.Unreachable;
@@ -39,14 +42,18 @@ public final class GrpcLeaderRoute implements LeaderRoute {
 
     @Override
     public Cancellable deleteRecords(
-            DeleteRecordsRequest request, Duration timeout, Consumer<Forwarded<DeleteRecordsResponse>> answer) {
+            DeleteRecordsRequest request,
+            boolean validateOnly,
+            Duration timeout,
+            Consumer<Forwarded<DeleteRecordsResponse>> answer) {
         TopicPartition partition = new TopicPartition(
                 request.getPartition().getTopic(), request.getPartition().getPartition());
         ClusterView view = metadata.view();
         Optional<PartitionState> state = view.partition(partition);
         if (state.isEmpty() || state.get().leader() == localBrokerId) {
             // Of a partition that nobody has told it of this broker says so itself.
-            return local.deleteRecords(request, timeout, response -> answer.accept(new Forwarded.Answered<>(response)));
+            return local.deleteRecords(
+                    request, validateOnly, timeout, response -> answer.accept(new Forwarded.Answered<>(response)));
         }
         BrokerRegistration leader = view.brokers().get(state.get().leader());
         if (leader == null) {
@@ -56,13 +63,22 @@ public final class GrpcLeaderRoute implements LeaderRoute {
         return UnaryCall.send(
                 new UnaryCall.Target<>(
                         connections.to(leader.id(), leader.peer()),
-                        LeaderServiceGrpc.getDeleteRecordsMethod(),
+                        validateOnly
+                                ? LeaderServiceGrpc.getValidateDeleteRecordsMethod()
+                                : LeaderServiceGrpc.getDeleteRecordsMethod(),
                         timeout,
                         Unreachable.FAIL_AT_ONCE),
                 request,
                 response -> answer.accept(new Forwarded.Answered<>(response)),
-                status -> answer.accept(new Forwarded.Unknown<>("leader " + leader.id() + " at " + leader.peer() + ": "
-                        + status.getCode()
-                        + (status.getDescription() == null ? "" : " " + status.getDescription()))));
+                status -> answer.accept(failed("leader " + leader.id() + " at " + leader.peer(), status)));
+    }
+
+    private static Forwarded<DeleteRecordsResponse> failed(String who, Status status) {
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            return new Forwarded.Answered<>(DeleteRecordsMapper.refused(
+                    ErrorCode.INVALID_REQUEST, who + " runs an older version without this call; upgrade it first"));
+        }
+        return new Forwarded.Unknown<>(
+                who + ": " + status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription()));
     }
 }

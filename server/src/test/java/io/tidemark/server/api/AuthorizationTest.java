@@ -270,7 +270,7 @@ final class AuthorizationTest {
             case "AclApi.alter" -> () -> api.acls().alter(caller, NO_CHANGE, false, altered -> {});
             case "AclApi.authorizeAlter" -> () -> api.acls().authorizeAlter(caller);
             case "UserApi.describe" -> () -> api.users().describe(caller);
-            case "UserApi.alter" -> () -> api.users().alter(caller, List.of(), outcome -> {});
+            case "UserApi.alter" -> () -> api.users().alter(caller, List.of(), false, outcome -> {});
             case "UserApi.authorizeAlter" -> () -> api.users().authorizeAlter(caller);
             case "GroupApi.find" -> () -> api.groups().find(caller, "secret", this::noteGroupRefusal);
             case "GroupApi.delete" -> () -> api.groups().delete(caller, "secret", this::noteGroupRefusal);

@@ -73,7 +73,7 @@ final class DeleteRecordsCallTest {
         // given
         // Fails if: AdminCall does not hand the attempt's cancellation to the caller's end
         List<String> calledOff = new ArrayList<>();
-        call((request, timeout, answer) -> () -> {
+        call((request, validateOnly, timeout, answer) -> () -> {
             calledOff.add("leader");
             answer.accept(LOST);
         });
@@ -98,9 +98,10 @@ final class DeleteRecordsCallTest {
     void shouldReadWhatCanBe() {
         DeleteRecordsRequest request = request("t", 3, -1);
         assertThat(DeleteRecordsMapper.objection(request)).isEmpty();
-        assertThat(DeleteRecordsMapper.fromWire(request, Duration.ofSeconds(2)))
+        assertThat(DeleteRecordsMapper.fromWire(request, false, Duration.ofSeconds(2)))
                 .isEqualTo(new DeleteRecords.Request(new TopicPartition("t", 3), -1, 2_000));
-        assertThat(DeleteRecordsMapper.fromWire(request, Duration.ofSeconds(-2)).timeoutMs())
+        assertThat(DeleteRecordsMapper.fromWire(request, false, Duration.ofSeconds(-2))
+                        .timeoutMs())
                 .isZero();
     }
 
@@ -112,7 +113,7 @@ final class DeleteRecordsCallTest {
             asked.add(request);
             return () -> {};
         });
-        leader.deleteRecords(request("t", 0, 5), Duration.ofSeconds(1), answer -> {});
+        leader.deleteRecords(request("t", 0, 5), false, Duration.ofSeconds(1), answer -> {});
         assertThat(asked).extracting(DeleteRecords.Request::timeoutMs).containsExactly(900);
     }
 
@@ -128,7 +129,7 @@ final class DeleteRecordsCallTest {
     @SafeVarargs
     private void run(Forwarded<DeleteRecordsResponse>... answers) {
         script.addAll(List.of(answers));
-        call((request, timeout, answer) -> {
+        call((request, validateOnly, timeout, answer) -> {
             answer.accept(script.size() > 1 ? script.remove() : script.element());
             return () -> {};
         });
@@ -138,7 +139,8 @@ final class DeleteRecordsCallTest {
     private void call(LeaderRoute route) {
         RequestMeters meters = new RequestMeters(new SimpleMeterRegistry(), scheduler.clock());
         UnaryResponder<DeleteRecordsResponse> caller = new UnaryResponder<>(call, meters.of("DeleteRecords"));
-        AdminOperation<DeleteRecordsRequest, DeleteRecordsResponse> operation = AdminOperation.deleteRecords(route);
+        AdminOperation<DeleteRecordsRequest, DeleteRecordsResponse> operation =
+                AdminOperation.deleteRecords(route, false);
         new AdminCall<>(operation, request("t", 0, 5), caller, scheduler).attempt();
     }
 

@@ -80,6 +80,8 @@ final class GroupApiTest {
             new GroupEvent.Describe(1, "g"),
             DESCRIBE,
             new DeleteOffsets(1, "g", sorted()),
+            DELETE,
+            new GroupEvent.Validation("g", new GroupEvent.DeleteGroups(1, new TreeSet<>(List.of("g")))),
             DELETE);
 
     private final List<GroupRequest> submitted = new ArrayList<>();
@@ -126,6 +128,22 @@ final class GroupApiTest {
         assertThat(call(commit(SECRET)))
                 .isEqualTo(new Response.PartitionResults(new TreeMap<>(Map.of(SECRET, TOPIC_AUTHORIZATION_FAILED))));
         assertThat(submitted).containsExactly(commit(OPEN), new DeleteOffsets(1, "g", sorted(OPEN)));
+    }
+
+    // Fails if: a validation loses its wrapper when refused partitions are removed, and so is carried out
+    @Test
+    void shouldValidateWithTheRightsOfTheChange() {
+        GroupRequest deletion = new GroupEvent.Validation("g", new DeleteOffsets(1, "g", sorted(OPEN, SECRET)));
+        allow(Access.toGroup(READ, "g"), Access.toTopic(READ, "open"));
+        assertThat(error(call(deletion))).isEqualTo(GROUP_AUTHORIZATION_FAILED);
+        call(new GroupEvent.Validation("g", commit(OPEN, SECRET)));
+        allow(Access.toGroup(DELETE, "g"), Access.toTopic(READ, "open"));
+        call(deletion);
+
+        assertThat(submitted)
+                .containsExactly(
+                        new GroupEvent.Validation("g", commit(OPEN)),
+                        new GroupEvent.Validation("g", new DeleteOffsets(1, "g", sorted(OPEN))));
     }
 
     @Test

@@ -123,7 +123,8 @@ final class SecurityIT {
             String name = method.getBareMethodName();
             String right = page.stream()
                     .map(RIGHT::matcher)
-                    .filter(row -> row.matches() && row.group(3).contains("`" + name + "`"))
+                    .filter(row ->
+                            row.matches() && row.group(3).contains("`" + name.replaceFirst("^Validate", "") + "`"))
                     .findFirst()
                     .map(row ->
                             row.group(1) + " on " + row.group(2) + (row.group(2).equals("cluster") ? "" : " secret"))
@@ -138,7 +139,7 @@ final class SecurityIT {
     }
 
     private static String requestAboutSecret(String rpc) {
-        return switch (rpc) {
+        return switch (rpc.replaceFirst("^Validate", "")) {
             case "Produce", "Fetch", "ListOffsets" -> "partitions { topic: 'secret' }";
             case "Publish", "PublishStream", "DescribeConfigs" -> "topic: 'secret'";
             case "SubscribeGroup" -> "start { group: 'secret' topics: 'secret' }";
@@ -361,7 +362,11 @@ final class SecurityIT {
                         "DeleteOffsets",
                         "ListGroups",
                         "DescribeGroup",
-                        "DeleteGroup");
+                        "DeleteGroup",
+                        "ValidateDeleteRecords",
+                        "ValidateCommitOffsets",
+                        "ValidateDeleteOffsets",
+                        "ValidateDeleteGroup");
     }
 
     @Test

@@ -34,10 +34,14 @@ public final class DeleteRecordsMapper {
     }
 
     /** @param wait for replicas to follow */
-    public static DeleteRecords.Request fromWire(DeleteRecordsRequest request, Duration wait) {
+    public static DeleteRecords.Request fromWire(DeleteRecordsRequest request, boolean validateOnly, Duration wait) {
         long waitMs = Math.max(0, Math.min(Integer.MAX_VALUE, wait.toMillis()));
         return new DeleteRecords.Request(
-                partition(request), request.getBeforeOffset(), (int) waitMs, TopicIdField.parse(request.getTopicId()));
+                partition(request),
+                request.getBeforeOffset(),
+                (int) waitMs,
+                TopicIdField.parse(request.getTopicId()),
+                validateOnly);
     }
 
     public static DeleteRecordsResponse toWire(DeleteRecords.Result result) {

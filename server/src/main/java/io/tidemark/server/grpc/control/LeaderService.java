@@ -41,7 +41,16 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
 
     @Override
     public void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> observer) {
-        UnaryResponder<DeleteRecordsResponse> responder = new UnaryResponder<>(observer, meter);
+        delete(request, false, new UnaryResponder<>(observer, meter));
+    }
+
+    @Override
+    public void validateDeleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> observer) {
+        delete(request, true, new UnaryResponder<>(observer, meters.of("LeaderValidateDeleteRecords")));
+    }
+
+    private void delete(
+            DeleteRecordsRequest request, boolean validateOnly, UnaryResponder<DeleteRecordsResponse> responder) {
         String objection = DeleteRecordsMapper.objection(request);
         if (!objection.isEmpty()) {
             responder.respond(
@@ -50,6 +59,7 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
         }
         Cancellable deletion = leader.deleteRecords(
                 request,
+                validateOnly,
                 responder.timeLeft(WITHOUT_DEADLINE),
                 response -> responder.respond(response, ErrorCodes.fromWire(response.getError())));
         responder.whenGone(deletion::cancel);

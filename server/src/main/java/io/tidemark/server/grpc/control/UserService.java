@@ -40,11 +40,19 @@ public final class UserService extends UserServiceGrpc.UserServiceImplBase {
 
     @Override
     public void alterUser(AlterUserRequest request, StreamObserver<AlterUserResponse> observer) {
-        UnaryResponder<AlterUserResponse> responder = new UnaryResponder<>(observer, meters.of("AlterUser"));
+        alter(request, false, new UnaryResponder<>(observer, meters.of("AlterUser")));
+    }
+
+    @Override
+    public void validateAlterUser(AlterUserRequest request, StreamObserver<AlterUserResponse> observer) {
+        alter(request, true, new UnaryResponder<>(observer, meters.of("ValidateAlterUser")));
+    }
+
+    private void alter(AlterUserRequest request, boolean validateOnly, UnaryResponder<AlterUserResponse> responder) {
         Caller caller = CallerContext.current();
         try {
             api.authorizeAlter(caller);
-            api.alter(caller, List.of(UserMapper.change(request)), outcome -> {
+            api.alter(caller, List.of(UserMapper.change(request)), validateOnly, outcome -> {
                 if (outcome.error() == ErrorCode.NONE) {
                     responder.respond(UserMapper.toWire(outcome.results().get(0)), ErrorCode.NONE);
                 } else {

@@ -28,14 +28,22 @@ import io.tidemark.wire.v1.FetchOffsetsRequest;
 import io.tidemark.wire.v1.FindCoordinatorRequest;
 import io.tidemark.wire.v1.FindCoordinatorResponse;
 import io.tidemark.wire.v1.GroupHeartbeatRequest;
+import io.tidemark.wire.v1.GroupServiceGrpc;
 import io.tidemark.wire.v1.ListGroupsRequest;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The methods of GroupService over {@link GroupApi}, without a transport, so that the simulator runs them too. Thread-safe. */
 public final class GroupMethods {
+    private static final Set<String> VALIDATIONS = Set.of(
+            GroupServiceGrpc.getValidateCommitOffsetsMethod().getFullMethodName(),
+            GroupServiceGrpc.getValidateDeleteOffsetsMethod().getFullMethodName(),
+            GroupServiceGrpc.getValidateDeleteGroupMethod().getFullMethodName());
+
     private final GroupApi api;
     private final MetadataApi metadata;
     private final int sessionTimeoutMs;
@@ -59,16 +67,21 @@ public final class GroupMethods {
                 response instanceof Response.Failed failed
                         ? AdminMapper.refusal(method, error(request, failed.error()), Responses.brief(failed.message()))
                         : (A) toWire(caller, request, response));
+        boolean validateOnly = VALIDATIONS.contains(method.getFullMethodName());
         if (request instanceof FindCoordinatorRequest find) {
             api.find(caller, find.getGroup(), respond);
         } else if (request instanceof ListGroupsRequest) {
             api.list(caller, respond);
+        } else if (request instanceof DeleteGroupRequest delete && validateOnly) {
+            var deletion = new GroupEvent.DeleteGroups(api.newToken(), new TreeSet<>(Set.of(delete.getGroup())));
+            return api.call(caller, new GroupEvent.Validation(delete.getGroup(), deletion), respond);
         } else if (request instanceof DeleteGroupRequest delete) {
             api.delete(caller, delete.getGroup(), respond);
         } else {
             GroupEvent.GroupRequest event = fromWire(request, host, respond);
             if (event != null) {
-                return api.call(caller, event, respond);
+                return api.call(
+                        caller, validateOnly ? new GroupEvent.Validation(event.group(), event) : event, respond);
             }
         }
         return () -> {};

@@ -88,7 +88,7 @@ final class AlterCredentialsHandler implements Route.Handler<Request, Response> 
             exchange.respond(new Response(results), invalid);
             return;
         }
-        api.alter(exchange.caller(), changes, outcome -> {
+        api.alter(exchange.caller(), changes, false, outcome -> {
             for (int i = 0; i < changes.size(); i++) {
                 results.add(result(changes.get(i).user().name(), outcome, i));
             }

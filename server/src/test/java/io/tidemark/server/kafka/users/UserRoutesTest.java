@@ -32,7 +32,7 @@ final class UserRoutesTest {
                     new Acl(Acl.Permission.ALLOW, "operator", Access.toCluster(Access.Operation.ALTER))));
 
     private StoredUsers users = StoredUsers.NONE;
-    private UserApi.Store store = (changes, callback) -> {
+    private UserApi.Store store = (changes, validateOnly, callback) -> {
         StoredUsers.Changed changed = users.apply(changes, new SeededRandomness(1));
         users = changed.users();
         callback.accept(new UserStore.Outcome(ErrorCode.NONE, "", changed.results()));
@@ -92,7 +92,7 @@ final class UserRoutesTest {
 
     @Test
     void shouldReportAnUnknownOutcomeAsATimeout() {
-        store = (changes, callback) ->
+        store = (changes, validateOnly, callback) ->
                 callback.accept(new UserStore.Outcome(ErrorCode.REQUEST_TIMED_OUT, "lost", List.of()));
 
         assertThat(alter("owner", List.of(), set("a", 1, 4096))).containsExactly("a REQUEST_TIMED_OUT");
