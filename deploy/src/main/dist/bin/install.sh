@@ -15,6 +15,12 @@ home=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 
 readonly fragments=(sysusers.d/tidemark.conf tmpfiles.d/tidemark.conf sysctl.d/60-tidemark.conf)
 readonly command_link=/usr/local/bin/tidemark
+# Each file of share/completion, and the link through which its shell finds it.
+declare -rA completions=(
+  [bash/tidemark]=/usr/local/share/bash-completion/completions/tidemark
+  [zsh/_tidemark]=/usr/local/share/zsh/site-functions/_tidemark
+  [fish/tidemark.fish]=/etc/fish/completions/tidemark.fish
+)
 
 fail() {
   echo "install.sh: $2" >&2
@@ -30,8 +36,10 @@ change() {
 # put FILE TEXT
 put() { [ "$(cat "$1" 2>/dev/null)" = "$2" ] || change "write $1" install -D -m 644 /dev/stdin "$1" <<<"$2"; }
 
+make_link() { mkdir -p "${1%/*}" && ln -sfT "$2" "$1"; }
+
 # point LINK TARGET
-point() { [ "$(readlink "$1")" = "$2" ] || change "point $1 at $2" ln -sfT "$2" "$1"; }
+point() { [ "$(readlink "$1")" = "$2" ] || change "point $1 at $2" make_link "$1" "$2"; }
 
 remove() { if [ -e "$1" ] || [ -L "$1" ]; then change "remove $1" rm -r "$1"; fi; }
 
@@ -63,6 +71,7 @@ switch_version() {
   done
   point "$prefix/current" "$version"
   point "$command_link" "$prefix/current/bin/tidemark"
+  for file in "${!completions[@]}"; do point "${completions[$file]}" "$prefix/current/share/completion/$file"; done
   [ -z "$dry_run" ] || return 0
   systemd-sysusers tidemark.conf
   systemd-tmpfiles --create tidemark.conf
@@ -84,7 +93,7 @@ uninstall() {
     [ ! -e "/etc/systemd/system/${file##*/}" ] || change "disable ${file##*/}" systemctl -q disable "${file##*/}"
     remove "/etc/systemd/system/${file##*/}"
   done
-  for file in "${fragments[@]/#//etc/}" "$command_link" "$prefix/current"; do remove "$file"; done
+  for file in "${fragments[@]/#//etc/}" "$command_link" "${completions[@]}" "$prefix/current"; do remove "$file"; done
   # Only what was installed: the prefix may hold other things.
   for file in "$prefix"/*; do
     [ ! -e "$file/lib/tidemark-server-${file##*/}.jar" ] || remove "$file"

@@ -5,55 +5,75 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code tidemark completion}. */
+/** {@code tidemark completion}. Each shell's script passes the typed words and the {@link CompletionModel} to {@code candidates.sh}. */
 @Command(
         name = "completion",
-        description = "Print a shell completion script.",
-        footerHeading = "%nExamples:%n",
-        footer = {"  source <(tidemark completion bash)", "  tidemark completion bash > /etc/bash_completion.d/tidemark"
+        description = {
+            "Print a shell completion script.",
+            "Names of topics, groups and brokers are fetched with a 1 second timeout, and cached for 30 seconds."
         },
-        subcommands = {CompletionCommand.Bash.class})
+        footerHeading = "%nExamples:%n",
+        footer = {"  source <(tidemark completion bash)", "  tidemark completion fish | source"},
+        subcommands = {CompletionCommand.Bash.class, CompletionCommand.Zsh.class, CompletionCommand.Fish.class})
 public final class CompletionCommand {
-    /** Commands and options from the same model as the help; names of topics and groups from the cluster. */
+    private abstract static class Shell implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public final Integer call() throws IOException {
+            PrintWriter out = spec.commandLine().getOut();
+            out.print(resource("completion." + spec.name())
+                    .replace("@PROGRAM@", quote(resource("candidates.sh")))
+                    .replace(
+                            "@MODEL@",
+                            quote(CompletionModel.of(Tidemark.commandLine().getCommandSpec()))));
+            out.flush();
+            return ExitCode.OK;
+        }
+
+        /** Quotes and backslashes stand outside the single quotes, which is the one form that all three shells read alike. */
+        private static String quote(String text) {
+            return "'" + text.replaceAll("['\\\\]", "'\\\\$0'") + "'";
+        }
+
+        private static String resource(String name) throws IOException {
+            try (InputStream script = Objects.requireNonNull(Shell.class.getResourceAsStream(name), name)) {
+                return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+            }
+        }
+    }
+
     @Command(
             name = "bash",
-            description = {
-                "Print the completion script for bash.",
-                "Topic and group names are fetched from TIDEMARK_BOOTSTRAP with a 1 second timeout, and cached for 30 seconds."
-            },
+            description = "Print the completion script for bash.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  source <(tidemark completion bash)",
                 "  tidemark completion bash > /etc/bash_completion.d/tidemark"
             })
-    static final class Bash implements Callable<Integer> {
-        private static final String TOPICS = "topics.bash";
+    static final class Bash extends Shell {}
 
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
+    @Command(
+            name = "zsh",
+            description = {"Print the completion script for zsh.", "Source it after compinit."},
+            footerHeading = "%nExamples:%n",
+            footer = {"  source <(tidemark completion zsh)", "  tidemark completion zsh > ~/.zfunc/_tidemark"})
+    static final class Zsh extends Shell {}
 
-        @Override
-        public Integer call() throws IOException {
-            PrintWriter out = spec.commandLine().getOut();
-            out.print(AutoComplete.bash("tidemark", Tidemark.commandLine()));
-            out.print(topics());
-            out.flush();
-            return ExitCode.OK;
-        }
-
-        private static String topics() throws IOException {
-            try (InputStream script = Bash.class.getResourceAsStream(TOPICS)) {
-                if (script == null) {
-                    throw new IllegalStateException(TOPICS + " is missing");
-                }
-                return new String(script.readAllBytes(), StandardCharsets.UTF_8);
-            }
-        }
-    }
+    @Command(
+            name = "fish",
+            description = "Print the completion script for fish.",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  tidemark completion fish | source",
+                "  tidemark completion fish > ~/.config/fish/completions/tidemark.fish"
+            })
+    static final class Fish extends Shell {}
 }

@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -10,61 +11,83 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The script is tried in bash itself. */
+/** The scripts are tried in the shells themselves. */
 final class CompletionTest {
+    /** Each completes the line in TYPED with the script in SCRIPT. Outside its line editor, zsh needs stand-ins for two functions. */
+    private static final Map<String, List<String>> SHELLS = Map.of(
+            "bash",
+            List.of(
+                    "bash",
+                    "-c",
+                    ". $SCRIPT; compopt() { echo FILES; }; COMP_LINE=$TYPED COMP_POINT=${#TYPED}; _tidemark; printf '%s\\n' \"${COMPREPLY[@]}\""),
+            "zsh",
+            List.of(
+                    "zsh",
+                    "-fc",
+                    "compdef() {}; _describe() { print -rl -- ${${(P)2}%%:*} }; . $SCRIPT; words=(\"${(@s: :)TYPED}\"); CURRENT=$#words PREFIX=$words[-1]; _tidemark"),
+            "fish",
+            List.of("fish", "--no-config", "-c", "source $SCRIPT; complete -C $TYPED | cut -f1"));
+
+    @TempDir
+    private static Path scripts;
+
     @TempDir
     private Path directory;
 
-    private Path script;
-    private Path command;
+    @BeforeAll
+    static void writeScripts() throws IOException {
+        for (String shell : SHELLS.keySet()) {
+            StringWriter out = new StringWriter();
+            assertThat(Tidemark.commandLine("completion")
+                            .setOut(new PrintWriter(out))
+                            .execute("completion", shell))
+                    .isZero();
+            Files.writeString(scripts.resolve(shell), out.toString());
+        }
+    }
 
     @BeforeEach
-    void writeScript() throws IOException {
-        StringWriter out = new StringWriter();
-        CommandLine line = Tidemark.commandLine();
-        line.setOut(new PrintWriter(out));
-        assertThat(line.execute("completion", "bash")).isZero();
-        script = Files.writeString(directory.resolve("script"), out.toString());
-        command = directory.resolve("tidemark");
-        answering("printf 'orders\\npayments\\n'; echo \"$*\" >>" + directory.resolve("calls"));
+    void writePrograms() throws IOException {
+        program("tidemark", "printf 'orders\\npayments\\n'; echo \"$*\" >>" + directory.resolve("calls"));
+        // However long a busy machine takes for the response.
+        program("timeout", "shift; exec \"$@\"");
     }
 
-    private void answering(String body) throws IOException {
-        Files.deleteIfExists(command);
-        Files.createFile(command, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
-        Files.writeString(command, "#!/usr/bin/env bash\n" + body + "\n");
+    private void program(String name, String body) throws IOException {
+        Path file = Files.writeString(directory.resolve(name), "#!/bin/sh\n" + body + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 
-    /** However long a busy machine takes for the answer. */
-    private List<String> complete(String typed) throws IOException {
-        return complete("timeout() { shift; \"$@\"; }; ", typed);
-    }
-
-    private List<String> complete(String before, String typed) throws IOException {
-        Path out = directory.resolve("out");
-        String program = before + ". " + script + "; COMP_WORDS=(" + command + " " + typed
-                + "); ((COMP_CWORD = ${#COMP_WORDS[@]} - 1));"
-                + " _tidemark_with_topics; printf '%s\\n' \"${COMPREPLY[@]}\"";
-        ProcessBuilder bash = new ProcessBuilder("bash", "-c", program)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .redirectOutput(out.toFile());
-        bash.environment().put("XDG_CACHE_HOME", directory.resolve("cache").toString());
-        bash.environment().remove("TIDEMARK_BOOTSTRAP");
-        try {
-            bash.start().waitFor();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-        return Files.readString(out, StandardCharsets.UTF_8)
+    private List<String> complete(String shell, String typed) throws IOException {
+        String path = System.getenv("PATH");
+        assumeTrue(
+                System.getenv("CI") != null
+                        || Stream.of(path.split(":", -1)).anyMatch(each -> Files.isExecutable(Path.of(each, shell))),
+                "skipped: " + shell + " is not installed");
+        ProcessBuilder builder = new ProcessBuilder(SHELLS.get(shell)).redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment()
+                .putAll(Map.of(
+                        "HOME",
+                        directory.toString(),
+                        "PATH",
+                        directory + ":" + path,
+                        "SCRIPT",
+                        scripts.resolve(shell).toString(),
+                        "TYPED",
+                        "tidemark " + typed));
+        return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                 .lines()
-                .map(String::strip)
                 .filter(line -> !line.isEmpty())
                 .toList();
     }
@@ -72,57 +95,68 @@ final class CompletionTest {
     @ParameterizedTest
     @CsvSource({
         "to, topic",
-        "topic cr, create",
-        "dev st, start|status|stop",
+        "--profile topic dev st, start|status|stop",
         "topic create --part, --partitions",
-        "completion b, bash"
+        "topic list -o js, json|jsonl",
+        "topic list --output=y, yaml",
+        "partition elect u, unclean",
+        "partition elect unclean o, orders",
+        "'reassign apply -f ', FILES",
+        "'produce orders < ', FILES",
+        "completion z, zsh"
     })
-    void shouldCompleteCommandsAndOptions(String typed, String expected) throws IOException {
-        assertThat(complete(typed)).containsExactlyInAnyOrder(expected.split("\\|", -1));
-    }
-
-    @Test
-    void shouldCompleteTopicsThatTheClusterHas() throws IOException {
-        assertThat(complete("topic describe or")).containsExactly("orders");
-        assertThat(complete("consume ''")).containsExactly("orders", "payments");
+    void shouldCompleteCommandsOptionsAndValues(String typed, String expected) throws IOException {
+        assertThat(complete("bash", typed)).containsExactlyInAnyOrder(expected.split("\\|", -1));
     }
 
     @ParameterizedTest
-    @CsvSource({"group lag, group", "consume t --group, group", "group seek g --topic, topic"})
-    void shouldCompleteGroupsAndTheirTopics(String typed, String kind) throws IOException {
-        assertThat(complete(typed + " pay")).containsExactly("payments");
-        assertThat(directory.resolve("calls")).hasContent(kind + " list -o name");
+    @CsvSource({
+        "topic delete --yes, topic list -o name",
+        "group lag one, group list -o name",
+        "consume t --group, group list -o name",
+        "group seek g --topic, topic list -o name",
+        "broker drain, broker list -o name",
+        "topic list --profile, profile list -o name",
+        "--profile=prod consume -b h:1, topic list -o name --profile prod -b h:1"
+    })
+    void shouldAskTheSelectedClusterForNames(String typed, String call) throws IOException {
+        assertThat(complete("bash", typed + " pay")).containsExactly("payments");
+        assertThat(directory.resolve("calls")).hasContent(call);
     }
 
     @Test
-    void shouldAskOnceWithinThirtySeconds() throws IOException {
-        // when
-        complete("topic describe or");
-        complete("topic delete pay");
+    void shouldAskEachClusterOnceWithinThirtySeconds() throws IOException {
+        complete("bash", "topic describe or");
+        complete("bash", "topic delete pay");
+        assertThat(Files.readAllLines(directory.resolve("calls"))).hasSize(1);
 
-        // then
-        assertThat(directory.resolve("calls")).hasContent("topic list -o name");
+        Files.writeString(
+                Files.createDirectories(directory.resolve(".config/tidemark")).resolve("current-profile"), "prod");
+        complete("bash", "topic delete pay");
+        assertThat(Files.readAllLines(directory.resolve("calls"))).hasSize(2);
     }
 
-    // Fails if: bash expands what it is told, as compgen -W does.
-    @Test
-    void shouldRunNothingOfWhatABrokerSays() throws IOException {
-        // given
+    // Fails if: a shell expands a name, as compgen -W does, or reads the quoted script differently from the others
+    @ParameterizedTest
+    @ValueSource(strings = {"bash", "zsh", "fish"})
+    void shouldCompleteInEachShellAndRunNothingThatABrokerSends(String shell) throws IOException {
         Path trace = directory.resolve("trace");
-        answering("cat <<'END'\norders\norders$(touch " + trace + ")\n`touch " + trace + "`\n*\nEND");
+        program(
+                "tidemark",
+                "cat <<'END'\norders\norders$(touch " + trace + ")\n`touch " + trace + "`\n(touch " + trace
+                        + ")\n*\nEND");
 
-        // then
-        assertThat(complete("topic describe or")).containsExactly("orders");
-        assertThat(complete("consume ''")).containsExactly("orders");
+        assertThat(complete(shell, "topic cr")).containsExactly("create");
+        assertThat(complete(shell, "topic create --replication")).containsExactly("--replication-factor");
+        assertThat(complete(shell, "consume ")).containsExactly("orders");
         assertThat(trace).doesNotExist();
     }
 
     @Test
-    void shouldOfferNothingWhenNobodyAnswers() throws IOException {
-        // given
-        answering("exec sleep 60");
+    void shouldOfferNothingWhenNobodyResponds() throws IOException {
+        Files.delete(directory.resolve("timeout"));
+        program("tidemark", "echo orders; exec sleep 600");
 
-        // then
-        assertThat(complete("", "topic describe or")).isEmpty();
+        assertThat(complete("bash", "topic describe or")).isEmpty();
     }
 }

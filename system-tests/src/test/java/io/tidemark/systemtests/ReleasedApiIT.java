@@ -33,6 +33,7 @@ final class ReleasedApiIT {
     private static final String PROTOS = "proto/src/main/protobuf";
     private static final String LIBRARIES = "proto|client|broker-core|replication|coordination";
     private static final Pattern COMMAND_OR_OPTION = Pattern.compile("function _picocli_(\\w+)\\(|'(--?\\w[\\w-]*)'");
+    private static final Pattern OPTION_ROW = Pattern.compile("(?m)(?:^|')(tidemark[\\w -]*):(-[\\w-]+):");
     private static final Pattern FIRST_CELL = Pattern.compile("^\\| (`.*?) \\|", Pattern.MULTILINE);
     private static final Pattern NAME = Pattern.compile("`([\\w./]+)");
 
@@ -148,11 +149,16 @@ final class ReleasedApiIT {
         return output;
     }
 
-    /** The completion script lists the options of each command. */
+    /** The completion script lists the options of each command: in the release as picocli writes them, now as rows. */
     private static List<String> options(CommandLine tidemark) {
         List<String> options = new ArrayList<>();
         String command = "";
-        Matcher found = COMMAND_OR_OPTION.matcher(tidemark.run("completion", "bash"));
+        String script = tidemark.run("completion", "bash");
+        OPTION_ROW
+                .matcher(script)
+                .results()
+                .forEach(row -> options.add(row.group(1).replace(' ', '_').replace("-", "") + " " + row.group(2)));
+        Matcher found = COMMAND_OR_OPTION.matcher(script);
         while (found.find()) {
             if (found.group(1) != null) {
                 command = found.group(1);
