@@ -11,6 +11,7 @@ import io.tidemark.cli.group.GroupCommand;
 import io.tidemark.cli.log.LogCommand;
 import io.tidemark.cli.partition.PartitionCommand;
 import io.tidemark.cli.perf.PerfCommand;
+import io.tidemark.cli.profile.ProfileCommand;
 import io.tidemark.cli.reassign.ReassignCommand;
 import io.tidemark.cli.records.ConsumeCommand;
 import io.tidemark.cli.records.ProduceCommand;
@@ -64,6 +65,7 @@ final class Commands {
             new Entry("perf", "Measure producer and consumer performance.", () -> PerfCommand.class),
             new Entry("log", "Inspect log files offline.", () -> LogCommand.class),
             new Entry("zk", "Read ZooKeeper nodes, or announce a ZooKeeper restore.", () -> ZkCommand.class),
+            new Entry("profile", "Manage named settings for clusters.", () -> ProfileCommand.class),
             new Entry("error", "Explain an error code.", () -> ErrorCommand.class),
             new Entry("version", "Print the version.", () -> VersionCommand.class),
             new Entry("completion", "Print a shell completion script.", () -> CompletionCommand.class));

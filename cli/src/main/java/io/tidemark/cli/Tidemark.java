@@ -1,14 +1,19 @@
 package io.tidemark.cli;
 
+import io.tidemark.cli.profile.ProfileOptions;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Failures;
 import io.tidemark.cli.support.Printable;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The {@code tidemark} command line. */
@@ -32,6 +37,7 @@ import picocli.CommandLine.Spec;
         })
 public final class Tidemark implements Runnable {
     private static final String HELP = "help";
+    private static final Path SYSTEM_PROFILES = Path.of("/etc/tidemark/cli.yaml");
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -46,7 +52,7 @@ public final class Tidemark implements Runnable {
     /** Runs a command in this process, and answers its exit code. */
     public static int execute(String... arguments) {
         String[] words = arguments.length > 0 && arguments[0].equals(HELP) ? helpOf(arguments) : arguments;
-        CommandLine line = commandLine(words.length > 0 ? words[0] : "");
+        CommandLine line = commandLine(commandName(words));
         int code;
         try {
             code = line.execute(words);
@@ -63,18 +69,25 @@ public final class Tidemark implements Runnable {
 
     /** The command line with all its commands. */
     public static CommandLine commandLine() {
-        CommandLine line = empty();
+        return commandLine(System.getenv(), SYSTEM_PROFILES);
+    }
+
+    /** The same with the profiles that this environment and this file of all users provide. */
+    public static CommandLine commandLine(Map<String, String> environment, Path systemProfiles) {
+        ProfileOptions profile = new ProfileOptions(environment, systemProfiles);
+        CommandLine line = empty(profile);
         Commands.ALL.forEach(entry -> line.addSubcommand(entry.name(), entry.whole()));
-        return configured(line);
+        return configured(line, profile);
     }
 
     /** The command line as far as these words need it: other commands have a name and a description only. */
     public static CommandLine commandLine(String firstWord) {
-        CommandLine line = empty();
+        ProfileOptions profile = new ProfileOptions(System.getenv(), SYSTEM_PROFILES);
+        CommandLine line = empty(profile);
         for (Commands.Entry entry : Commands.ALL) {
             line.addSubcommand(entry.name(), entry.name().equals(firstWord) ? entry.whole() : entry.sketch());
         }
-        return configured(line);
+        return configured(line, profile);
     }
 
     @Override
@@ -82,15 +95,43 @@ public final class Tidemark implements Runnable {
         throw new ParameterException(spec.commandLine(), "missing command");
     }
 
-    private static CommandLine empty() {
-        return new CommandLine(new Tidemark());
+    private static CommandLine empty(ProfileOptions profile) {
+        return new CommandLine(new Tidemark()).addMixin(ProfileOptions.MIXIN, profile);
     }
 
-    private static CommandLine configured(CommandLine line) {
+    private static CommandLine configured(CommandLine line, ProfileOptions profile) {
+        line.setExecutionStrategy(parsed -> runCommand(parsed, profile));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler(Tidemark::onBadUsage);
         line.setExecutionExceptionHandler((failure, command, parsed) -> Failures.report(failure, command));
         return line;
+    }
+
+    /** Every command starts here, so that none can miss the profile's checks. */
+    private static int runCommand(ParseResult parsed, ProfileOptions profile) {
+        Integer help = CommandLine.executeHelpRequest(parsed);
+        if (help != null) {
+            return help;
+        }
+        ParseResult last = parsed;
+        while (last.hasSubcommand()) {
+            last = last.subcommand();
+        }
+        try {
+            profile.prepare(last);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            return Failures.report(e, last.commandSpec().commandLine());
+        }
+        return new CommandLine.RunLast().execute(parsed);
+    }
+
+    /** The first word after the options of the root command. */
+    private static String commandName(String[] words) {
+        int index = 0;
+        while (index < words.length && words[index].startsWith("-")) {
+            index += words[index].equals("--profile") ? 2 : 1;
+        }
+        return index < words.length ? words[index] : "";
     }
 
     /** {@code help topic create} is {@code topic create --help}. */

@@ -8,10 +8,14 @@ import io.tidemark.cli.dev.LocalCluster;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.client.net.Wire;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.tls.Credentials;
+import io.tidemark.model.Access;
+import io.tidemark.model.Acl;
+import io.tidemark.model.AclChange;
 import io.tidemark.model.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -210,6 +214,32 @@ final class SecuredClusterIT {
         assertThat(as(root, "acl delete --yes" + right)).startsWith("0 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("2 ");
         await().untilAsserted(() -> assertThat(as(root, "acl test" + right)).startsWith("2 denied"));
+    }
+
+    // Fails if: one of these dry runs only reads, and does not submit its request
+    @Test
+    void shouldRefuseADryRunWithoutTheRightOfItsChange() throws IOException {
+        Path auditor = secret(authority.client("auditor"));
+        List<Acl> acls =
+                List.of(new Acl(Acl.Permission.ALLOW, "auditor", Access.toTopic(Access.Operation.DESCRIBE, "orders")));
+        admin.alterAcls(new AclChange(acls, List.of()), Wire.Effect.APPLIED).join();
+        try {
+            Map.of(
+                            "topic delete orders", "DELETE on topic orders",
+                            "topic trim orders -p 0 --to 0", "DELETE on topic orders",
+                            "cluster controller resign", "ALTER on cluster",
+                            "user delete app", "ALL on cluster")
+                    .forEach((command, right) -> await().atMost(SESSION).untilAsserted(() -> {
+                        StringWriter err = new StringWriter();
+                        io.tidemark.cli.Tidemark.commandLine()
+                                .setErr(new PrintWriter(err))
+                                .execute((command + " --dry-run -b " + cluster.bootstrap() + tls(auditor))
+                                        .split(" ", -1));
+                        assertThat(err.toString()).contains("no ACL allows principal auditor " + right);
+                    }));
+        } finally {
+            admin.alterAcls(new AclChange(List.of(), acls), Wire.Effect.APPLIED).join();
+        }
     }
 
     @Test

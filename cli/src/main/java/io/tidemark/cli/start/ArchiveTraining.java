@@ -46,6 +46,7 @@ public final class ArchiveTraining {
 
     private static String bootstrap(String command, StubBroker broker) {
         boolean asks = command.matches("(topic|broker|cluster|group) .*");
-        return asks ? " -b " + broker.address() : "";
+        // The archive must not depend on the profile of whoever builds it.
+        return asks ? " --profile none -b " + broker.address() : "";
     }
 }

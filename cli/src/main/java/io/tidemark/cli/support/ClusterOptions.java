@@ -17,13 +17,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How a command reaches the cluster. */
-public final class ClusterOptions {
+public final class ClusterOptions implements ClusterAccess {
     @Option(
             names = {"-b", "--bootstrap"},
             paramLabel = "HOST:PORT,..",
             defaultValue = "${env:TIDEMARK_BOOTSTRAP:-127.0.0.1:9092}",
             description =
-                    "bootstrap brokers, as comma-separated host:port; default: TIDEMARK_BOOTSTRAP, else 127.0.0.1:9092")
+                    "bootstrap brokers, as comma-separated host:port; default: TIDEMARK_BOOTSTRAP or the profile, else 127.0.0.1:9092")
     private String bootstrap = "";
 
     @Option(
@@ -62,6 +62,11 @@ public final class ClusterOptions {
             throw new CommandFailure(ExitCode.USAGE, "--timeout must be at least 1 second, not " + timeoutSeconds);
         }
         return Duration.ofSeconds(timeoutSeconds);
+    }
+
+    @Override
+    public String clusterId() {
+        return ask("cannot check the cluster id", Admin::clusterId);
     }
 
     /** Asks an admin, and turns its failure into one that a person can act on. */

@@ -11,21 +11,22 @@ public final class TlsOptions {
             names = "--tls-ca",
             paramLabel = "FILE",
             defaultValue = "${env:TIDEMARK_TLS_CA:-}",
-            description = "use TLS and trust these CAs (PEM); default: TIDEMARK_TLS_CA, else plaintext")
+            description = "use TLS and trust these CAs (PEM); default: TIDEMARK_TLS_CA or the profile, else plaintext")
     private String ca = "";
 
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
             defaultValue = "${env:TIDEMARK_TLS_CERT:-}",
-            description = "client certificate (PEM); default: TIDEMARK_TLS_CERT, else none")
+            description = "client certificate (PEM); default: TIDEMARK_TLS_CERT or the profile, else none")
     private String certificate = "";
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
             defaultValue = "${env:TIDEMARK_TLS_KEY:-}",
-            description = "client private key (PEM); default: TIDEMARK_TLS_KEY, else read from the --tls-cert file")
+            description =
+                    "client private key (PEM); default: TIDEMARK_TLS_KEY or the profile, else read from the --tls-cert file")
     private String key = "";
 
     /** Empty for plaintext. */

@@ -1,7 +1,9 @@
 package io.tidemark.cli.zk;
 
 import com.google.gson.JsonObject;
+import io.tidemark.cli.support.ClusterAccess;
 import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Document;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Listing;
 import io.tidemark.cli.support.OutputOption;
@@ -34,7 +36,7 @@ public final class ZkCommand {
     private ZkCommand() {}
 
     /** Where ZooKeeper is, and who asks. */
-    static final class Ensemble {
+    static final class Ensemble implements ClusterAccess {
         private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
         @Option(
@@ -48,11 +50,22 @@ public final class ZkCommand {
                 names = "--digest-file",
                 paramLabel = "FILE",
                 description =
-                        "file containing user:password, as in the brokers' zookeeper.digest.file; default: no authentication")
+                        "file containing user:password, as in the brokers' zookeeper.digest.file; default: the profile, else no authentication")
         private @Nullable Path digestFile;
 
         @Mixin
         private TlsOptions tls = new TlsOptions();
+
+        @Override
+        public String clusterId() throws IOException, InterruptedException {
+            try (ZkInspector inspector = open()) {
+                return inspector.tree("/cluster/id", 1).stream()
+                        .flatMap(node -> Document.parse(node.content(), warning -> {}).optional("clusterId").stream())
+                        .map(Document.Node::text)
+                        .findFirst()
+                        .orElse("");
+            }
+        }
 
         /** The node and those below it, parents first: at least one, at most {@code maxNodes}. */
         List<ZkEntry> read(String path, int maxNodes) throws IOException, InterruptedException {

@@ -8,20 +8,26 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Commands that ask a broker, against one that always answers the same; also what the training run relies on. */
 final class RemoteCommandsTest {
     private static final String ID = "0".repeat(32);
 
+    private final Map<String, String> environment = new HashMap<>(Map.of("TIDEMARK_PROFILE", "none"));
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     private int run(String address, String... arguments) {
-        CommandLine line = Tidemark.commandLine();
+        CommandLine line = Tidemark.commandLine(environment, Path.of("/nonexistent"));
         line.setOut(new PrintWriter(out));
         line.setErr(new PrintWriter(err));
         List<String> all = new ArrayList<>(List.of(arguments));
@@ -86,6 +92,45 @@ final class RemoteCommandsTest {
     void shouldNotAskForConfirmationOfWhatIsNotThere() throws IOException {
         assertThat(ask("topic", "delete", "ordres")).isEqualTo(1);
         assertThat(err.toString()).contains("cannot delete topic ordres: there is no topic ordres");
+    }
+
+    // Fails if: a dry run is sent to the rpc that makes the change, with a field that an older broker would ignore
+    @Test
+    void shouldNotSendADryRunToAnRpcThatAnOlderBrokerHas() throws IOException {
+        assertThat(ask("topic", "delete", "orders", "--dry-run")).isEqualTo(1);
+        assertThat(ask("topic", "trim", "orders", "-p", "0", "--to", "5", "--dry-run"))
+                .isEqualTo(1);
+        assertThat(ask("user", "delete", "app", "--dry-run")).isEqualTo(1);
+        assertThat(err.toString())
+                .contains(
+                        "/ValidateDeleteTopic",
+                        "/ValidateDeleteRecords",
+                        "/ValidateAlterUser",
+                        "the broker runs an older version");
+    }
+
+    @Test
+    void shouldStopAtAnotherClusterThanTheProfilesAndAtAChangeInReadOnlyMode(@TempDir Path home) throws IOException {
+        environment.put(
+                "TIDEMARK_CONFIG",
+                Files.writeString(home.resolve("config.yaml"), """
+                profiles:
+                  right: {bootstrap: "unused:1", clusterId: training, readOnly: true}
+                  wrong: {bootstrap: "unused:1", clusterId: production}
+                """).toString());
+
+        assertThat(ask("topic", "list", "--profile", "wrong")).isEqualTo(4);
+        assertThat(ask("topic", "delete", "orders", "--yes", "--profile", "wrong"))
+                .isEqualTo(4);
+        assertThat(err.toString()).contains("is for cluster production, but this cluster is training");
+        assertThat(ask("topic", "delete", "orders", "--yes", "--dry-run=false", "--profile", "right"))
+                .isEqualTo(4);
+        assertThat(ask("consume", "orders", "-g", "readers", "--profile", "right"))
+                .isEqualTo(4);
+        assertThat(ask("--read-only", "produce", "orders")).isEqualTo(4);
+        assertThat(out).hasToString("");
+        assertThat(ask("topic", "list", "-o", "name", "--profile", "right")).isZero();
+        assertThat(out).hasToString("orders\n");
     }
 
     @Test

@@ -67,6 +67,10 @@ final class GroupCommandsIT extends CommandsIT {
         assertThat(ok("group seek seeker -t orders --to latest --dry-run")).containsPattern("orders/0 +- +10 +0");
         assertThat(run("group seek seeker -t orders --to latest").code()).isEqualTo(4);
         assertThat(run("group describe seeker").err()).contains("does not exist");
+        assertThat(run("group seek " + "g".repeat(2000) + " -t orders --to latest --dry-run")
+                        .err())
+                .contains("the group id is longer");
+        assertThat(run("topic delete __consumer_offsets --dry-run").err()).contains("is internal");
         assertThat(run("group seek seeker -t orders --to +1 -y").err()).contains("no committed offset to shift");
 
         assertThat(run("group seek seeker -t orders --to latest", "02", "seeker\n")

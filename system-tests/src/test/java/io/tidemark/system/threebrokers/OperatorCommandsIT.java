@@ -6,11 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.cli.Tidemark;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /**
  * The command line against real brokers. Broker 3 is down. It alone was in sync for the topics "lost" and
@@ -42,7 +49,11 @@ final class OperatorCommandsIT extends CommandsIT {
         "topic add-partitions other --total 2, 1, no topic other",
         "topic describe kept --health, 0, 0 of 1",
         "topic describe behind --health, 2, under-replicated",
-        "topic trim kept -p 0 --to 4 --dry-run, 1, above the high watermark 3",
+        "topic trim kept -p 0 --to 4 --dry-run, 1, to the high watermark 3",
+        "topic trim kept -p 0 --to 3 --dry-run, 0, would start at offset 3",
+        "topic trim offline -p 0 --to 0 --dry-run --timeout 1, 1, has no live leader",
+        "user delete nobody --dry-run, 1, does not exist",
+        "cluster controller resign --dry-run --read-only, 0, would resign",
         "topic delete kept --yes --confirm-name other, 4, not confirmed",
         "partition elect unclean offline --yes, 4, --yes is not enough",
         "partition elect unclean kept, 0, 1 of 1 partitions need no election",
@@ -77,6 +88,36 @@ final class OperatorCommandsIT extends CommandsIT {
 
         assertThat(run("topic delete grown", "02", "grown\n").code()).isZero();
         patiently().until(() -> !ok("topic list").contains("grown"));
+    }
+
+    // Fails if: the dry run judges by the topic's overrides instead of asking the leader
+    @Test
+    void shouldRefuseADryRunOfATrimByAnInheritedPolicy() {
+        ok("topic create inherits --replica-assignment 2");
+        ok("config set cluster --yes log.cleanup.policy=compact");
+        try {
+            patiently()
+                    .untilAsserted(() -> assertThat(run("topic trim inherits --to latest --dry-run")
+                                    .err())
+                            .contains("is only compacted"));
+        } finally {
+            ok("config unset cluster --yes log.cleanup.policy");
+        }
+    }
+
+    @Test
+    void shouldCheckAProfilesClusterIdAtZooKeeper(@TempDir Path home) throws IOException {
+        Files.writeString(
+                home.resolve("profiles"),
+                "profiles:\n right: {bootstrap: 'a:1', clusterId: "
+                        + admin.clusterId().join() + "}\n wrong: {bootstrap: 'a:1', clusterId: other}");
+        CommandLine line = Tidemark.commandLine(Map.of("HOME", home.toString()), home.resolve("profiles"));
+        String zooKeeper = "127.0.0.1:" + brokers.zooKeeperPort();
+
+        assertThat(line.execute("zk", "get", "/controller", "-z", zooKeeper, "--profile", "right"))
+                .isZero();
+        assertThat(line.execute("zk", "mark-restored", "-z", zooKeeper, "--profile", "wrong"))
+                .isEqualTo(4);
     }
 
     @Test

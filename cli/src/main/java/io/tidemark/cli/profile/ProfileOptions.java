@@ -1,0 +1,150 @@
+package io.tidemark.cli.profile;
+
+import io.tidemark.cli.support.ClusterAccess;
+import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.Printable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.ScopeType;
+
+/** {@code --profile} and {@code --read-only}, which every command has, and what they do before a command runs. */
+public final class ProfileOptions {
+    /** The name of this mixin in the root command. */
+    public static final String MIXIN = "profile";
+
+    private final Map<String, String> environment;
+    private final Path systemFile;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "PROFILE",
+            scope = ScopeType.INHERIT,
+            description = "profile to use, or none; default: TIDEMARK_PROFILE, else the current profile")
+    private @Nullable String name;
+
+    @Option(
+            names = "--read-only",
+            scope = ScopeType.INHERIT,
+            description = "refuse to change a cluster; default: the profile's readOnly, else off")
+    private boolean readOnly;
+
+    /** @param systemFile the profiles of all users */
+    public ProfileOptions(Map<String, String> environment, Path systemFile) {
+        this.environment = environment;
+        this.systemFile = systemFile;
+    }
+
+    static ProfileOptions of(CommandSpec command) {
+        return (ProfileOptions)
+                Objects.requireNonNull(command.root().mixins().get(MIXIN)).userObject();
+    }
+
+    /** Fills the command's options from the profile, and refuses a change in read-only mode or a cluster with another id. */
+    public void prepare(ParseResult parsed) throws IOException, InterruptedException {
+        CommandSpec command = parsed.commandSpec();
+        ClusterAccess cluster = access(command);
+        boolean changes = !ReadOnlyCommands.allows(command);
+        if (changes && readOnly) {
+            throw refusal(command, "--read-only is given", "omit --read-only");
+        } else if (cluster == null && !changes) {
+            return;
+        }
+        ProfileStore store = store(command);
+        String selected = selected(store);
+        if (selected.equals(Profile.NONE)) {
+            return;
+        }
+        Profile profile = store.require(selected);
+        if (changes && profile.readOnly()) {
+            throw refusal(command, "profile " + selected + " is read-only", "select another profile with --profile");
+        } else if (cluster != null) {
+            fill(parsed, profile, store);
+            requireCluster(profile, cluster);
+        }
+    }
+
+    ProfileStore store(CommandSpec command) {
+        return new ProfileStore(environment, systemFile, warning -> {
+            command.commandLine().getErr().println(Printable.of(warning));
+            command.commandLine().getErr().flush();
+        });
+    }
+
+    /** The name of the profile in effect, or {@link Profile#NONE}. */
+    String selected(ProfileStore store) throws IOException {
+        if (name != null) {
+            return name;
+        }
+        String variable = variable("TIDEMARK_PROFILE");
+        return variable.isEmpty() ? store.current() : variable;
+    }
+
+    boolean isReadOnlyGiven() {
+        return readOnly;
+    }
+
+    /** With {@code --profile}, a variable that was exported for another cluster must not leak in, even where the profile is silent. */
+    private void fill(ParseResult parsed, Profile profile, ProfileStore store) {
+        for (Profile.Setting setting : Profile.Setting.values()) {
+            OptionSpec option = parsed.commandSpec().findOption(setting.option);
+            if (option == null
+                    || parsed.hasMatchedOption(option)
+                    || (name == null && !variable(setting.variable).isEmpty())) {
+                continue;
+            }
+            String value = profile.settings().get(setting);
+            if (option.type() == Path.class) {
+                option.setValue(value == null ? null : store.resolve(profile, value));
+            } else if (value == null || setting == Profile.Setting.bootstrap) {
+                option.setValue(Objects.requireNonNullElse(value, ""));
+            } else {
+                option.setValue(store.resolve(profile, value).toString());
+            }
+        }
+    }
+
+    private String variable(String key) {
+        return environment.getOrDefault(key, "");
+    }
+
+    private static void requireCluster(Profile profile, ClusterAccess cluster)
+            throws IOException, InterruptedException {
+        if (profile.clusterId().isEmpty()) {
+            return;
+        }
+        String actual = cluster.clusterId();
+        if (!actual.equals(profile.clusterId().get())) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "profile " + profile.name() + " is for cluster "
+                            + profile.clusterId().get() + ", but this cluster "
+                            + (actual.isEmpty() ? "has no id" : "is " + actual),
+                    "check the address (option, TIDEMARK_BOOTSTRAP or tidemark profile show), or use --profile none");
+        }
+    }
+
+    private static @Nullable ClusterAccess access(CommandSpec command) {
+        for (CommandSpec mixin : command.mixins().values()) {
+            ClusterAccess found = mixin.userObject() instanceof ClusterAccess own ? own : access(mixin);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private static CommandFailure refusal(CommandSpec command, String reason, String next) {
+        return new CommandFailure(
+                ExitCode.REFUSED,
+                "this command can change a cluster, and " + reason,
+                next + (command.findOption("--dry-run") == null ? "" : ", or add --dry-run"));
+    }
+}

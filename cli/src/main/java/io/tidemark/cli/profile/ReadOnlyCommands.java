@@ -1,0 +1,83 @@
+package io.tidemark.cli.profile;
+
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** What read-only mode lets run. A command that is not listed is refused, unless it is a dry run. */
+final class ReadOnlyCommands {
+    /** Commands that change no cluster. They may write local files. */
+    static final Set<String> NAMES = Set.of(
+            "acl list",
+            "acl test",
+            "broker can-stop",
+            "broker config",
+            "broker decommission-status",
+            "broker describe",
+            "broker list",
+            "broker log-dirs",
+            "broker strays list",
+            "cluster controller show",
+            "cluster health",
+            "cluster info",
+            "completion bash",
+            "completion fish",
+            "completion zsh",
+            "config describe",
+            "config diff",
+            "config get",
+            "dev status",
+            "error",
+            "group describe",
+            "group export",
+            "group lag",
+            "group list",
+            "log checkpoints",
+            "log dump",
+            "log epochs",
+            "log find",
+            "log index",
+            "log verify",
+            "partition describe",
+            "partition list",
+            "perf consume",
+            "profile create",
+            "profile delete",
+            "profile list",
+            "profile show",
+            "profile use",
+            "reassign check",
+            "reassign history",
+            "reassign list",
+            "reassign plan",
+            "reassign rollback",
+            "reassign show",
+            "reassign status",
+            "reassign verify",
+            "topic describe",
+            "topic list",
+            "user list",
+            "version",
+            "zk get",
+            "zk tree");
+
+    private ReadOnlyCommands() {}
+
+    /** @param command with its arguments parsed */
+    static boolean allows(CommandSpec command) {
+        if (command.parent() == null
+                || (!command.subcommands().isEmpty()
+                        && !(command.userObject() instanceof Callable || command.userObject() instanceof Runnable))) {
+            // Such a command only reports that its subcommand is missing.
+            return true;
+        }
+        String name = command.qualifiedName().substring(command.root().name().length() + 1);
+        if (name.equals("consume")) {
+            // A member takes partitions from the others, and commits.
+            return command.findOption("--group").getValue() == null;
+        }
+        OptionSpec dryRun = command.findOption("--dry-run");
+        return NAMES.contains(name) || (dryRun != null && Boolean.TRUE.equals(dryRun.getValue()));
+    }
+}
