@@ -376,6 +376,10 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${tidemark.test.jvm}</argLine>
+            <environmentVariables>
+              <!-- The developer's current profile must not redirect a test. -->
+              <TIDEMARK_PROFILE>none</TIDEMARK_PROFILE>
+            </environmentVariables>
             <!-- Unit tests own their clocks, so two JVMs side by side cannot disturb each other. Integration tests run alone. -->
             <forkCount>2</forkCount>
             <excludedGroups>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</excludedGroups>
@@ -395,6 +399,10 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${tidemark.test.jvm}</argLine>
+            <environmentVariables>
+              <!-- The developer's current profile must not redirect a test. -->
+              <TIDEMARK_PROFILE>none</TIDEMARK_PROFILE>
+            </environmentVariables>
             <excludedGroups>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>

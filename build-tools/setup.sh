@@ -85,6 +85,14 @@ offer_python_packages() {
   fi
 }
 
+# Installs the shells whose completion is tested, if it can; never ends the script. Outside CI, a missing shell's test is skipped.
+offer_shells() {
+  ! { command -v zsh && command -v fish; } >/dev/null || return 0
+  if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null || ! (install_python_packages zsh fish); then
+    say "the tests of completion need zsh and fish: sudo apt-get update && sudo apt-get install zsh fish"
+  fi
+}
+
 # Without a network it gives up after a while.
 install_python_packages() {
   export DEBIAN_FRONTEND=noninteractive
