@@ -402,14 +402,12 @@
             <environmentVariables>
               <!-- The developer's current profile must not redirect a test. -->
               <TIDEMARK_PROFILE>none</TIDEMARK_PROFILE>
+              <!-- For the brokers and commands that tests start. -->
+              <TIDEMARK_OPTS>${tidemark.test.tiers}</TIDEMARK_OPTS>
             </environmentVariables>
             <excludedGroups>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
-            <environmentVariables>
-              <!-- For the brokers and commands that tests start. -->
-              <TIDEMARK_OPTS>${tidemark.test.tiers}</TIDEMARK_OPTS>
-            </environmentVariables>
             <forkedProcessTimeoutInSeconds>${tidemark.it.maxSeconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
