@@ -8,6 +8,7 @@ import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.core.config.BrokerConfig;
+import io.tidemark.core.metrics.LoopMetrics;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.DamageChannel;
@@ -55,7 +56,7 @@ final class GrpcTransport implements Transport.Peers {
     private final GrpcBrokerCommands commands;
     private final LocalController localController;
     private final GrpcControllerChannel channel;
-    private final LeaderChannels leaders;
+    private final GrpcLeaderChannels leaders;
     private final IsrChannel isrChanges;
 
     /**
@@ -92,7 +93,8 @@ final class GrpcTransport implements Transport.Peers {
                 connections,
                 settings,
                 scheduler);
-        leaders = host.telemetry().leaders(new GrpcLeaderChannels(connections, settings, scheduler));
+        leaders = new GrpcLeaderChannels(
+                connections, settings, host.runtime().taskFailures(), new LoopMetrics(host.runtime().registry()));
         isrChanges = host.telemetry().proposals(channel);
     }
 
@@ -159,7 +161,7 @@ final class GrpcTransport implements Transport.Peers {
 
     @Override
     public LeaderChannels leaders() {
-        return leaders;
+        return host.telemetry().leaders(leaders);
     }
 
     @Override
@@ -215,6 +217,7 @@ final class GrpcTransport implements Transport.Peers {
     public void close() {
         commands.close();
         probe.close();
+        leaders.close();
         connections.close();
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.server.grpc;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -15,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** Threads that move bytes: epoll where there is one, else NIO. */
@@ -25,8 +27,16 @@ public final class NettyLoops implements AutoCloseable {
 
     /** @param name of the threads, which are daemons */
     public NettyLoops(String name, int threads) {
-        IoHandlerFactory io = EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), io);
+        this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), io());
+    }
+
+    /** A loop that is alone in its group; the caller shuts the group down. */
+    public static EventLoop single(ThreadFactory thread) {
+        return new MultiThreadIoEventLoopGroup(1, thread, io()).next();
+    }
+
+    private static IoHandlerFactory io() {
+        return EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
     public EventLoopGroup group() {

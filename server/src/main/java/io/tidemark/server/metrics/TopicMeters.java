@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.core.metrics.InvalidBatches;
 import io.tidemark.model.ClusterUpdate;
+import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
@@ -13,6 +14,7 @@ import io.tidemark.replication.LeaderChannels;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.produce.Produce;
+import io.tidemark.runtime.EventLoops;
 import io.tidemark.server.api.FetchPort;
 import io.tidemark.server.api.ProducePort;
 import io.tidemark.server.api.ReplicaFetchPort;
@@ -136,7 +138,17 @@ public final class TopicMeters {
 
     /** Counts what this broker's followers get from leaders. */
     public LeaderChannels leaders(LeaderChannels channels) {
-        return (leaderId, peer) -> new MeteredChannel(channels.open(leaderId, peer));
+        return new LeaderChannels() {
+            @Override
+            public LeaderChannel open(int leaderId, Endpoint peer) {
+                return new MeteredChannel(channels.open(leaderId, peer));
+            }
+
+            @Override
+            public EventLoops.Loop openLoop(String name, EventLoops ordinary) {
+                return channels.openLoop(name, ordinary);
+            }
+        };
     }
 
     /** Drops the series of topics that an update deletes or replaces, so that a new topic of the same name starts at zero. */
