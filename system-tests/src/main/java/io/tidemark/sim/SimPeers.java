@@ -26,7 +26,10 @@ import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerEpoch;
 import io.tidemark.server.broker.LocalControllerHandle;
 import io.tidemark.server.broker.Transport;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -140,19 +143,40 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
     @Override
     public LeaderChannel open(int leaderId, Endpoint peer) {
         SimHost leader = host(leaderId);
-        return new SimLeaderChannel(leader, network.open(MessageKind.FETCH, threads, leader));
+        return new SimLeaderChannel(leader, network.open(MessageKind.FETCH, threads, leader), new ArrayList<>());
     }
 
-    private record SimLeaderChannel(SimHost leader, SimStream stream) implements LeaderChannel {
+    /** The process reuses the memory of a response's batches, so this overwrites them once the fetcher has gone on. */
+    private record SimLeaderChannel(SimHost leader, SimStream stream, List<byte[]> lent) implements LeaderChannel {
         @Override
         public void fetch(ReplicaFetch.Request request, Consumer<ReplicaFetch.Answer> answer) {
+            lent.forEach(batches -> Arrays.fill(batches, (byte) 0xdb));
+            lent.clear();
             stream.<ReplicaFetch.Answer>call(
                     Duration.ofMillis(request.maxWaitMs()).plus(FETCH_MARGIN),
                     reply -> {
                         var unused = leader.running().replication().fetches().fetchAsReplica(request, reply);
                     },
                     result -> answer.accept(
-                            result == null ? ReplicaFetch.Answer.failed(ErrorCode.REQUEST_TIMED_OUT) : result));
+                            result == null ? ReplicaFetch.Answer.failed(ErrorCode.REQUEST_TIMED_OUT) : lend(result)));
+        }
+
+        private ReplicaFetch.Answer lend(ReplicaFetch.Answer sent) {
+            return new ReplicaFetch.Answer(
+                    sent.error(), sent.sessionId(), sent.results().stream().map(this::lend).toList());
+        }
+
+        private ReplicaFetch.Result lend(ReplicaFetch.Result sent) {
+            byte[] batches = new byte[sent.batches().remaining()];
+            sent.batches().duplicate().get(batches);
+            lent.add(batches);
+            return new ReplicaFetch.Result(
+                    sent.partition(),
+                    sent.error(),
+                    sent.highWatermark(),
+                    sent.logStartOffset(),
+                    ByteBuffer.wrap(batches),
+                    sent.diverging());
         }
 
         @Override

@@ -42,7 +42,7 @@ public final class ReplicaFetch {
         }
     }
 
-    /** @param batches possibly empty; owned by the receiver */
+    /** @param batches possibly empty; owned by the receiver, unless it runs on a transport's loop ({@code LeaderChannels.openLoop}) */
     public record Result(
             TopicPartition partition,
             ErrorCode error,

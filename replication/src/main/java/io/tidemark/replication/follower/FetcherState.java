@@ -15,11 +15,13 @@ import io.tidemark.replication.partition.FollowerPosition;
 import io.tidemark.replication.partition.FollowerStep;
 import io.tidemark.runtime.Randomness;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -61,16 +63,16 @@ final class FetcherState {
     private final FetcherConfig config;
     private final Backoff backoff;
     private final TargetThrottle throttle;
-    private final TreeMap<TopicPartition, Entry> entries = new TreeMap<>();
+    private final Map<TopicPartition, Entry> entries = new HashMap<>();
 
     /** What the leader's session holds once it has processed what was sent. */
-    private final TreeMap<TopicPartition, FetchEntry> told = new TreeMap<>();
+    private final Map<TopicPartition, FetchEntry> told = new HashMap<>();
 
-    /** Partitions whose entry may differ from what was told. */
+    /** Partitions whose entry may differ from what was told. Sorted, because clearing a hash set costs as much as it ever held. */
     private final TreeSet<TopicPartition> dirty = new TreeSet<>();
 
     /** Partitions to be named again even if their entry is as told: the leader has answered it, and that failed. */
-    private final TreeSet<TopicPartition> failed = new TreeSet<>();
+    private final Set<TopicPartition> failed = new HashSet<>();
 
     /** Paused partitions by the time at which they come back. */
     private final TreeSet<Due> paused = new TreeSet<>();
@@ -351,7 +353,7 @@ final class FetcherState {
 
     private List<FetcherStep> steps(List<ReplicaFetch.Result> results, long nowNs) {
         List<FetcherStep> steps = new ArrayList<>(results.size());
-        Set<TopicPartition> seen = new TreeSet<>();
+        Set<TopicPartition> seen = new HashSet<>();
         for (ReplicaFetch.Result result : results) {
             FetchEntry asked = told.get(result.partition());
             if (asked != null && asked.equals(wanted(result.partition())) && seen.add(result.partition())) {

@@ -21,6 +21,7 @@ import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoops;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies partitions from one leader: the shell around {@link FetcherState}, on a loop of its own. One request is out at
- * a time, and the next is sent as soon as what the last one brought is appended and, in sync mode, forced.
+ * a time, and the next is sent as soon as what the last one brought is appended and, in sync mode, forced. A response that
+ * arrives on the loop is appended, and the next request sent, within that call; nothing keeps its batches.
  *
  * <p>Public methods return at once and may be called from any thread; what they ask for happens on the loop, in order.
  */
@@ -46,7 +48,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     private final EventLoops.Loop loop;
     private final int leaderId;
     private final FetcherState state;
-    private final TreeMap<TopicPartition, Partition> partitions = new TreeMap<>();
+    private final Map<TopicPartition, Partition> partitions = new HashMap<>();
 
     /** To be copied as soon as what they hold is flushed. */
     private final TreeMap<TopicPartition, Partition> joining = new TreeMap<>();
@@ -63,6 +65,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
     private @Nullable Cancellable timer;
     private @Nullable Cancellable abandonment;
     private boolean reachable = true;
+    private boolean sending;
     private boolean flushing;
     private boolean stopped;
 
@@ -73,7 +76,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
         this.leader = leader;
         TargetThrottle throttle = new TargetThrottle(environment.throttle(), this::isMember);
         this.state = new FetcherState(config, environment.randomness(), throttle);
-        this.loop = environment.loops().open(name);
+        this.loop = environment.channels().openLoop(name, environment.loops());
     }
 
     /**
@@ -272,7 +275,16 @@ final class ReplicaFetcherThread implements AutoCloseable {
             channel = environment.channels().open(leaderId, leader);
         }
         int sentOn = connection;
-        channel.fetch(request, answer -> loop.execute(() -> onAnswer(sentOn, answer)));
+        sending = true;
+        channel.fetch(request, answer -> {
+            // A channel that responds before it returns must not cause a recursion.
+            if (loop.inLoop() && !sending) {
+                onAnswer(sentOn, answer);
+            } else {
+                loop.execute(() -> onAnswer(sentOn, answer));
+            }
+        });
+        sending = false;
     }
 
     private void onAnswer(int sentOn, ReplicaFetch.Answer answer) {
@@ -294,7 +306,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
             return;
         }
         flushing = true;
-        environment.flush().flush(changed, () -> loop.execute(this::onFlushed));
+        environment.flush().flush(changed, () -> onLoop(this::onFlushed));
     }
 
     /** Said once when it changes, however often it is tried meanwhile. */

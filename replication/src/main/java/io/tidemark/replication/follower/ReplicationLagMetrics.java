@@ -7,7 +7,8 @@ import io.tidemark.core.metrics.InvalidBatches;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Clock;
-import java.util.TreeMap;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * How far this broker's followers are behind. Thread-safe.
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 public final class ReplicationLagMetrics {
     private static final Standing CAUGHT_UP = new Standing(0, 0, false);
 
-    private final TreeMap<TopicPartition, Standing> standings = new TreeMap<>();
+    private final Map<TopicPartition, Standing> standings = new HashMap<>();
 
     private final Clock clock;
     private final Counter corrupt;

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * One connection for each address of a peer, shared by everything that talks to it; opened at the first call. Thread-safe; never blocks.
+ * One connection for each address of a peer, shared by everything but fetchers; opened at the first call. Thread-safe; never blocks.
  *
  * <p>A broken connection is tried again with a pause of at most {@link PeerSettings#reconnectPause}, with jitter, and at once
  * on the news of a registration: gRPC's own pauses grow to two minutes (grpc/grpc-java#6473). A connection that
@@ -166,6 +166,15 @@ public final class PeerConnections implements AutoCloseable {
     }
 
     private ManagedChannel build(int brokerId, Endpoint endpoint) {
+        return builder(brokerId, endpoint)
+                .eventLoopGroup(loops.group())
+                .keepAliveTime(PeerSettings.KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(PeerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .build();
+    }
+
+    /** What all connections to that broker have in common; the caller adds the threads. */
+    NettyChannelBuilder builder(int brokerId, Endpoint endpoint) {
         Endpoint dialed = routeTo(endpoint);
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(GrpcTarget.of(dialed))
                 // A peer's certificate names the address that it advertises.
@@ -176,17 +185,13 @@ public final class PeerConnections implements AutoCloseable {
         } else {
             builder.usePlaintext();
         }
-        return builder.eventLoopGroup(loops.group())
-                .channelType(NettyLoops.outgoing())
+        return builder.channelType(NettyLoops.outgoing())
                 .directExecutor()
                 // Peers are reached as they registered, whatever proxy the machine uses for the rest of the world.
                 .proxyDetector(address -> null)
                 .disableRetry()
                 .flowControlWindow(settings.flowControlWindowBytes())
                 .maxInboundMessageSize(settings.messageMaxBytes())
-                .keepAliveTime(PeerSettings.KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(PeerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .idleTimeout(PeerSettings.IDLE.toMillis(), TimeUnit.MILLISECONDS)
-                .build();
+                .idleTimeout(PeerSettings.IDLE.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -195,7 +195,8 @@ final class MappersTest {
                                 new EpochEnd(3, 90))));
 
         // then
-        assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchMapper.toWire(1, answer)))
+        assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchMapper.RESPONSES.parse(
+                        ReplicaFetchMapper.toWire(1, answer).toByteString().newInput())))
                 .isEqualTo(answer);
     }
 }

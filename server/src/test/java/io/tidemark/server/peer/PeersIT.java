@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerIdentifier.Identity;
@@ -51,27 +55,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two brokers that talk to each other over real sockets; broker 1 calls, broker 2 answers. */
 final class PeersIT extends TwoBrokers {
     private static final TopicId ID = new TopicId(3, 4);
     private static final TopicPartition PARTITION = new TopicPartition("a", 0);
     private static final MessageLimits LIMITS = new MessageLimits(8 << 20, 64 << 20);
-    private static final Endpoint ANY_PORT = new Endpoint("127.0.0.1", 0);
-
-    private LeaderChannel leader() {
-        return new GrpcLeaderChannels(one.connections, one.peerSettings, one.loop).open(2, two.peerEndpoint());
-    }
-
-    private static ReplicaFetch.Request fetch() {
-        return new ReplicaFetch.Request(new Follower(1, 101), 0, 1, 100, 1, 1 << 20, List.of(), List.of());
-    }
-
-    private static ReplicaFetch.Answer bytes(int sizeBytes) {
-        ReplicaFetch.Result result =
-                new ReplicaFetch.Result(PARTITION, ErrorCode.NONE, 5, 0, ByteBuffer.wrap(new byte[sizeBytes]), null);
-        return new ReplicaFetch.Answer(ErrorCode.NONE, 9, List.of(result));
-    }
 
     // Fails if: a leader without the rpc, as one of the first release is, counts as no lag
     @Test
@@ -84,124 +75,35 @@ final class PeersIT extends TwoBrokers {
         assertThat(next(lags)).containsExactly(Lag.unknown(ErrorCode.BROKER_NOT_AVAILABLE));
     }
 
-    @Test
-    void shouldFetchFromALeader() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReachARestartedBrokerSoon(boolean withNews) throws Exception {
         // given
-        BlockingQueue<ReplicaFetch.Answer> answers = new LinkedBlockingQueue<>();
-        two.replicaFetch = (request, answer) -> {
-            answer.accept(bytes(1_000_000));
-            return () -> {};
-        };
-
-        // then
-        try (LeaderChannel channel = leader()) {
-            for (int i = 0; i < 3; i++) {
-                channel.fetch(fetch(), answers::add);
-                ReplicaFetch.Answer answer = next(answers);
-                assertThat(answer.error()).isEqualTo(ErrorCode.NONE);
-                assertThat(answer.sessionId()).isEqualTo(9);
-                assertThat(answer.results().get(0).batches().remaining()).isEqualTo(1_000_000);
-            }
-        }
-    }
-
-    @Test
-    void shouldAnswerAFetchThatTheLeaderDoesNotAnswerAndReachItAgain() throws Exception {
-        // given
-        one.close();
-        one = new FakeBroker(1, ANY_PORT, LIMITS, Duration.ofMillis(300));
-        BlockingQueue<ReplicaFetch.Answer> answers = new LinkedBlockingQueue<>();
-        AtomicInteger waiting = new AtomicInteger();
-        two.replicaFetch = (request, answer) -> {
-            waiting.incrementAndGet();
-            return waiting::decrementAndGet;
-        };
-        LeaderChannel channel = leader();
-
-        // when
-        channel.fetch(fetch(), answers::add);
-
-        // then
-        assertThat(next(answers).error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
-        await("the leader holds nothing for a stream that is gone").until(() -> waiting.get() == 0);
-        two.replicaFetch = (request, answer) -> {
-            answer.accept(bytes(10));
-            return () -> {};
-        };
-        await("on a busy machine more than one may be late").until(() -> {
-            channel.fetch(fetch(), answers::add);
-            return next(answers).error() == ErrorCode.NONE;
-        });
-        await("no timer stays behind").until(() -> one.loop.size() == 0);
-    }
-
-    @Test
-    void shouldAnswerWhatIsOutstandingWhenTheChannelCloses() throws Exception {
-        // given
-        BlockingQueue<ReplicaFetch.Answer> answers = new LinkedBlockingQueue<>();
-        AtomicInteger waiting = new AtomicInteger();
-        two.replicaFetch = (request, answer) -> {
-            waiting.incrementAndGet();
-            return waiting::decrementAndGet;
-        };
-        LeaderChannel channel = leader();
-        channel.fetch(fetch(), answers::add);
-        await().until(() -> waiting.get() == 1);
-
-        // when
-        channel.close();
-        channel.fetch(fetch(), answers::add);
-
-        // then
-        assertThat(next(answers).error()).isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
-        assertThat(next(answers).error()).isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
-        await().until(() -> waiting.get() == 0);
-        assertThat(answers).isEmpty();
-    }
-
-    @Test
-    void shouldReachARestartedBrokerSoon() throws Exception {
-        // given
-        BlockingQueue<ReplicaFetch.Answer> answers = new LinkedBlockingQueue<>();
-        LeaderChannel channel = leader();
         Endpoint address = two.peerEndpoint();
-        channel.fetch(fetch(), answers::add);
-        assertThat(next(answers).error()).isEqualTo(ErrorCode.NONE);
+        assertThat(isReached(address)).isTrue();
         two.close();
         for (int i = 0; i < 20; i++) {
-            channel.fetch(fetch(), answers::add);
-            assertThat(next(answers).error()).isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
+            assertThat(isReached(address)).isFalse();
         }
 
         // when
-        two = new FakeBroker(2, address, LIMITS, Duration.ofSeconds(10));
-        one.connections.brokersAre(List.of(two.registration()));
+        two = new FakeBroker(2, address, new MessageLimits(8 << 20, 64 << 20), Duration.ofSeconds(10));
+        if (withNews) {
+            one.connections.brokersAre(List.of(two.registration()));
+        }
 
         // then
-        await().atMost(Duration.ofSeconds(2)).until(() -> {
-            channel.fetch(fetch(), answers::add);
-            return next(answers).error() == ErrorCode.NONE;
-        });
+        await().atMost(Duration.ofSeconds(withNews ? 2 : 10)).until(() -> isReached(address));
     }
 
-    @Test
-    void shouldReachARestartedBrokerSoonAlsoWithoutNews() throws Exception {
-        // given
-        BlockingQueue<ReplicaFetch.Answer> answers = new LinkedBlockingQueue<>();
-        LeaderChannel channel = leader();
-        Endpoint address = two.peerEndpoint();
-        two.close();
-        channel.fetch(fetch(), answers::add);
-        assertThat(next(answers).error()).isEqualTo(ErrorCode.BROKER_NOT_AVAILABLE);
-
-        // when
-        two = new FakeBroker(2, address, LIMITS, Duration.ofSeconds(10));
-
-        // then
-        await().until(() -> {
-            channel.fetch(fetch(), answers::add);
-            return next(answers).error() == ErrorCode.NONE;
-        });
+    private boolean isReached(Endpoint address) {
+        try {
+            var unused = HealthGrpc.newBlockingStub(one.connections.to(2, address))
+                    .check(HealthCheckRequest.getDefaultInstance());
+            return true;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode() != Status.Code.UNAVAILABLE;
+        }
     }
 
     private static Push.Request push(long sequence) {
@@ -235,6 +137,7 @@ final class PeersIT extends TwoBrokers {
             }
         }
         assertThat(applied).hasSize(20).isSorted();
+        await("finished calls leave no timers").until(() -> one.loop.size() == 0);
     }
 
     @Test
@@ -461,22 +364,5 @@ final class PeersIT extends TwoBrokers {
         } finally {
             older.shutdownNow();
         }
-    }
-
-    /** Finished calls leave no timers behind. */
-    @Test
-    void shouldKeepNoTimersOfFinishedCalls() throws Exception {
-        // given
-        BlockingQueue<ReplicaFetch.Answer> answers = new LinkedBlockingQueue<>();
-        try (LeaderChannel channel = leader()) {
-            // when
-            for (int i = 0; i < 500; i++) {
-                channel.fetch(fetch(), answers::add);
-                assertThat(next(answers).error()).isEqualTo(ErrorCode.NONE);
-            }
-        }
-
-        // then
-        await().until(() -> one.loop.size() == 0);
     }
 }

@@ -1,6 +1,8 @@
 package io.tidemark.server.grpc.data;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.mapping.BatchesMarshaller;
+import io.tidemark.mapping.Received;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.FetchEntry;
@@ -13,11 +15,17 @@ import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
 import io.tidemark.wire.internal.v1.ReplicaFetchResponse;
 import io.tidemark.wire.internal.v1.ReplicaFetchResult;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A follower's fetch between values and messages. Malformed messages raise {@link IllegalArgumentException}. */
 public final class ReplicaFetchMapper {
+    public static final BatchesMarshaller<ReplicaFetchResponse> RESPONSES = new BatchesMarshaller<>(
+            ReplicaFetchResponse.parser(),
+            ReplicaFetchResponse.RESULTS_FIELD_NUMBER,
+            ReplicaFetchResult.BATCHES_FIELD_NUMBER);
+
     private ReplicaFetchMapper() {}
 
     public static ReplicaFetchRequest toWire(long correlationId, ReplicaFetch.Request request) {
@@ -62,9 +70,13 @@ public final class ReplicaFetchMapper {
         return wire.build();
     }
 
-    public static ReplicaFetch.Answer fromWire(ReplicaFetchResponse wire) {
+    /** The batches are valid until {@code received} is closed. */
+    public static ReplicaFetch.Answer fromWire(Received<ReplicaFetchResponse> received) {
+        ReplicaFetchResponse wire = received.message();
         List<ReplicaFetch.Result> results = new ArrayList<>(wire.getResultsCount());
-        wire.getResultsList().forEach(result -> results.add(fromWire(result)));
+        for (int i = 0; i < wire.getResultsCount(); i++) {
+            results.add(fromWire(wire.getResults(i), received.batches(i)));
+        }
         return new ReplicaFetch.Answer(ErrorCodes.fromWire(wire.getError()), wire.getSessionId(), results);
     }
 
@@ -108,7 +120,7 @@ public final class ReplicaFetchMapper {
         return wire.build();
     }
 
-    private static ReplicaFetch.Result fromWire(ReplicaFetchResult wire) {
+    private static ReplicaFetch.Result fromWire(ReplicaFetchResult wire, ByteBuffer batches) {
         EpochEnd diverging = wire.hasDiverging()
                 ? new EpochEnd(
                         wire.getDiverging().getEpoch(), wire.getDiverging().getEndOffset())
@@ -118,7 +130,7 @@ public final class ReplicaFetchMapper {
                 ErrorCodes.fromWire(wire.getError()),
                 wire.getHighWatermark(),
                 wire.getLogStartOffset(),
-                Bytes.writable(wire.getBatches()),
+                batches,
                 diverging);
     }
 
