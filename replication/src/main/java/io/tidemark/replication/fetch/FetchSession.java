@@ -1,15 +1,17 @@
 package io.tidemark.replication.fetch;
 
+import io.tidemark.core.log.LogEnd;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.Partition;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class FetchSession {
     private final long id;
     private final Follower follower;
-    private final TreeMap<TopicPartition, Tracked> tracked = new TreeMap<>();
+    private final Map<TopicPartition, Tracked> tracked = new LinkedHashMap<>();
 
     /** Oldest mark first: what an answer had no room for comes first in the next one (KAFKA-2063). */
-    private final LinkedHashSet<TopicPartition> marked = new LinkedHashSet<>();
+    private LinkedHashSet<TopicPartition> marked = new LinkedHashSet<>();
 
     /** Partitions that wait for the throttle's tokens, oldest first. */
     private final LinkedHashSet<TopicPartition> held = new LinkedHashSet<>();
@@ -158,11 +160,13 @@ final class FetchSession {
      * The unchanged partitions of which the leader is to be told that their follower still fetches; empty unless a round is
      * due.
      */
-    synchronized List<Partition> dueRound(Set<TopicPartition> changed, long nowNs, long intervalNs) {
+    synchronized List<Partition> dueRound(List<FetchEntry> named, long nowNs, long intervalNs) {
         if (lastRoundNs != null && nowNs - lastRoundNs < intervalNs) {
             return List.of();
         }
         lastRoundNs = nowNs;
+        Set<TopicPartition> changed = new HashSet<>();
+        named.forEach(entry -> changed.add(entry.partition()));
         List<Partition> unchanged = new ArrayList<>();
         for (Map.Entry<TopicPartition, Tracked> each : tracked.entrySet()) {
             Tracked at = each.getValue();
@@ -205,9 +209,28 @@ final class FetchSession {
                 taken.add(at);
             }
         }
-        marked.clear();
+        // Clearing would cost as much as the set ever held, which is every partition.
+        marked = new LinkedHashSet<>();
         urgent = false;
         return taken;
+    }
+
+    /**
+     * Whether the follower has all records of the marked partitions, so that the request can wait without a read. Notes their positions as
+     * a read would.
+     */
+    synchronized boolean isCaughtUp() {
+        for (TopicPartition partition : marked) {
+            Tracked at = tracked.get(partition);
+            if (at != null && at.partition != null) {
+                LogEnd end = at.partition.log().end();
+                if (end.offset() != at.entry.fetchOffset() || !at.entry.wantsRecords()) {
+                    return false;
+                }
+                at.fetchPosition = end.position();
+            }
+        }
+        return true;
     }
 
     /** Whether what a marked partition is to be given next lies far from its log's end. Reads volatiles only. */

@@ -23,8 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +84,9 @@ final class ReplicaFetches {
         }
         List<ReplicaFetch.Result> refused = count(session, request);
         Exchange exchange = new Exchange(session, request, refused, answer);
+        if (refused.isEmpty() && request.minBytes() > 0 && request.maxWaitMs() > 0 && session.isCaughtUp()) {
+            return park(exchange);
+        }
         if (!session.isCold()) {
             return firstPass(exchange, ReadScope.ALL);
         }
@@ -107,13 +108,13 @@ final class ReplicaFetches {
             deliver(exchange, pass);
             return NOTHING_WAITS;
         }
-        return park(exchange, pass);
+        exchange.session.restoreMarks(pass.untold);
+        exchange.session.restoreMarks(pass.told);
+        return park(exchange);
     }
 
-    private Cancellable park(Exchange exchange, Pass pass) {
+    private Cancellable park(Exchange exchange) {
         FetchSession session = exchange.session;
-        session.restoreMarks(pass.untold);
-        session.restoreMarks(pass.told);
         DelayedReplicaFetch operation = new DelayedReplicaFetch(
                 session,
                 exchange.request.minBytes(),
@@ -143,9 +144,7 @@ final class ReplicaFetches {
     private List<ReplicaFetch.Result> count(FetchSession session, ReplicaFetch.Request request) {
         long nowNs = clock.monotonicNs();
         List<ReplicaFetch.Result> refused = new ArrayList<>();
-        Set<TopicPartition> changed = new TreeSet<>();
         for (FetchEntry entry : request.changed()) {
-            changed.add(entry.partition());
             Tracked at = session.tracked(entry.partition());
             // An entry that a later one of the same request replaced counts for nothing.
             if (at != null && at.entry().equals(entry)) {
@@ -156,7 +155,7 @@ final class ReplicaFetches {
             }
         }
         long intervalNs = settings.roundInterval().toNanos();
-        for (Partition partition : session.dueRound(changed, nowNs, intervalNs)) {
+        for (Partition partition : session.dueRound(request.changed(), nowNs, intervalNs)) {
             signal(partition.partition(), partition.onSessionRound(session.follower(), nowNs));
         }
         return refused;

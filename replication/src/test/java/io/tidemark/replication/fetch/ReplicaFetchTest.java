@@ -2,6 +2,7 @@ package io.tidemark.replication.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.log.Log;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
@@ -14,6 +15,7 @@ import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoops;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -128,6 +130,43 @@ final class ReplicaFetchTest {
         assertThat(answers).hasSize(2);
         assertThat(offsets(P0)).containsExactly(1L);
         assertThat(result(P0).highWatermark()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldSpendOneExchangeAndOneReadOnABatchAmongIdlePartitions() {
+        // Fails if: ReplicaFetches.fetch reads for a follower that is caught up, or a response carries only the high watermark
+        // given
+        List<TopicPartition> reads = new ArrayList<>();
+        FetchEntry[] all = new FetchEntry[50];
+        for (int i = 0; i < all.length; i++) {
+            TopicPartition name = new TopicPartition("t", i);
+            Log log = logs.open(name);
+            broker.add((Log) Proxy.newProxyInstance(
+                    Log.class.getClassLoader(), new Class<?>[] {Log.class}, (proxy, method, arguments) -> {
+                        if (method.getName().startsWith("read")) {
+                            reads.add(name);
+                        }
+                        return method.invoke(log, arguments);
+                    }));
+            broker.become(TestStates.led(name, 1, 1, 1, 1, 2));
+            all[i] = entry(name, 0);
+        }
+        open(all);
+        next(500);
+        reads.clear();
+        answers.clear();
+
+        // when
+        for (int offset = 1; offset <= 10; offset++) {
+            List<List<Produce.Result>> produced = broker.produce(Acks.ALL, 10_000, P0, TestLogs.batch("x"));
+            loops.runAll();
+            next(500, entry(P0, offset));
+            assertThat(produced).hasSize(1);
+        }
+
+        // then
+        assertThat(answers).hasSize(10);
+        assertThat(reads).hasSize(10).containsOnly(P0);
     }
 
     /** Moved by this follower's own fetch, or by another's while this one waits. */
