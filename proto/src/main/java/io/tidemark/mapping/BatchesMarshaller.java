@@ -16,6 +16,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import io.grpc.ServerCallHandler;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import java.util.Objects;
 
 /**
@@ -32,15 +34,38 @@ public final class BatchesMarshaller<T> implements MethodDescriptor.Marshaller<R
     private final Parser<T> parser;
     private final int partitionsField;
     private final int batchesField;
+    private final boolean reuses;
 
     /**
      * @param partitionsField number of the message's repeated field
      * @param batchesField number of the {@code bytes} field in each of its elements
      */
     public BatchesMarshaller(Parser<T> parser, int partitionsField, int batchesField) {
+        this(parser, partitionsField, batchesField, true);
+    }
+
+    private BatchesMarshaller(Parser<T> parser, int partitionsField, int batchesField, boolean reuses) {
         this.parser = parser;
         this.partitionsField = partitionsField;
         this.batchesField = batchesField;
+        this.reuses = reuses;
+    }
+
+    /** For receivers that keep the batches: the one copy goes to a new array, and nothing needs to be closed. */
+    public BatchesMarshaller<T> withoutReuse() {
+        return new BatchesMarshaller<>(parser, partitionsField, batchesField, false);
+    }
+
+    /** Closes each request when {@code onNext} returns. No interceptor between the parser and this handler may drop a request. */
+    public static <Q, A> ServerCallHandler<Received<Q>, A> closingRequests(ServerCallHandler<Received<Q>, A> handler) {
+        return (call, headers) -> new SimpleForwardingServerCallListener<>(handler.startCall(call, headers)) {
+            @Override
+            public void onMessage(Received<Q> request) {
+                try (request) {
+                    super.onMessage(request);
+                }
+            }
+        };
     }
 
     @Override
@@ -54,7 +79,7 @@ public final class BatchesMarshaller<T> implements MethodDescriptor.Marshaller<R
             boolean frames = stream instanceof KnownLength
                     && stream instanceof HasByteBuffer buffers
                     && buffers.byteBufferSupported();
-            ReceiveMemory memory = frames ? ReceiveMemory.acquire(stream.available()) : null;
+            ReceiveMemory memory = reuses && frames ? ReceiveMemory.acquire(stream.available()) : null;
             if (memory == null) {
                 return split(ByteBuffer.wrap(toArray(stream)), () -> {});
             }
