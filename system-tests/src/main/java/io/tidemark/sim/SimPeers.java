@@ -163,7 +163,9 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
 
         private ReplicaFetch.Answer lend(ReplicaFetch.Answer sent) {
             return new ReplicaFetch.Answer(
-                    sent.error(), sent.sessionId(), sent.results().stream().map(this::lend).toList());
+                    sent.error(),
+                    sent.sessionId(),
+                    sent.results().stream().map(this::lend).toList());
         }
 
         private ReplicaFetch.Result lend(ReplicaFetch.Result sent) {

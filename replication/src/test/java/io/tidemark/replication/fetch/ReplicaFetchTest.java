@@ -134,7 +134,8 @@ final class ReplicaFetchTest {
 
     @Test
     void shouldSpendOneExchangeAndOneReadOnABatchAmongIdlePartitions() {
-        // Fails if: ReplicaFetches.fetch reads for a follower that is caught up, or a response carries only the high watermark
+        // Fails if: ReplicaFetches.fetch reads for a follower that is caught up, or a response carries only the high
+        // watermark
         // given
         List<TopicPartition> reads = new ArrayList<>();
         FetchEntry[] all = new FetchEntry[50];

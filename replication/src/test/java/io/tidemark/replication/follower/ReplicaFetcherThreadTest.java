@@ -50,7 +50,9 @@ final class ReplicaFetcherThreadTest implements LeaderChannel {
         });
         loops.runAll();
 
-        assertThat(sentByThen).extracting(sent -> sent.changed().get(0).fetchOffset()).containsExactly(0L, 1L);
+        assertThat(sentByThen)
+                .extracting(sent -> sent.changed().get(0).fetchOffset())
+                .containsExactly(0L, 1L);
     }
 
     @Test

@@ -94,7 +94,10 @@ final class GrpcTransport implements Transport.Peers {
                 settings,
                 scheduler);
         leaders = new GrpcLeaderChannels(
-                connections, settings, host.runtime().taskFailures(), new LoopMetrics(host.runtime().registry()));
+                connections,
+                settings,
+                host.runtime().taskFailures(),
+                new LoopMetrics(host.runtime().registry()));
         isrChanges = host.telemetry().proposals(channel);
     }
 

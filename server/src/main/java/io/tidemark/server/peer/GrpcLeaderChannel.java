@@ -154,9 +154,8 @@ final class GrpcLeaderChannel implements LeaderChannel {
 
     /** gRPC calls it on the loop, except while the call is being set up. */
     private final class Stream extends ClientCall.Listener<Received<ReplicaFetchResponse>> {
-        private final ClientCall<ReplicaFetchRequest, Received<ReplicaFetchResponse>> call = connection
-                .to(leaderId, peer)
-                .newCall(METHOD, CallOptions.DEFAULT);
+        private final ClientCall<ReplicaFetchRequest, Received<ReplicaFetchResponse>> call =
+                connection.to(leaderId, peer).newCall(METHOD, CallOptions.DEFAULT);
 
         @Override
         public void onMessage(Received<ReplicaFetchResponse> wire) {

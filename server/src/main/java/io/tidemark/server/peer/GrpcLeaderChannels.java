@@ -52,7 +52,8 @@ public final class GrpcLeaderChannels implements LeaderChannels, AutoCloseable {
                 .filter(each -> each.loop().inLoop())
                 .findAny()
                 .orElseThrow(() -> new IllegalStateException("a channel must be opened on a fetcher's loop"));
-        return new GrpcLeaderChannel(leaderId, peer, connection, settings.timeouts().fetchMargin());
+        return new GrpcLeaderChannel(
+                leaderId, peer, connection, settings.timeouts().fetchMargin());
     }
 
     /** Closes the loops that are still open, and their connections. */

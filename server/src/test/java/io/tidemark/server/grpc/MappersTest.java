@@ -169,7 +169,10 @@ final class MappersTest {
                 500,
                 1,
                 1 << 20,
-                List.of(new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19)),
+                List.of(
+                        new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19),
+                        new FetchEntry(TOPIC_ID, new TopicPartition("orders", 8), 1, 2, 1, 0, 100),
+                        new FetchEntry(new TopicId(5, 6), new TopicPartition("other", 0), 1, 2, 1, 0, 100)),
                 List.of(new TopicPartition("orders", 9)));
 
         // then

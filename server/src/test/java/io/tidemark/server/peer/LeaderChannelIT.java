@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.tidemark.core.metrics.LoopMetrics;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.LeaderChannel;
 import io.tidemark.replication.fetch.ReplicaFetch;
@@ -15,7 +16,6 @@ import io.tidemark.server.FakeBroker;
 import io.tidemark.server.grpc.MessageLimits;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.Position;
-import io.tidemark.model.TopicId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -51,7 +51,10 @@ final class LeaderChannelIT extends TwoBrokers {
     @BeforeEach
     void openFetcher() {
         channels = new GrpcLeaderChannels(
-                one.connections, one.peerSettings, (name, failure) -> failures.add(failure), new LoopMetrics(one.registry));
+                one.connections,
+                one.peerSettings,
+                (name, failure) -> failures.add(failure),
+                new LoopMetrics(one.registry));
         loop = channels.openLoop(NAME, name -> null);
         channel = onLoop(() -> channels.open(2, two.peerEndpoint()));
     }
@@ -118,7 +121,11 @@ final class LeaderChannelIT extends TwoBrokers {
         leader.accept(new ReplicaFetch.Answer(ErrorCode.NONE, 9, List.of()));
         BlockingQueue<List<Lag>> lags = new LinkedBlockingQueue<>();
         new GrpcLagRoute(1, null, one.connections)
-                .measure(two.registration(), List.of(new Position(PARTITION, new TopicId(3, 4), 0)), Duration.ZERO, lags::add);
+                .measure(
+                        two.registration(),
+                        List.of(new Position(PARTITION, new TopicId(3, 4), 0)),
+                        Duration.ZERO,
+                        lags::add);
         assertThat(next(lags)).hasSize(1);
         one.loop.schedule(Duration.ofMillis(900), () -> disk.complete(null));
 
@@ -175,12 +182,20 @@ final class LeaderChannelIT extends TwoBrokers {
     void shouldReleaseThreadConnectionAndGaugeWithTheLoop() throws Exception {
         assertThat(fetch()).isEqualTo(ErrorCode.NONE);
         Thread thread = onLoop(Thread::currentThread);
-        assertThat(one.registry.find("tidemark.executor.queue.size").tag("pool", NAME).gauge()).isNotNull();
+        assertThat(one.registry
+                        .find("tidemark.executor.queue.size")
+                        .tag("pool", NAME)
+                        .gauge())
+                .isNotNull();
 
         loop.close();
 
         await().until(() -> !thread.isAlive() && connections() == 0);
-        assertThat(one.registry.find("tidemark.executor.queue.size").tag("pool", NAME).gauge()).isNull();
+        assertThat(one.registry
+                        .find("tidemark.executor.queue.size")
+                        .tag("pool", NAME)
+                        .gauge())
+                .isNull();
         loop.execute(() -> failures.add(new AssertionError("a closed loop ran a task")));
         loop.schedule(Duration.ZERO, () -> {}).cancel();
     }
@@ -210,7 +225,11 @@ final class LeaderChannelIT extends TwoBrokers {
     }
 
     private int connections() {
-        return (int) two.registry.get("tidemark.connections").tag("listener", "peers").gauge().value();
+        return (int) two.registry
+                .get("tidemark.connections")
+                .tag("listener", "peers")
+                .gauge()
+                .value();
     }
 
     private void send() {

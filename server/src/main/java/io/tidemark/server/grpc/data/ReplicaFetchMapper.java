@@ -38,14 +38,31 @@ public final class ReplicaFetchMapper {
                 .setMaxWaitMs(request.maxWaitMs())
                 .setMinBytes(request.minBytes())
                 .setMaxBytes(request.maxBytes());
-        request.changed().forEach(entry -> wire.addPartitions(toWire(entry)));
+        // Entries come sorted by topic, so each id is converted once.
+        TopicId id = null;
+        String text = "";
+        for (FetchEntry entry : request.changed()) {
+            if (!entry.topicId().equals(id)) {
+                id = entry.topicId();
+                text = id.toString();
+            }
+            wire.addPartitions(toWire(entry, text));
+        }
         request.forgotten().forEach(partition -> wire.addForgotten(toWire(partition)));
         return wire.build();
     }
 
     public static ReplicaFetch.Request fromWire(ReplicaFetchRequest wire) {
         List<FetchEntry> changed = new ArrayList<>(wire.getPartitionsCount());
-        wire.getPartitionsList().forEach(entry -> changed.add(fromWire(entry)));
+        TopicId id = null;
+        String text = "";
+        for (ReplicaFetchPartition entry : wire.getPartitionsList()) {
+            if (id == null || !entry.getTopicId().equals(text)) {
+                text = entry.getTopicId();
+                id = TopicId.parse(text);
+            }
+            changed.add(fromWire(entry, id));
+        }
         List<TopicPartition> forgotten = new ArrayList<>(wire.getForgottenCount());
         wire.getForgottenList()
                 .forEach(
@@ -80,11 +97,11 @@ public final class ReplicaFetchMapper {
         return new ReplicaFetch.Answer(ErrorCodes.fromWire(wire.getError()), wire.getSessionId(), results);
     }
 
-    private static ReplicaFetchPartition toWire(FetchEntry entry) {
+    private static ReplicaFetchPartition toWire(FetchEntry entry, String topicId) {
         return ReplicaFetchPartition.newBuilder()
                 .setTopic(entry.partition().topic())
                 .setPartition(entry.partition().partition())
-                .setTopicId(entry.topicId().toString())
+                .setTopicId(topicId)
                 .setCurrentLeaderEpoch(entry.currentLeaderEpoch())
                 .setFetchOffset(entry.fetchOffset())
                 .setLastFetchedEpoch(entry.lastFetchedEpoch())
@@ -93,9 +110,9 @@ public final class ReplicaFetchMapper {
                 .build();
     }
 
-    private static FetchEntry fromWire(ReplicaFetchPartition wire) {
+    private static FetchEntry fromWire(ReplicaFetchPartition wire, TopicId topicId) {
         return new FetchEntry(
-                TopicId.parse(wire.getTopicId()),
+                topicId,
                 new TopicPartition(wire.getTopic(), wire.getPartition()),
                 wire.getCurrentLeaderEpoch(),
                 wire.getFetchOffset(),
