@@ -6,6 +6,8 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.tidemark.model.Endpoint;
 import java.io.IOException;
@@ -24,6 +26,9 @@ final class GrpcListener {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcListener.class);
     private static final int MAX_STREAMS_PER_CONNECTION = 10_000;
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
+
+    /** With Netty's default, a response to a follower takes one system call for each 64 KiB. */
+    private static final WriteBufferWaterMark PEER_WRITES = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private final Spec spec;
     private final NettyLoops boss;
@@ -143,7 +148,10 @@ final class GrpcListener {
                 .keepAliveTimeout(ListenerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .addTransportFilter(connections);
         spec.limits()
-                .ifPresentOrElse(limits -> limits.limit(builder), () -> builder.channelType(NettyLoops.listening()));
+                .ifPresentOrElse(
+                        limits -> limits.limit(builder),
+                        () -> builder.channelType(NettyLoops.listening())
+                                .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, PEER_WRITES));
         spec.guard().ifPresentOrElse(guard -> guard.secure(builder), () -> builder.intercept(Authentication.NONE));
         builder.intercept(calls);
         for (BindableService service : services) {
