@@ -64,7 +64,7 @@ final class LogAppender {
             batch.assign(nextOffset, leaderEpoch);
             nextOffset = batch.nextOffset();
         }
-        write(batches, view);
+        write(batches, view, true);
         return new Appended(end.offset(), nextOffset - 1, state.view().end());
     }
 
@@ -102,7 +102,7 @@ final class LogAppender {
         }
         vouchForGaps(view, endOffset);
         long firstOffset = first.baseOffset();
-        write(batches, view);
+        write(batches, view, false);
         LogEnd end = state.view().end();
         return new Appended(firstOffset, end.offset() - 1, end);
     }
@@ -148,11 +148,12 @@ final class LogAppender {
     }
 
     /** Writes runs of batches that fit one segment with one append each; rolls between them. */
-    private void write(ByteBuffer batches, RecordBatches view) throws IOException {
+    private void write(ByteBuffer batches, RecordBatches view, boolean isLeader) throws IOException {
         LogView before = state.view();
         LogConfig config = state.config();
         Segments segments = before.segments();
         LeaderEpochHistory epochs = before.epochs();
+        RecentBatches recent = before.recent();
         long nextOffset = before.end().offset();
         int lastEpoch = before.end().lastEpoch();
         int runStart = batches.position();
@@ -167,6 +168,7 @@ final class LogAppender {
             }
             firstTimestampMs = firstTimestampMs < 0 ? batch.ageTimestampMs() : firstTimestampMs;
             brake.onBatch();
+            recent = isLeader ? recent.with(batch, segments.active().sizeBytes() + at - runStart) : RecentBatches.NONE;
             epochs = epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
             nextOffset = batch.nextOffset();
             lastEpoch = batch.partitionLeaderEpoch();
@@ -174,7 +176,7 @@ final class LogAppender {
         }
         writeRun(segments.active(), batches.slice(runStart, at - runStart), config);
         LogEnd end = endOf(segments.active(), nextOffset, lastEpoch);
-        state.publishEnd(new LogView(segments, end, before.startOffset(), epochs));
+        state.publishEnd(new LogView(segments, end, before.startOffset(), epochs, recent));
     }
 
     private void writeRun(Segment active, ByteBuffer run, LogConfig config) throws IOException {

@@ -10,6 +10,7 @@ import io.tidemark.core.log.segment.SegmentRequest;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.record.InvalidBatchException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,10 @@ final class LogReader {
         if (offset >= view.end().offset()) {
             return view.end().position();
         }
+        int recent = recentIndex(view, offset);
+        if (recent >= 0) {
+            return view.segments().active().startPosition() + view.recent().position(recent);
+        }
         try {
             return findPosition(view, offset, truncations, isSecond);
         } catch (IOException e) {
@@ -120,10 +125,45 @@ final class LogReader {
             return new Data(SegmentRead.empty(), end.position(), view.startOffset(), end);
         }
         try {
-            return find(view, request, truncations);
+            Data recent = readRecent(view, request);
+            return recent != null ? recent : find(view, request, truncations);
         } catch (IOException e) {
             throw new KafkaStorageException("read", state.space.directory(), e);
         }
+    }
+
+    /** The index of the offset's batch among the recent ones; -1 if it is older, or needs the checks of {@link #find}. */
+    private int recentIndex(LogView view, long offset) {
+        boolean isTrusted = offset >= state.firstFreshOffset()
+                && state.health.notBefore(view.segments().active(), offset) == null;
+        return isTrusted ? view.recent().indexOf(offset) : -1;
+    }
+
+    /** Null if the batches are not recent, or if the file does not have them as they were appended: {@link #find} finds out why. */
+    private @Nullable Data readRecent(LogView view, ReadRequest request) throws IOException {
+        int first = recentIndex(view, request.offset());
+        if (first < 0) {
+            return null;
+        }
+        RecentBatches recent = view.recent();
+        Segment active = view.segments().active();
+        int end = recent.endOf(first, request);
+        int position = recent.position(first);
+        int sizeBytes = recent.position(end) - position;
+        ByteBuffer batches = SegmentRead.empty();
+        if (sizeBytes > 0) {
+            ByteBuffer leased = request.lease().reserve(sizeBytes, position);
+            batches = leased != null ? leased : ByteBuffer.allocate(sizeBytes);
+            if (!active.readAt(position, batches)
+                    || batches.hasRemaining()
+                    || !recent.matches(batches.flip(), first, end)) {
+                return null;
+            }
+            if (leased != null) {
+                request.lease().keep(sizeBytes);
+            }
+        }
+        return new Data(batches, active.startPosition() + position, view.startOffset(), view.end());
     }
 
     private @Nullable ReadResult find(LogView view, ReadRequest request, long truncations) throws IOException {
@@ -136,7 +176,7 @@ final class LogReader {
             }
             SegmentRead found;
             try {
-                found = segment.read(segmentRequest(view, segment, request, ahead));
+                found = segment.read(segmentRequest(view, segment, request, ahead), request.lease());
             } catch (InvalidBatchException e) {
                 return diagnosed(view, segment, request.offset(), truncations, e);
             }

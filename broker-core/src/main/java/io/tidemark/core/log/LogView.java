@@ -11,8 +11,14 @@ import io.tidemark.core.log.segment.Segments;
  * @param end bounds every read
  * @param startOffset first offset that may be read
  * @param epochs history up to {@code end}
+ * @param recent of a leader's appends since the last other change
  */
-record LogView(Segments segments, LogEnd end, long startOffset, LeaderEpochHistory epochs) {
+record LogView(Segments segments, LogEnd end, long startOffset, LeaderEpochHistory epochs, RecentBatches recent) {
+    /** After any change but a leader's append: it may have moved or replaced the recent batches. */
+    LogView(Segments segments, LogEnd end, long startOffset, LeaderEpochHistory epochs) {
+        this(segments, end, startOffset, epochs, RecentBatches.NONE);
+    }
+
     /** Bytes of {@code segment} that may be read. */
     int publishedBytes(Segment segment) {
         return segment == segments.active() ? (int) (end.position() - segment.startPosition()) : segment.sizeBytes();

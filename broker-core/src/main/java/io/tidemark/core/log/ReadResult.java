@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /** What a read found. */
 public sealed interface ReadResult {
     /**
-     * @param batches whole batches, possibly none; a copy that the caller owns
+     * @param batches whole batches, possibly none; a copy that the caller owns, or one in the request's lease
      * @param position where the fetch offset lies ({@link Log#positionOf})
      * @param startOffset of the log
      * @param end the snapshot that bounded the read

@@ -2,6 +2,8 @@ package io.tidemark.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.buffer.ReadBufferPool;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.config.FlushConfig;
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.LogConfig;
@@ -28,6 +30,7 @@ final class LogModel implements ModelRun.Model {
     private static final int POSITIONS = 5;
 
     private final LogRig rig;
+    private final ReadLease lease = ReadBufferPool.poisoning(1 << 10, 512).lease();
     private final LogTimesModel times = new LogTimesModel();
     private SeededRandomness random;
     private final Set<Written> everWritten = new HashSet<>();
@@ -461,8 +464,8 @@ final class LogModel implements ModelRun.Model {
         long offset = start + random.nextInt((int) (end - start) + 1);
         long limit = start + random.nextInt((int) (end - start) + 2);
         int maxBytes = random.nextInt(400);
-        ReadResult.Data data =
-                (ReadResult.Data) log.read(new ReadRequest(offset, maxBytes, limit, ReadRequest.Minimum.ONE_BATCH));
+        ReadResult.Data data = (ReadResult.Data)
+                log.read(new ReadRequest(offset, maxBytes, limit, ReadRequest.Minimum.ONE_BATCH, lease));
         List<Written> expected = visible.stream()
                 .filter(batch -> batch.last() >= offset && batch.last() < limit)
                 .toList();
@@ -474,6 +477,7 @@ final class LogModel implements ModelRun.Model {
                         bytes -> assertThat(bytes).isLessThanOrEqualTo(maxBytes),
                         bytes -> assertThat(got).hasSize(1));
         assertThat(data.position()).isEqualTo(log.positionOf(offset));
+        lease.release();
     }
 
     private List<Written> readAll() {

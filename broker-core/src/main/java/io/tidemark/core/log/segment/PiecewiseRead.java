@@ -1,5 +1,6 @@
 package io.tidemark.core.log.segment;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.record.InvalidBatchException;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large part is looked at outside the heap, in a buffer that the thread keeps, and only the answer comes to the heap. The JDK
  * would put such a buffer in between anyway; so the bytes are checked while the processor's cache has them, a tenth faster.
+ * With a {@link ReadLease} that has room, the bytes are read into that, and stay there.
  */
 final class PiecewiseRead implements AutoCloseable {
     private static final int MIN_OFF_HEAP_BYTES = 128 * 1024;
@@ -28,6 +30,7 @@ final class PiecewiseRead implements AutoCloseable {
     private final FileHandle file;
     private final int start;
     private final int pieceBytes;
+    private final @Nullable ReadLease lease;
     private final @Nullable ByteBuffer borrowed;
     private final ByteBuffer target;
     private final ByteBuffer bytes;
@@ -37,13 +40,19 @@ final class PiecewiseRead implements AutoCloseable {
      * @param sizeBytes from there on, all of which are published
      * @param pieceBytes what is read at once, at least
      */
-    PiecewiseRead(FileHandle file, int start, int sizeBytes, int pieceBytes) {
+    PiecewiseRead(FileHandle file, int start, int sizeBytes, int pieceBytes, ReadLease offered) {
         this.file = file;
         this.start = start;
         this.pieceBytes = pieceBytes;
-        this.borrowed = sizeBytes >= MIN_OFF_HEAP_BYTES && sizeBytes <= MAX_OFF_HEAP_BYTES ? borrow() : null;
-        this.bytes =
-                borrowed == null ? ByteBuffer.allocate(sizeBytes) : borrowed.slice(start % CACHE_LINE_BYTES, sizeBytes);
+        ByteBuffer leased = offered.reserve(sizeBytes, start);
+        boolean isLarge = sizeBytes >= MIN_OFF_HEAP_BYTES && sizeBytes <= MAX_OFF_HEAP_BYTES;
+        this.lease = leased == null ? null : offered;
+        this.borrowed = leased == null && isLarge ? borrow() : null;
+        if (borrowed != null) {
+            this.bytes = borrowed.slice(start % CACHE_LINE_BYTES, sizeBytes);
+        } else {
+            this.bytes = leased != null ? leased : ByteBuffer.allocate(sizeBytes);
+        }
         this.target = bytes.duplicate();
     }
 
@@ -83,8 +92,11 @@ final class PiecewiseRead implements AutoCloseable {
         return bytes;
     }
 
-    /** Some of the bytes that are there, on the heap and the caller's for good. */
+    /** Some of the bytes that are there, in the lease, or on the heap and the caller's for good. */
     ByteBuffer keep(int from, int lengthBytes) {
+        if (lease != null) {
+            lease.keep(from + lengthBytes);
+        }
         if (borrowed == null) {
             return bytes.slice(from, lengthBytes);
         }

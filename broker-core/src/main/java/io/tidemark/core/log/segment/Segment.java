@@ -1,5 +1,6 @@
 package io.tidemark.core.log.segment;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.runtime.Invariant;
@@ -226,11 +227,16 @@ public final class Segment {
      *     it, or if the segment was truncated meanwhile
      */
     public @Nullable SegmentRead read(SegmentRequest request) throws IOException {
+        return read(request, ReadLease.NONE);
+    }
+
+    /** As {@link #read(SegmentRequest)}, into the lease if it has room. */
+    public @Nullable SegmentRead read(SegmentRequest request, ReadLease lease) throws IOException {
         OffsetIndex.Hint hint = indexes.lookup(request.offset());
         if (hint == null) {
             return null;
         }
-        return log.use(file -> new SegmentReader(file, base(), request).read(hint, indexes));
+        return log.use(file -> new SegmentReader(file, base(), request, lease).read(hint, indexes));
     }
 
     /**

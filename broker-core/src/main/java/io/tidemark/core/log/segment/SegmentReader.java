@@ -1,5 +1,6 @@
 package io.tidemark.core.log.segment;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
@@ -30,16 +31,18 @@ final class SegmentReader {
     private final FileHandle file;
     private final long base;
     private final SegmentRequest request;
+    private final ReadLease lease;
     private final @Nullable BatchCheck check;
 
     /** Last offset of the batch in front of the target, as far as it was passed on the way. */
     private long before = BatchCheck.UNKNOWN;
 
     /** @param base of the segment: no offset in it is below */
-    SegmentReader(FileHandle file, long base, SegmentRequest request) {
+    SegmentReader(FileHandle file, long base, SegmentRequest request, ReadLease lease) {
         this.file = file;
         this.base = base;
         this.request = request;
+        this.lease = lease;
         BatchExpectation expected = request.checks().expected();
         this.check = expected == null ? null : new BatchCheck(expected);
     }
@@ -80,7 +83,7 @@ final class SegmentReader {
         }
         long wanted = Math.max(RecordBatch.HEADER_BYTES, (long) leadEnd - start + request.maxBytes());
         int sizeBytes = (int) Math.min(wanted, request.availableBytes() - start);
-        try (PiecewiseRead bytes = new PiecewiseRead(file, start, sizeBytes, pieceBytes())) {
+        try (PiecewiseRead bytes = new PiecewiseRead(file, start, sizeBytes, pieceBytes(), lease)) {
             return answerIn(bytes, start == hint.position() ? hint.lastOffset() : OffsetIndex.Hint.NO_ENTRY);
         }
     }

@@ -3,6 +3,7 @@ package io.tidemark.core.log.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.Batches;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
@@ -33,7 +34,7 @@ final class SegmentReaderLeadTest {
                 BATCH_BYTES,
                 Integer.MAX_VALUE,
                 new SegmentRequest.Checks(0, Long.MAX_VALUE, null, Integer.MAX_VALUE));
-        return new SegmentReader(file, 0, request).read(hint);
+        return new SegmentReader(file, 0, request, ReadLease.NONE).read(hint);
     }
 
     private static OffsetIndex.Hint hint(int batch, int next) {

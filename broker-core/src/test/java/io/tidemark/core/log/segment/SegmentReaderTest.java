@@ -3,6 +3,7 @@ package io.tidemark.core.log.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.log.Batches;
 import io.tidemark.record.InvalidBatchException;
@@ -47,7 +48,7 @@ final class SegmentReaderTest {
                 1,
                 Integer.MAX_VALUE,
                 new SegmentRequest.Checks(0, Long.MAX_VALUE, new Gapless(), 1 << 20));
-        return new SegmentReader(file, 0, request).read(OffsetIndex.Hint.START);
+        return new SegmentReader(file, 0, request, ReadLease.NONE).read(OffsetIndex.Hint.START);
     }
 
     /** Of one record each, from offset 0 on. */
@@ -62,7 +63,7 @@ final class SegmentReaderTest {
     private static SegmentRead readBelow(long boundOffset, CountedFile file) throws Exception {
         SegmentRequest.Checks checks = new SegmentRequest.Checks(0, LONG_BATCHES, new Gapless(), 1 << 20);
         SegmentRequest request = new SegmentRequest(0, boundOffset, file.sizeBytes(), 1 << 20, 0, checks);
-        return new SegmentReader(file, 0, request).read(OffsetIndex.Hint.at(0));
+        return new SegmentReader(file, 0, request, ReadLease.NONE).read(OffsetIndex.Hint.at(0));
     }
 
     // Fails if: SegmentReader.pieceBytes is always small

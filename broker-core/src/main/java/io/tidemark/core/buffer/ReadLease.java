@@ -1,0 +1,79 @@
+package io.tidemark.core.buffer;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The blocks of a {@link ReadBufferPool} that hold the batches of one response. Those batches are valid until {@link #release}, after
+ * which the lease is empty and may be used again. It has one owner at a time, and is not thread-safe.
+ */
+public final class ReadLease {
+    /** Has no memory: batches are read onto the heap, and stay valid. Any number of threads may share it. */
+    public static final ReadLease NONE = new ReadLease(null);
+
+    /** A cache line. The kernel copies fastest if source and target have the same place in theirs. */
+    static final int ALIGNMENT = 64;
+
+    private final @Nullable ReadBufferPool pool;
+    private final List<ByteBuffer> blocks = new ArrayList<>();
+
+    // Indexes in the last block.
+    private int reservedAt;
+    private int freeAt;
+
+    ReadLease(@Nullable ReadBufferPool pool) {
+        this.pool = pool;
+    }
+
+    /**
+     * Memory for a read at this position of a file; null if the pool has none. The next call uses it again, except for what {@link #keep}
+     * was called for.
+     */
+    public @Nullable ByteBuffer reserve(int sizeBytes, int filePosition) {
+        if (pool == null) {
+            return null;
+        }
+        int at = freeAt + Math.floorMod(filePosition - freeAt, ALIGNMENT);
+        if (blocks.isEmpty() || sizeBytes > lastBlock().capacity() - at) {
+            at = filePosition % ALIGNMENT;
+            ByteBuffer block = pool.take((int) Math.min(Integer.MAX_VALUE, (long) at + sizeBytes));
+            if (block == null) {
+                return null;
+            }
+            blocks.add(block);
+            freeAt = 0;
+        }
+        reservedAt = at;
+        return lastBlock().slice(at, sizeBytes);
+    }
+
+    /** Keeps the first bytes of what {@link #reserve} has just returned. */
+    public void keep(int sizeBytes) {
+        freeAt = reservedAt + sizeBytes;
+    }
+
+    /** Moves the memory to a new lease, which the caller must release. This one is then empty. */
+    public ReadLease transfer() {
+        if (blocks.isEmpty()) {
+            return NONE;
+        }
+        ReadLease next = new ReadLease(pool);
+        next.blocks.addAll(blocks);
+        next.freeAt = freeAt;
+        blocks.clear();
+        return next;
+    }
+
+    /** Returns the memory to the pool. Idempotent. */
+    public void release() {
+        while (pool != null && !blocks.isEmpty()) {
+            pool.giveBack(blocks.remove(blocks.size() - 1));
+        }
+    }
+
+    private ByteBuffer lastBlock() {
+        return blocks.get(blocks.size() - 1);
+    }
+}
