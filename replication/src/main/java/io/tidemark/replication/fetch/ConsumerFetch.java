@@ -1,5 +1,6 @@
 package io.tidemark.replication.fetch;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
@@ -18,8 +19,16 @@ public final class ConsumerFetch {
      * @param skipEmptyBatches for Kafka clients: a partition's batches begin with one that holds a record at or above the fetch offset. If
      *     none is left below the high watermark, the last empty batch is returned, and does not count towards {@code minBytes}.
      *     The entries are read in their order
+     * @param lease for this request alone. The batches are read into it, and the handler releases it when the callback returns; a callback
+     *     that needs them longer calls {@link ReadLease#transfer}
      */
-    public record Request(int maxWaitMs, int minBytes, int maxBytes, List<Entry> entries, boolean skipEmptyBatches) {
+    public record Request(
+            int maxWaitMs, int minBytes, int maxBytes, List<Entry> entries, boolean skipEmptyBatches, ReadLease lease) {
+        /** For batches that the caller owns. */
+        public Request(int maxWaitMs, int minBytes, int maxBytes, List<Entry> entries, boolean skipEmptyBatches) {
+            this(maxWaitMs, minBytes, maxBytes, entries, skipEmptyBatches, ReadLease.NONE);
+        }
+
         /** For batches as they are stored. */
         public Request(int maxWaitMs, int minBytes, int maxBytes, List<Entry> entries) {
             this(maxWaitMs, minBytes, maxBytes, entries, false);

@@ -1,5 +1,6 @@
 package io.tidemark.replication.fetch;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.ReadRequest.Minimum;
 import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.core.purgatory.Purgatory;
@@ -18,16 +19,19 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Consumers' fetches: below the high watermark only (I15). See {@link FetchHandler#fetch}. */
 final class ConsumerFetches {
     private static final Cancellable NOTHING_WAITS = () -> {};
+
+    /** A response counts as full after so many partitions had no room for their first batch. */
+    static final int MAX_READS_WITHOUT_ROOM = 8;
 
     private final LocalReplicas replicas;
     private final Purgatory<TopicPartition, DelayedOperation> waiting;
@@ -52,18 +56,30 @@ final class ConsumerFetches {
     private static final class Pass {
         private final ReadScope reach;
         private final ConsumerFetch.Result[] results;
+        private final ReadLease lease;
+        private final int minBytes;
+        private final boolean mayWait;
         private final List<DelayedFetch.Wait> waits = new ArrayList<>();
         private final @Nullable EmptyBatchSkipper skipper;
         private long leftBytes;
         private long availableBytes;
+        private int readsWithoutRoom;
+
         private boolean foundData;
         private boolean mustTell;
 
-        private Pass(ReadScope reach, ConsumerFetch.Request request, long limitBytes) {
+        private Pass(ReadScope reach, ConsumerFetch.Request request, long limitBytes, boolean mayWait) {
             this.reach = reach;
             this.results = new ConsumerFetch.Result[request.entries().size()];
             this.skipper = request.skipEmptyBatches() ? new EmptyBatchSkipper() : null;
             this.leftBytes = limitBytes;
+            this.lease = request.lease();
+            this.minBytes = request.minBytes();
+            this.mayWait = mayWait;
+        }
+
+        private boolean hasEnough() {
+            return mustTell || availableBytes >= minBytes;
         }
     }
 
@@ -89,13 +105,12 @@ final class ConsumerFetches {
 
     private Cancellable firstPass(
             ConsumerFetch.Request request, ReadScope reach, Consumer<List<ConsumerFetch.Result>> answer) {
-        Pass pass = read(request, reach);
-        boolean enough = pass.mustTell || pass.availableBytes >= request.minBytes();
-        if (enough || request.maxWaitMs() <= 0 || request.entries().isEmpty()) {
-            answer.accept(Arrays.asList(pass.results));
+        Pass pass = readAndRespond(
+                request, reach, request.maxWaitMs() > 0 && !request.entries().isEmpty(), answer);
+        if (pass == null) {
             return NOTHING_WAITS;
         }
-        Set<TopicPartition> keys = new TreeSet<>();
+        Set<TopicPartition> keys = new LinkedHashSet<>();
         request.entries().forEach(entry -> keys.add(entry.partition()));
         DelayedFetch operation = new DelayedFetch(
                 pass.waits,
@@ -108,16 +123,34 @@ final class ConsumerFetches {
 
     /** On the thread of whoever ended the wait, which is a network's or a fetcher's. */
     private void lastPass(ConsumerFetch.Request request, Consumer<List<ConsumerFetch.Result>> answer) {
-        coldReads.run(isCold(request), reach -> answer.accept(Arrays.asList(read(request, reach).results)));
+        coldReads.run(isCold(request), reach -> readAndRespond(request, reach, false, answer));
+    }
+
+    /** Returns null after a response, or the pass if the fetch is to wait. Either way the request's lease is released. */
+    private @Nullable Pass readAndRespond(
+            ConsumerFetch.Request request,
+            ReadScope reach,
+            boolean mayWait,
+            Consumer<List<ConsumerFetch.Result>> answer) {
+        try {
+            Pass pass = read(request, reach, mayWait);
+            if (mayWait && !pass.hasEnough()) {
+                return pass;
+            }
+            answer.accept(Arrays.asList(pass.results));
+            return null;
+        } finally {
+            request.lease().release();
+        }
     }
 
     /**
      * Starts at a random entry, so that none is always the one for which no room is left (KAFKA-2063). Kafka's clients rotate the
      * entries themselves, and their protocol promises that order (KIP-74).
      */
-    private Pass read(ConsumerFetch.Request request, ReadScope reach) {
+    private Pass read(ConsumerFetch.Request request, ReadScope reach, boolean mayWait) {
         int count = request.entries().size();
-        Pass pass = new Pass(reach, request, Math.min(request.maxBytes(), responseMaxBytes));
+        Pass pass = new Pass(reach, request, Math.min(request.maxBytes(), responseMaxBytes), mayWait);
         int start = count > 1 && !request.skipEmptyBatches() ? randomness.nextInt(count) : 0;
         for (int i = 0; i < count; i++) {
             int at = (start + i) % count;
@@ -144,11 +177,12 @@ final class ConsumerFetches {
         }
         // Before the read: what is committed after it calls for another one, and a truncation in between ends the wait.
         PartitionView before = partition.view();
-        int limitBytes = (int) Math.max(0, Math.min(entry.maxBytes(), pass.leftBytes));
+        boolean isFull = pass.readsWithoutRoom >= MAX_READS_WITHOUT_ROOM && pass.hasEnough();
+        int limitBytes = isFull ? Partition.SKIP_READ : (int) Math.max(0, Math.min(entry.maxBytes(), pass.leftBytes));
         ConsumerRead outcome;
         try {
             outcome = partition.readForConsumer(
-                    entry, limitBytes, pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH, pass.skipper);
+                    entry, limitBytes, pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH, pass.skipper, pass.lease);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             pass.mustTell = true;
@@ -185,15 +219,20 @@ final class ConsumerFetches {
         pass.leftBytes -= data.batches().remaining();
         int sizeBytes = data.onlyEmpty() ? 0 : data.batches().remaining();
         pass.foundData |= sizeBytes > 0;
-        DelayedFetch.Wait wait = new DelayedFetch.Wait(
-                partition::view,
-                partition.log()::startOffset,
-                data.leaderEpoch(),
-                before.truncations(),
-                entry.fetchOffset(),
-                data.fetchPosition());
-        pass.waits.add(wait);
-        pass.availableBytes += Math.max(sizeBytes, before.highWatermarkPosition() - data.fetchPosition());
+        long committedBytes = before.highWatermarkPosition() - data.fetchPosition();
+        pass.availableBytes += Math.max(sizeBytes, committedBytes);
+        if (pass.foundData && sizeBytes == 0 && committedBytes > 0 && pass.leftBytes < entry.maxBytes()) {
+            pass.readsWithoutRoom++;
+        }
+        if (pass.mayWait && !pass.hasEnough()) {
+            pass.waits.add(new DelayedFetch.Wait(
+                    partition::view,
+                    partition.log()::startOffset,
+                    data.leaderEpoch(),
+                    before.truncations(),
+                    entry.fetchOffset(),
+                    data.fetchPosition()));
+        }
         return new ConsumerFetch.Result(
                 entry.partition(),
                 ErrorCode.NONE,

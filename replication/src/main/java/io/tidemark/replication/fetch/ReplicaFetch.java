@@ -1,5 +1,6 @@
 package io.tidemark.replication.fetch;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
@@ -18,6 +19,7 @@ public final class ReplicaFetch {
      * @param maxWaitMs how long the leader may wait for {@code minBytes}
      * @param changed partitions that are new, or whose entry differs from what the session has
      * @param forgotten partitions to drop from the session
+     * @param lease of the leader, not sent: as in {@link ConsumerFetch.Request}
      */
     public record Request(
             Follower follower,
@@ -27,7 +29,27 @@ public final class ReplicaFetch {
             int minBytes,
             int maxBytes,
             List<FetchEntry> changed,
-            List<TopicPartition> forgotten) {}
+            List<TopicPartition> forgotten,
+            ReadLease lease) {
+        /** For batches that the receiver owns. */
+        public Request(
+                Follower follower,
+                long sessionId,
+                int sessionEpoch,
+                int maxWaitMs,
+                int minBytes,
+                int maxBytes,
+                List<FetchEntry> changed,
+                List<TopicPartition> forgotten) {
+            this(follower, sessionId, sessionEpoch, maxWaitMs, minBytes, maxBytes, changed, forgotten, ReadLease.NONE);
+        }
+
+        /** The same request, with its batches read into {@code memory}. */
+        public Request into(ReadLease memory) {
+            return new Request(
+                    follower, sessionId, sessionEpoch, maxWaitMs, minBytes, maxBytes, changed, forgotten, memory);
+        }
+    }
 
     /**
      * @param error NONE, FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, or what the channel met
@@ -42,7 +64,7 @@ public final class ReplicaFetch {
         }
     }
 
-    /** @param batches possibly empty; owned by the receiver */
+    /** @param batches possibly empty; owned by the receiver, unless they are in the request's lease */
     public record Result(
             TopicPartition partition,
             ErrorCode error,

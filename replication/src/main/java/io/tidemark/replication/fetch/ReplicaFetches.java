@@ -1,5 +1,6 @@
 package io.tidemark.replication.fetch;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.ReadRequest.Minimum;
 import io.tidemark.core.purgatory.Completion;
@@ -60,6 +61,7 @@ final class ReplicaFetches {
     /** One pass over a session's marked partitions. */
     private static final class Pass {
         private final ReadScope reach;
+        private final ReadLease lease;
         private final List<ReplicaFetch.Result> results = new ArrayList<>();
         private final List<Tracked> told = new ArrayList<>();
         private final List<Tracked> untold = new ArrayList<>();
@@ -70,7 +72,8 @@ final class ReplicaFetches {
         private boolean foundData;
         private boolean mustTell;
 
-        private Pass(ReadScope reach, long limitBytes) {
+        private Pass(ReadScope reach, ReadLease lease, long limitBytes) {
+            this.lease = lease;
             this.reach = reach;
             this.leftBytes = limitBytes;
         }
@@ -101,11 +104,17 @@ final class ReplicaFetches {
             exchange.answer.accept(ReplicaFetch.Answer.failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND));
             return NOTHING_WAITS;
         }
-        Pass pass = read(exchange, reach);
-        boolean enough = pass.mustTell || pass.availableBytes >= request.minBytes();
-        if (enough || !exchange.refused.isEmpty() || request.maxWaitMs() <= 0) {
-            deliver(exchange, pass);
-            return NOTHING_WAITS;
+        Pass pass;
+        try {
+            pass = read(exchange, reach);
+            boolean enough = pass.mustTell || pass.availableBytes >= request.minBytes();
+            if (enough || !exchange.refused.isEmpty() || request.maxWaitMs() <= 0) {
+                deliver(exchange, pass);
+                return NOTHING_WAITS;
+            }
+        } finally {
+            // Before the wait begins: the last pass may run on another thread.
+            request.lease().release();
         }
         return park(exchange, pass);
     }
@@ -135,7 +144,11 @@ final class ReplicaFetches {
         if (exchange.session.isClosed()) {
             exchange.answer.accept(ReplicaFetch.Answer.failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND));
         } else {
-            deliver(exchange, read(exchange, reach));
+            try {
+                deliver(exchange, read(exchange, reach));
+            } finally {
+                exchange.request.lease().release();
+            }
         }
     }
 
@@ -196,7 +209,8 @@ final class ReplicaFetches {
     }
 
     private Pass read(Exchange exchange, ReadScope reach) {
-        Pass pass = new Pass(reach, Math.min(exchange.request.maxBytes(), settings.responseMaxBytes()));
+        Pass pass = new Pass(
+                reach, exchange.request.lease(), Math.min(exchange.request.maxBytes(), settings.responseMaxBytes()));
         for (Tracked at : exchange.session.takeMarked()) {
             Partition partition = exchange.session.source(at);
             if (partition != null) {
@@ -224,7 +238,8 @@ final class ReplicaFetches {
         long endPosition = partition.log().end().position();
         FollowerRead outcome;
         try {
-            outcome = partition.readForFollower(entry, limitBytes(pass, entry, allowance), minimum(pass, allowance));
+            outcome = partition.readForFollower(
+                    entry, limitBytes(pass, entry, allowance), minimum(pass, allowance), pass.lease);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             outcome = new FollowerRead.Refused(ErrorCode.KAFKA_STORAGE_ERROR, -1);

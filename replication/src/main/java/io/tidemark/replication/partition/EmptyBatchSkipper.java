@@ -64,7 +64,11 @@ public final class EmptyBatchSkipper {
                 return new Read(within(request, data, hasWholeBudget ? lastEmpty : ByteBuffer.allocate(0), 0), false);
             }
             next = new ReadRequest(
-                    offset, Math.max(request.maxBytes(), STEP_BYTES), request.limitOffset(), request.minimum());
+                    offset,
+                    Math.max(request.maxBytes(), STEP_BYTES),
+                    request.limitOffset(),
+                    request.minimum(),
+                    request.lease());
         }
     }
 

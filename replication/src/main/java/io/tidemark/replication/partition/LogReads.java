@@ -1,5 +1,6 @@
 package io.tidemark.replication.partition;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogClosedException;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
 final class LogReads {
     private static final Logger LOG = LoggerFactory.getLogger(LogReads.class);
 
+    /** Can be shared: without capacity, its position and limit cannot change. */
+    private static final ByteBuffer NO_BATCHES = ByteBuffer.allocate(0);
+
     private final Log log;
     private final FollowerFence fence;
 
@@ -39,12 +43,14 @@ final class LogReads {
     }
 
     /** Whole batches up to the end, for a follower that passed the fences. */
-    FollowerRead forFollower(FetchEntry entry, PartitionView view, int maxBytes, ReadRequest.Minimum minimum) {
+    FollowerRead forFollower(
+            FetchEntry entry, PartitionView view, int maxBytes, ReadRequest.Minimum minimum, ReadLease lease) {
         Optional<EpochEnd> diverging = fence.divergence(log.epochs(), entry);
         if (diverging.isPresent()) {
             return new FollowerRead.Diverging(diverging.get());
         }
-        ReadResult result = log.read(new ReadRequest(entry.fetchOffset(), maxBytes, ReadRequest.TO_END, minimum));
+        ReadResult result =
+                log.read(new ReadRequest(entry.fetchOffset(), maxBytes, ReadRequest.TO_END, minimum, lease));
         if (result instanceof ReadResult.Data data) {
             return new FollowerRead.Data(data.batches(), view.highWatermark(), data.startOffset(), data.position());
         }
@@ -60,7 +66,8 @@ final class LogReads {
             PartitionView view,
             int maxBytes,
             ReadRequest.Minimum minimum,
-            @Nullable EmptyBatchSkipper skipper) {
+            @Nullable EmptyBatchSkipper skipper,
+            ReadLease lease) {
         long offset = entry.fetchOffset();
         Optional<EpochEnd> diverging = Fencing.divergence(log.epochs(), entry.lastFetchedEpoch(), offset);
         if (diverging.isPresent()) {
@@ -71,9 +78,12 @@ final class LogReads {
             return outOfRange(offset, view, end);
         }
         if (offset >= view.highWatermark()) {
-            return data(ByteBuffer.allocate(0), view, positionOf(offset, view, end));
+            return data(NO_BATCHES, view, positionOf(offset, view, end));
         }
-        ReadRequest request = new ReadRequest(offset, maxBytes, view.highWatermark(), minimum);
+        if (maxBytes == Partition.SKIP_READ) {
+            return data(NO_BATCHES, view, view.highWatermarkPosition());
+        }
+        ReadRequest request = new ReadRequest(offset, maxBytes, view.highWatermark(), minimum, lease);
         EmptyBatchSkipper.Read read =
                 skipper == null ? new EmptyBatchSkipper.Read(log.read(request), false) : skipper.read(log, request);
         ReadResult result = read.result();

@@ -1,5 +1,6 @@
 package io.tidemark.replication.partition;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.AppendResult;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
@@ -47,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * else is served (KAFKA-6834).
  */
 public final class Partition {
+    /** As a consumer's byte limit: the entry is checked but the log is not read, and the result counts as nothing to wait for. */
+    public static final int SKIP_READ = Integer.MIN_VALUE;
+
     /** For how long a batch that was refused is expected to come again. */
     private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
 
@@ -233,6 +237,11 @@ public final class Partition {
      * copied, so role epoch and truncation count are checked again afterwards: FENCED_LEADER_EPOCH if they moved.
      */
     public FollowerRead readForFollower(FetchEntry entry, int maxBytes, ReadRequest.Minimum minimum) {
+        return readForFollower(entry, maxBytes, minimum, ReadLease.NONE);
+    }
+
+    /** @param lease holds the batches if it has room */
+    public FollowerRead readForFollower(FetchEntry entry, int maxBytes, ReadRequest.Minimum minimum, ReadLease lease) {
         PartitionView view = view();
         ErrorCode error = replica.fence(entry);
         if (error != ErrorCode.NONE) {
@@ -240,7 +249,7 @@ public final class Partition {
         }
         FollowerRead read;
         try {
-            read = reads.forFollower(entry, view, maxBytes, minimum);
+            read = reads.forFollower(entry, view, maxBytes, minimum, lease);
         } catch (LogClosedException e) {
             return new FollowerRead.Refused(goneError(), log.startOffset());
         }
@@ -258,6 +267,19 @@ public final class Partition {
     /** @param skipper of this fetch; null to return the batches as they are stored */
     public ConsumerRead readForConsumer(
             ConsumerFetch.Entry entry, int maxBytes, ReadRequest.Minimum minimum, @Nullable EmptyBatchSkipper skipper) {
+        return readForConsumer(entry, maxBytes, minimum, skipper, ReadLease.NONE);
+    }
+
+    /**
+     * @param maxBytes or {@link #SKIP_READ}
+     * @param lease holds the batches if it has room
+     */
+    public ConsumerRead readForConsumer(
+            ConsumerFetch.Entry entry,
+            int maxBytes,
+            ReadRequest.Minimum minimum,
+            @Nullable EmptyBatchSkipper skipper,
+            ReadLease lease) {
         LocalReplicaState.Published now = replica.published();
         ErrorCode error = Fencing.client(now.view(), now.idleError(), entry.currentLeaderEpoch());
         if (error != ErrorCode.NONE) {
@@ -265,7 +287,7 @@ public final class Partition {
         }
         ConsumerRead read;
         try {
-            read = reads.forConsumer(entry, now.view(), maxBytes, minimum, skipper);
+            read = reads.forConsumer(entry, now.view(), maxBytes, minimum, skipper, lease);
         } catch (LogClosedException e) {
             return refusedRead(goneError(), view());
         }

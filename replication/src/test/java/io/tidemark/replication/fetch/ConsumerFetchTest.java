@@ -2,6 +2,8 @@ package io.tidemark.replication.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
@@ -12,14 +14,18 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.runtime.Cancellable;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ConsumerFetchTest {
     private static final TopicPartition P0 = new TopicPartition("t", 0);
@@ -382,6 +388,69 @@ final class ConsumerFetchTest {
         assertThat(broker.waiting()).isZero();
         assertThat(broker.consumerWaits().delayed()).isZero();
         assertThat(broker.consumerWaits().watchedKeys()).isZero();
+    }
+
+    @Test
+    void shouldLendBatchesForTheCallbackAndHoldNoMemoryWhileItWaits() {
+        ReadBufferPool pool = ReadBufferPool.poisoning(1 << 16, 1 << 12);
+        List<Long> leased = new ArrayList<>();
+        lead(P0, 1);
+        write(P0, 1);
+
+        broker.fetchHandler()
+                .fetch(
+                        new ConsumerFetch.Request(
+                                500, 2 * BATCH_BYTES, 1_000, List.of(entry(P0, 0, 1_000)), true, pool.lease()),
+                        results -> {
+                            answers.add(results);
+                            assertThat(offsets(0)).containsExactly(0L, 1L);
+                            leased.add(pool.leasedBytes());
+                        });
+        assertThat(pool.leasedBytes()).isZero();
+        write(P0, 1);
+
+        assertThat(leased).containsExactly(256L);
+        assertThat(pool.leasedBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 0"})
+    void shouldStopReadingOnceTheResponseIsFull(int further, int batchesOfTheLast) {
+        List<ConsumerFetch.Entry> entries = new ArrayList<>();
+        for (int i = 0; i < ConsumerFetches.MAX_READS_WITHOUT_ROOM + further; i++) {
+            entries.add(entry(P0, 0, 10_000));
+        }
+        entries.add(entry(P1, 0, 10_000));
+        entries.add(entry(P1, 2, 10_000));
+        lead(P0, 1);
+        lead(P1, 1);
+        broker.produce(Acks.LEADER, 0, P0, TestLogs.batch("x".repeat(2 * BATCH_BYTES)));
+        write(P1, 1);
+        int maxBytes = (int) broker.partition(P0).log().sizeBytes() + BATCH_BYTES;
+
+        broker.fetchHandler().fetch(new ConsumerFetch.Request(500, 1, maxBytes, entries, true), answers::add);
+
+        assertThat(offsets(entries.size() - 2)).hasSize(batchesOfTheLast);
+        assertThat(result(entries.size() - 2).highWatermark()).isEqualTo(1);
+        assertThat(result(entries.size() - 1).error()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Test
+    void shouldAllocateLittleForAPartitionWithNothingNew() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        lead(P0, 1);
+        lead(P1, 1);
+        write(P0, 1);
+        List<ConsumerFetch.Entry> entries = new ArrayList<>(List.of(entry(P0, 0, 1_000)));
+        entries.addAll(Collections.nCopies(1_000, entry(P1, 0, 1_000)));
+        ConsumerFetch.Request request = new ConsumerFetch.Request(500, 1, 1_000, entries, true);
+        broker.fetchHandler().fetch(request, answers::add);
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        broker.fetchHandler().fetch(request, answers::add);
+
+        assertThat((threads.getCurrentThreadAllocatedBytes() - before) / 1_000).isLessThan(200);
+        assertThat(answers).hasSize(2);
     }
 
     private void lead(TopicPartition name, Integer... isr) {

@@ -2,6 +2,7 @@ package io.tidemark.replication.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
@@ -422,6 +423,29 @@ final class ReplicaFetchTest {
 
         // then
         assertThat(broker.takeProposals()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldLendBatchesForTheCallbackAndHoldNoMemoryWhileItWaits(int batches) {
+        ReadBufferPool pool = ReadBufferPool.poisoning(1 << 16, 1 << 12);
+        List<Long> leased = new ArrayList<>();
+        lead(P0, 1, 2);
+        write(P0, 1);
+        ReplicaFetch.Request request =
+                new ReplicaFetch.Request(F2, 0, 0, 500, batches * BATCH_BYTES, 1_000, List.of(entry(P0, 0)), List.of());
+
+        broker.fetchHandler().fetchAsReplica(request.into(pool.lease()), answer -> {
+            answers.add(answer);
+            assertThat(offsets(P0)).hasSize(batches);
+            leased.add(pool.leasedBytes());
+        });
+        assertThat(pool.leasedBytes()).isZero();
+        write(P0, 1);
+        loops.runAll();
+
+        assertThat(leased).containsExactly(256L);
+        assertThat(pool.leasedBytes()).isZero();
     }
 
     private void lead(TopicPartition name, Integer... isr) {
