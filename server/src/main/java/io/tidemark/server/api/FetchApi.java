@@ -1,5 +1,7 @@
 package io.tidemark.server.api;
 
+import io.tidemark.core.buffer.ReadBufferPool;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.model.Access;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
@@ -17,11 +19,23 @@ public final class FetchApi {
 
     private final FetchPort handler;
     private final int maxBytes;
+    private final ReadBufferPool buffers;
+
+    /** Reads batches onto the heap. */
+    public FetchApi(FetchPort handler, int maxBytes) {
+        this(handler, maxBytes, new ReadBufferPool(0));
+    }
 
     /** @param maxBytes of batches in one response, whatever the request says ({@code fetch.max.bytes}) */
-    public FetchApi(FetchPort handler, int maxBytes) {
+    public FetchApi(FetchPort handler, int maxBytes, ReadBufferPool buffers) {
         this.handler = handler;
         this.maxBytes = maxBytes;
+        this.buffers = buffers;
+    }
+
+    /** For one {@link ConsumerFetch.Request}. */
+    public ReadLease lease() {
+        return buffers.lease();
     }
 
     /**
@@ -52,7 +66,8 @@ public final class FetchApi {
                 request.minBytes(),
                 Math.min(maxBytes, request.maxBytes()),
                 accepted,
-                request.skipEmptyBatches());
+                request.skipEmptyBatches(),
+                request.lease());
         return handler.fetch(
                 capped,
                 results -> callback.accept(

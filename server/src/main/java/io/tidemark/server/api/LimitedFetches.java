@@ -35,7 +35,8 @@ final class LimitedFetches implements FetchPort {
                         request.minBytes(),
                         (int) allowedBytes,
                         request.entries(),
-                        request.skipEmptyBatches());
+                        request.skipEmptyBatches(),
+                        request.lease());
         return port.fetch(
                 fitting, results -> answer.accept(responseBytes.isFull() ? withoutRecords(results) : results));
     }

@@ -1,6 +1,7 @@
 package io.tidemark.server.grpc;
 
 import com.google.protobuf.MessageLite;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import java.util.OptionalLong;
@@ -33,8 +34,13 @@ public final class OpenRequest<T extends MessageLite> {
      * @param error of the first part that failed, or NONE: for the meter
      */
     public void respond(T message, ErrorCode error) {
+        respond(message, error, ReadLease.NONE);
+    }
+
+    /** @param lease holds the message's batches; its memory is transferred to the stream if the message is queued */
+    public void respond(T message, ErrorCode error, ReadLease lease) {
         if (waiting.getAndSet(DONE) != DONE) {
-            stream.responded(this, message, error);
+            stream.responded(this, message, error, lease);
         }
     }
 

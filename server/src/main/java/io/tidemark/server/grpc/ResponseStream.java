@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.RequestMeter;
@@ -44,7 +45,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
     private final StreamContext context;
     private final RequestMeter meter;
 
-    private final Queue<T> outbound = new ConcurrentLinkedQueue<>();
+    private final Queue<Queued<T>> outbound = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     /** Above 0 while a thread drains; what is added meanwhile makes it drain once more. */
     private final AtomicInteger drains = new AtomicInteger();
@@ -64,6 +65,9 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
     private final AtomicReference<Runnable> onEnd = new AtomicReference<>(() -> {});
     private final Runnable roomAgain = this::roomAgain;
     private volatile boolean ended;
+
+    /** @param lease holds the batches of the message until the transport has copied them */
+    private record Queued<T>(T message, ReadLease lease) {}
 
     /** Null for an end without an error. */
     private record Ending(@Nullable StatusRuntimeException error) {}
@@ -103,7 +107,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
     /** Sends a message that answers nothing. The caller sees to it that there are few. */
     public void sendUnsolicited(T message) {
         open.incrementAndGet();
-        enqueue(message);
+        enqueue(message, ReadLease.NONE);
     }
 
     /** Ends the stream when open requests are answered, and reads nothing more until then. */
@@ -119,11 +123,11 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
         drain();
     }
 
-    void responded(OpenRequest<T> request, T message, ErrorCode error) {
+    void responded(OpenRequest<T> request, T message, ErrorCode error, ReadLease lease) {
         parked.remove(request);
         meter.answered(request.begunAtNs(), error);
         request.handledAtNs().ifPresent(meter::waited);
-        enqueue(message);
+        enqueue(message, lease);
     }
 
     void park(OpenRequest<T> request) {
@@ -136,11 +140,11 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
         }
     }
 
-    private void enqueue(T message) {
+    private void enqueue(T message, ReadLease lease) {
         if (!ended) {
             queuedBytes.addAndGet(message.getSerializedSize());
             context.streams().unsentBytes().addAndGet(message.getSerializedSize());
-            outbound.add(message);
+            outbound.add(new Queued<>(message, lease.transfer()));
             drain();
         }
     }
@@ -175,14 +179,14 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
             }
         }
         while (!outbound.isEmpty()) {
-            dequeue();
+            dequeue().lease().release();
         }
     }
 
-    private T dequeue() {
-        T message = outbound.remove();
-        context.streams().unsentBytes().addAndGet(-message.getSerializedSize());
-        return message;
+    private Queued<T> dequeue() {
+        Queued<T> next = outbound.remove();
+        context.streams().unsentBytes().addAndGet(-next.message().getSerializedSize());
+        return next;
     }
 
     private Ending storageFailed() {
@@ -190,12 +194,15 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
                 meter.rpc(), new KafkaStorageException("no more responses are sent after a storage failure")));
     }
 
-    private void writeOne(T message) {
+    private void writeOne(Queued<T> next) {
+        T message = next.message();
         try {
             call.onNext(message);
         } catch (RuntimeException e) {
             failure.compareAndSet(null, new Ending(Errors.failed(meter.rpc(), e)));
             return;
+        } finally {
+            next.lease().release();
         }
         queuedBytes.addAndGet(-message.getSerializedSize());
         open.decrementAndGet();

@@ -3,6 +3,8 @@ package io.tidemark.server.kafka;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.tidemark.core.buffer.ReadLease;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -15,6 +17,9 @@ final class ChannelTransport implements Transport {
 
     /** Responses go out in pieces of this size, so that the progress of a slow reader shows. */
     private static final int WRITE_BYTES = 128 << 10;
+
+    /** A smaller buffer costs less to copy than to write by itself. */
+    private static final int MIN_UNCOPIED_BYTES = 8 << 10;
 
     private final Channel channel;
     private final IntConsumer onSent;
@@ -89,10 +94,57 @@ final class ChannelTransport implements Transport {
     }
 
     @Override
-    public void write(List<ByteBuffer> frame) {
-        long leftBytes = frame.stream().mapToLong(ByteBuffer::remaining).sum();
+    public void write(List<ByteBuffer> frame, ReadLease lease) {
+        LeasedWrites leased = new LeasedWrites(lease);
+        try {
+            int copiedFrom = 0;
+            for (int i = 0; i < frame.size(); i++) {
+                ByteBuffer piece = frame.get(i);
+                if (piece.isDirect() && piece.remaining() >= MIN_UNCOPIED_BYTES) {
+                    sendCopy(frame.subList(copiedFrom, i));
+                    leased.send(piece);
+                    copiedFrom = i + 1;
+                }
+            }
+            sendCopy(frame.subList(copiedFrom, frame.size()));
+        } finally {
+            leased.done();
+        }
+    }
+
+    /** Releases a lease when the socket has taken, or the channel has dropped, all that was written from it. */
+    private final class LeasedWrites {
+        private final ReadLease lease;
+
+        /** The writes under way, and one until all have been started. */
+        private int pending = 1;
+
+        LeasedWrites(ReadLease lease) {
+            this.lease = lease;
+        }
+
+        void send(ByteBuffer piece) {
+            for (int at = piece.position(); at < piece.limit(); at += WRITE_BYTES) {
+                ByteBuf slice = Unpooled.wrappedBuffer(piece.slice(at, Math.min(WRITE_BYTES, piece.limit() - at)));
+                pending++;
+                var unused = ChannelTransport.this.send(slice).addListener(written -> done());
+            }
+        }
+
+        void done() {
+            if (--pending == 0) {
+                lease.release();
+            }
+        }
+    }
+
+    private void sendCopy(List<ByteBuffer> pieces) {
+        long leftBytes = 0;
+        for (ByteBuffer piece : pieces) {
+            leftBytes += piece.remaining();
+        }
         ByteBuf out = null;
-        for (ByteBuffer piece : frame) {
+        for (ByteBuffer piece : pieces) {
             for (int at = piece.position(); at < piece.limit(); ) {
                 if (out == null) {
                     out = channel.alloc().ioBuffer((int) Math.min(leftBytes, WRITE_BYTES));
@@ -102,16 +154,16 @@ final class ChannelTransport implements Transport {
                 at += length;
                 leftBytes -= length;
                 if (!out.isWritable()) {
-                    send(out);
+                    var unused = send(out);
                     out = null;
                 }
             }
         }
     }
 
-    private void send(ByteBuf bytes) {
+    private ChannelFuture send(ByteBuf bytes) {
         int length = bytes.readableBytes();
-        var unused = channel.write(bytes).addListener(written -> {
+        ChannelFuture write = channel.write(bytes).addListener(written -> {
             if (written.isSuccess()) {
                 onSent.accept(length);
             } else {
@@ -126,6 +178,7 @@ final class ChannelTransport implements Transport {
                 channel.flush();
             });
         }
+        return write;
     }
 
     @Override

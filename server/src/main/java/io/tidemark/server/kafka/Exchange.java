@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
@@ -24,7 +25,12 @@ public interface Exchange<R> {
     String clientHost();
 
     /** @param outcome the first error of the request's parts, or NONE; a label of the request metrics */
-    void respond(R response, ErrorCode outcome);
+    default void respond(R response, ErrorCode outcome) {
+        respond(response, outcome, ReadLease.NONE);
+    }
+
+    /** @param lease holds the response's batches; its memory is transferred to the connection if that is still open */
+    void respond(R response, ErrorCode outcome, ReadLease lease);
 
     /** Ends a Produce with acks=0, which has no response. */
     void respondNothing();

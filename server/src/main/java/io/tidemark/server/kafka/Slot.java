@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.model.ErrorCode;
@@ -37,6 +38,7 @@ final class Slot<R> implements Exchange<R> {
     private boolean ended;
     private boolean abandoned;
     private @Nullable Cancellable wait;
+    private ReadLease lease = ReadLease.NONE;
 
     // Confined to the loop, and kept by the connection.
     long requestBytes;
@@ -83,13 +85,13 @@ final class Slot<R> implements Exchange<R> {
     }
 
     @Override
-    public void respond(R response, ErrorCode outcome) {
-        end(outcome, () -> encoder.apply(response));
+    public void respond(R response, ErrorCode outcome, ReadLease batches) {
+        end(outcome, batches, () -> encoder.apply(response));
     }
 
     @Override
     public void respondNothing() {
-        end(ErrorCode.NONE, List::of);
+        end(ErrorCode.NONE, ReadLease.NONE, List::of);
     }
 
     @Override
@@ -108,7 +110,9 @@ final class Slot<R> implements Exchange<R> {
         connection.later(
                 FAILED_AUTHENTICATION_DELAY,
                 () -> end(
-                        ErrorCode.AUTHENTICATION_FAILED, () -> response == null ? List.of() : encoder.apply(response)));
+                        ErrorCode.AUTHENTICATION_FAILED,
+                        ReadLease.NONE,
+                        () -> response == null ? List.of() : encoder.apply(response)));
     }
 
     @Override
@@ -145,11 +149,17 @@ final class Slot<R> implements Exchange<R> {
         meter.handled(startNs);
     }
 
+    /** The memory of the response's batches, which the caller must release. */
+    synchronized ReadLease takeLease() {
+        return lease.transfer();
+    }
+
     /** The connection has closed. */
     void abandon() {
         Cancellable pending;
         synchronized (this) {
             abandoned = true;
+            lease.release();
             pending = wait;
             wait = null;
         }
@@ -158,12 +168,13 @@ final class Slot<R> implements Exchange<R> {
         }
     }
 
-    private void end(ErrorCode outcome, Supplier<List<ByteBuffer>> encoded) {
+    private void end(ErrorCode outcome, ReadLease batches, Supplier<List<ByteBuffer>> encoded) {
         synchronized (this) {
             if (ended || abandoned) {
                 return;
             }
             ended = true;
+            lease = batches.transfer();
             wait = null;
         }
         meter.answered(startNs, outcome);

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka;
 
+import io.tidemark.core.buffer.ReadLease;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -24,8 +25,11 @@ interface Transport {
 
     void setReading(boolean reading);
 
-    /** Queues the bytes, and reports to {@link KafkaConnection#onSent} as the socket takes them. */
-    void write(List<ByteBuffer> frame);
+    /**
+     * Queues the bytes, and reports to {@link KafkaConnection#onSent} as the socket takes them. Releases the lease, which holds the frame's direct
+     * buffers, once it needs them no more.
+     */
+    void write(List<ByteBuffer> frame, ReadLease lease);
 
     void close();
 }

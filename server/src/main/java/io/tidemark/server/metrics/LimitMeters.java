@@ -3,6 +3,7 @@ package io.tidemark.server.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.log.LogLimits;
 import io.tidemark.core.log.SharedLimit;
 import java.util.function.ToDoubleFunction;
@@ -18,6 +19,17 @@ public final class LimitMeters {
         register(registry, "producers", limits.producers());
         register(registry, "segments", limits.segments());
         register(registry, "index_entries", limits.indexEntries());
+    }
+
+    /** Registers the memory that fetches read into. */
+    public static void register(MeterRegistry registry, ReadBufferPool pool) {
+        register(
+                registry,
+                "read_buffer_bytes",
+                pool.maxBytes(),
+                pool,
+                ReadBufferPool::leasedBytes,
+                ReadBufferPool::misses);
     }
 
     private static void register(MeterRegistry registry, String resource, SharedLimit limit) {

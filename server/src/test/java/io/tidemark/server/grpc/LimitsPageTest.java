@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.log.LogLimits;
 import io.tidemark.core.testkit.ManualClock;
@@ -61,8 +62,9 @@ final class LimitsPageTest {
                 registry,
                 new ManualClock());
         LimitMeters.register(registry, LogLimits.forHeap(HEAP_BYTES));
+        LimitMeters.register(registry, ReadBufferPool.forDirectMemory(HEAP_BYTES));
 
-        assertThat(registry.get("tidemark.limit").gauges()).hasSize(9);
+        assertThat(registry.get("tidemark.limit").gauges()).hasSize(10);
         for (Gauge limit : registry.get("tidemark.limit").gauges()) {
             String resource = limit.getId().getTag("resource");
             long value = (long) limit.value();

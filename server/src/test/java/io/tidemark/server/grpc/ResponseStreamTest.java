@@ -6,6 +6,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.core.buffer.ReadBufferPool;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.server.api.InFlightBytes;
@@ -20,6 +22,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ResponseStreamTest {
     private final FakeCall<ProduceResponse> call = new FakeCall<>();
@@ -80,6 +84,28 @@ final class ResponseStreamTest {
 
         // then
         assertThat(sentIds()).containsExactly(2L, 1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sent", "refused", "cancelled"})
+    void shouldHoldTheMemoryOfAQueuedResponseUntilItLeavesTheQueue(String end) {
+        ReadBufferPool pool = new ReadBufferPool(1 << 20);
+        ReadLease lease = pool.lease();
+        lease.reserve(1, 0);
+        open().onNext(request(1));
+        call.ready = false;
+
+        received.get(0).respond(response(1), ErrorCode.NONE, lease);
+        lease.release();
+        assertThat(pool.leasedBytes()).isPositive();
+        if (end.equals("cancelled")) {
+            call.cancel();
+        } else {
+            call.refuseNext = end.equals("refused") ? new IllegalStateException("closed") : null;
+            call.becomeReady();
+        }
+
+        assertThat(pool.leasedBytes()).isZero();
     }
 
     @Test

@@ -7,6 +7,8 @@ import static io.tidemark.server.kafka.Frames.fake;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.buffer.ReadBufferPool;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.kafka.wire.KafkaError;
@@ -123,10 +125,11 @@ final class KafkaConnectionTest {
         }
 
         @Override
-        public void write(List<ByteBuffer> frame) {
+        public void write(List<ByteBuffer> frame, ReadLease lease) {
             ByteBuffer whole = ByteBuffer.allocate(
                     frame.stream().mapToInt(ByteBuffer::remaining).sum());
             frame.forEach(piece -> whole.put(piece.duplicate()));
+            lease.release();
             responses.add(whole.flip());
             unreadBytes += whole.remaining();
         }
@@ -188,6 +191,25 @@ final class KafkaConnectionTest {
                         .counter()
                         .count())
                 .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldHoldTheMemoryOfAResponseUntilItIsWrittenOrTheConnectionCloses(boolean closes) {
+        ReadBufferPool pool = new ReadBufferPool(1 << 20);
+        ReadLease lease = pool.lease();
+        Client client = connect().send(fake(FETCH, 1));
+
+        started.get(1).respond(lease.reserve(10, 0), ErrorCode.NONE, lease);
+        lease.release();
+        assertThat(pool.leasedBytes()).isPositive();
+        if (closes) {
+            client.connection.close();
+        }
+        loops.runAll();
+
+        assertThat(client.responses).hasSize(closes ? 0 : 1);
+        assertThat(pool.leasedBytes()).isZero();
     }
 
     @Test

@@ -43,7 +43,9 @@ final class FetchMapper {
             }
         }
         return new Parsed(
-                new ConsumerFetch.Request(wire.getMaxWaitMs(), wire.getMinBytes(), wire.getMaxBytes(), entries), order);
+                new ConsumerFetch.Request(
+                        wire.getMaxWaitMs(), wire.getMinBytes(), wire.getMaxBytes(), entries, false, api.lease()),
+                order);
     }
 
     static FetchResponse toWire(

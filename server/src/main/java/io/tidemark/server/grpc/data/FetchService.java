@@ -1,6 +1,7 @@
 package io.tidemark.server.grpc.data;
 
 import io.grpc.stub.StreamObserver;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.NotAuthorizedException;
@@ -70,9 +71,10 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
         long correlationId = wire.getCorrelationId();
         FetchMapper.Parsed parsed = FetchMapper.fromWire(wire, fetches, caller);
         PartOrder<FetchPartitionResult> order = parsed.order();
+        ReadLease lease = parsed.request().lease();
         request.waitsOn(fetches.fetch(caller, parsed.request(), results -> {
             FetchResponse response = FetchMapper.toWire(correlationId, order, results);
-            request.respond(response, FetchMapper.firstError(response));
+            request.respond(response, FetchMapper.firstError(response), lease);
         }));
     }
 }

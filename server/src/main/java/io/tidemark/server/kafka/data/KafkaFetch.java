@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.data;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.FetchMessages;
@@ -22,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +88,7 @@ final class KafkaFetch {
         private final Exchange<FetchMessages.Response> exchange;
         private final @Nullable List<FetchMessages.AbortedTransaction> aborted;
         private final Leaders leaders;
+        private final ReadLease lease = api.fetch().lease();
         private final Parts<ConsumerFetch.Result, PartitionResult> parts = new Parts<>();
         private final List<ConsumerFetch.Entry> entries = new ArrayList<>();
 
@@ -110,7 +113,7 @@ final class KafkaFetch {
                     .fetch(
                             exchange.caller(),
                             new ConsumerFetch.Request(
-                                    Math.max(0, request.maxWaitMs()), minBytes, maxBytes, entries, true),
+                                    Math.max(0, request.maxWaitMs()), minBytes, maxBytes, entries, true, lease),
                             this::onResults));
         }
 
@@ -130,6 +133,7 @@ final class KafkaFetch {
         }
 
         private void add(FetchMessages.Topic topic, String name, @Nullable TopicId id) {
+            Function<ConsumerFetch.Result, PartitionResult> convert = result -> convert(result, id);
             for (FetchMessages.Partition asked : topic.partitions()) {
                 TopicPartition partition = Parts.partition(name, asked.partition());
                 if (partition == null) {
@@ -138,7 +142,7 @@ final class KafkaFetch {
                             empty(asked.partition(), KafkaError.UNKNOWN_TOPIC_OR_PARTITION, -1, null));
                 } else {
                     entries.add(entry(partition, id, asked));
-                    parts.accept(result -> convert(result, id));
+                    parts.accept(convert);
                 }
             }
         }
@@ -150,16 +154,18 @@ final class KafkaFetch {
                     && results.stream().anyMatch(result -> result.error() == ErrorCode.THROTTLED)
                     && results.stream().noneMatch(result -> result.batches().hasRemaining());
             if (pause && !exchange.isStopping()) {
-                scheduler.schedule(THROTTLE_PAUSE, () -> respond(results, outcome));
+                scheduler.schedule(THROTTLE_PAUSE, () -> respond(results, outcome, ReadLease.NONE));
             } else {
-                respond(results, outcome);
+                respond(results, outcome, lease);
             }
         }
 
-        private void respond(List<ConsumerFetch.Result> results, ErrorCode outcome) {
+        private void respond(List<ConsumerFetch.Result> results, ErrorCode outcome, ReadLease batches) {
             List<TopicResult> topics = parts.merge(results, TopicResult::new);
             exchange.respond(
-                    new FetchMessages.Response(KafkaError.NONE, NO_SESSION, topics, leaders.endpoints()), outcome);
+                    new FetchMessages.Response(KafkaError.NONE, NO_SESSION, topics, leaders.endpoints()),
+                    outcome,
+                    batches);
         }
 
         private PartitionResult convert(ConsumerFetch.Result result, @Nullable TopicId id) {

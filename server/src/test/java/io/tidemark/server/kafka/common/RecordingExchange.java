@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
@@ -60,7 +61,7 @@ public final class RecordingExchange<R> implements Exchange<R> {
     }
 
     @Override
-    public void respond(R response, ErrorCode error) {
+    public void respond(R response, ErrorCode error, ReadLease lease) {
         responses.add(response);
         outcome = error;
     }
