@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
+import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.Endpoint;
@@ -59,6 +60,7 @@ import io.tidemark.server.http.JvmMeters;
 import io.tidemark.server.http.PageSource;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.TopicSettings;
+import io.tidemark.server.metrics.LimitMeters;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.metrics.TopicMeters;
 import io.tidemark.server.plain.PlainAccess;
@@ -80,6 +82,7 @@ final class Listeners {
     private final StoppablePublishes publishes;
     private final PlainService plain;
     private final ClientBudgets budgets;
+    private final ReadBufferPool readBuffers;
     private final BrokerApi api;
     private final GroupMethods groupMethods;
     private final Health health;
@@ -126,6 +129,7 @@ final class Listeners {
                 ClientBudgets.Sizes.ofThisProcess(NettyLoops.maxDirectMemory()),
                 clients.streams().unsentBytes(),
                 runtime.clock());
+        readBuffers = readBuffers(runtime);
         timeSearches = timeSearches(runtime, components);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = runtime.loops().open("describe-replicas");
@@ -165,6 +169,12 @@ final class Listeners {
         http = HttpEndpoint.start(config.httpListener().bind(), components.pages());
     }
 
+    private static ReadBufferPool readBuffers(BrokerRuntime runtime) {
+        ReadBufferPool pool = ReadBufferPool.forDirectMemory(NettyLoops.maxDirectMemory());
+        LimitMeters.register(runtime.registry(), pool);
+        return pool;
+    }
+
     private static TimeSearches timeSearches(BrokerRuntime runtime, Components components) {
         TimeSearches started = TimeSearches.start(components.replicas().local(), runtime.clock());
         Gauge.builder("tidemark.executor.queue.size", started, TimeSearches::underWay)
@@ -182,7 +192,8 @@ final class Listeners {
                         components.topics().produces(replicas.produces()::produce), components.producerIds()::allocate),
                 new FetchApi(
                         components.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
-                        config.requests().fetchMaxBytes()),
+                        config.requests().fetchMaxBytes(),
+                        readBuffers),
                 new OffsetsApi(OffsetsPort.of(replicas.local()), timeSearches, EpochEndsPort.of(replicas.local())),
                 new MetadataApi(
                         components.metadata()::view,
@@ -236,7 +247,9 @@ final class Listeners {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(
                 new ReplicaFetchService(
-                        components.topics().replicaFetches(components.replicas().fetches()::fetchAsReplica), peers),
+                        components.topics().replicaFetches(components.replicas().fetches()::fetchAsReplica),
+                        readBuffers,
+                        peers),
                 components.commands(),
                 controller,
                 controller.adminCalls(),

@@ -244,7 +244,7 @@ final class KafkaConnection {
                 lastSentNs = nowNs();
             }
             writtenBytes += sizeOf(frame);
-            transport.write(frame);
+            transport.write(frame, head.takeLease());
         }
     }
 
