@@ -26,6 +26,7 @@ import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerEpoch;
 import io.tidemark.server.broker.LocalControllerHandle;
 import io.tidemark.server.broker.Transport;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -149,10 +150,30 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
             stream.<ReplicaFetch.Answer>call(
                     Duration.ofMillis(request.maxWaitMs()).plus(FETCH_MARGIN),
                     reply -> {
-                        var unused = leader.running().replication().fetches().fetchAsReplica(request, reply);
+                        var unused = leader.running()
+                                .replication()
+                                .fetches()
+                                .fetchAsReplica(
+                                        request.into(leader.readBuffers().lease()), sent -> reply.accept(copy(sent)));
                     },
                     result -> answer.accept(
                             result == null ? ReplicaFetch.Answer.failed(ErrorCode.REQUEST_TIMED_OUT) : result));
+        }
+
+        /** As a real wire does: the leader uses its buffers again. */
+        private static ReplicaFetch.Answer copy(ReplicaFetch.Answer sent) {
+            List<ReplicaFetch.Result> results = sent.results().stream()
+                    .map(result -> new ReplicaFetch.Result(
+                            result.partition(),
+                            result.error(),
+                            result.highWatermark(),
+                            result.logStartOffset(),
+                            ByteBuffer.allocate(result.batches().remaining())
+                                    .put(result.batches().duplicate())
+                                    .flip(),
+                            result.diverging()))
+                    .toList();
+            return new ReplicaFetch.Answer(sent.error(), sent.sessionId(), results);
         }
 
         @Override

@@ -126,7 +126,13 @@ final class SimClientListener {
                 .replication()
                 .fetches()
                 .fetch(
-                        new ConsumerFetch.Request(call.maxWaitMs(), call.minBytes(), call.maxBytes(), entries),
+                        new ConsumerFetch.Request(
+                                call.maxWaitMs(),
+                                call.minBytes(),
+                                call.maxBytes(),
+                                entries,
+                                false,
+                                host.readBuffers().lease()),
                         results -> answer.accept(
                                 results.stream().map(SimClientListener::toWire).toList()));
     }
