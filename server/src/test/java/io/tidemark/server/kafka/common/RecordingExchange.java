@@ -15,6 +15,7 @@ public final class RecordingExchange<R> implements Exchange<R> {
     public final List<R> responses = new ArrayList<>();
     public final List<String> warnings = new ArrayList<>();
     public ErrorCode outcome;
+    public ReadLease lease;
     public String closeReason;
     public boolean respondedNothing;
 
@@ -61,7 +62,8 @@ public final class RecordingExchange<R> implements Exchange<R> {
     }
 
     @Override
-    public void respond(R response, ErrorCode error, ReadLease lease) {
+    public void respond(R response, ErrorCode error, ReadLease batches) {
+        lease = batches;
         responses.add(response);
         outcome = error;
     }

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
@@ -190,6 +191,13 @@ final class KafkaFetchTest {
         };
         assertThat(results(send(version, topic("t", DataRig.ID, 0))).get(0).records())
                 .isEqualTo(sent ? placeholder : EMPTY);
+    }
+
+    @Test
+    void shouldGiveTheConnectionTheLeaseThatWasReadInto() {
+        completeWith(index -> ErrorCode.NONE);
+
+        assertThat(send(12, topic("t", DataRig.ID, 1)).lease).isSameAs(passed.get(0).lease()).isNotSameAs(ReadLease.NONE);
     }
 
     private void completeWith(IntFunction<ErrorCode> errors) {
