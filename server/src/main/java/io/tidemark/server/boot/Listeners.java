@@ -83,7 +83,7 @@ final class Listeners {
     private final StoppablePublishes publishes;
     private final PlainService plain;
     private final ClientBudgets budgets;
-    private final ReadBufferPool readBuffers;
+    private final ReadBufferPool readBuffers = ReadBufferPool.forDirectMemory(NettyLoops.maxDirectMemory());
     private final BrokerApi api;
     private final GroupMethods groupMethods;
     private final Health health;
@@ -130,7 +130,6 @@ final class Listeners {
                 ClientBudgets.Sizes.ofThisProcess(NettyLoops.maxDirectMemory()),
                 clients.streams().unsentBytes(),
                 runtime.clock());
-        readBuffers = readBuffers(runtime);
         timeSearches = timeSearches(runtime, components);
         fileComparisons = FileComparisons.start(() -> ConfigFile.readAgain(configFile));
         describer = runtime.loops().open("describe-replicas");
@@ -167,13 +166,9 @@ final class Listeners {
                 runtime.scheduler(),
                 "peers",
                 components.peers().budget()::hasRoom);
-        http = runtime.isEmbedded() ? null : HttpEndpoint.start(config.httpListener().bind(), components.pages());
-    }
-
-    private static ReadBufferPool readBuffers(BrokerRuntime runtime) {
-        ReadBufferPool pool = ReadBufferPool.forDirectMemory(NettyLoops.maxDirectMemory());
-        LimitMeters.register(runtime.registry(), pool);
-        return pool;
+        http = runtime.isEmbedded()
+                ? null
+                : HttpEndpoint.start(config.httpListener().bind(), components.pages());
     }
 
     private static TimeSearches timeSearches(BrokerRuntime runtime, Components components) {
@@ -188,6 +183,7 @@ final class Listeners {
     /** The one request layer of this broker, which every listener for clients calls. */
     private BrokerApi api(BrokerConfig config, BrokerRuntime runtime, Components components) {
         ReplicationAssembly replicas = components.replicas();
+        LimitMeters.register(runtime.registry(), readBuffers);
         return new BrokerApi(
                 new ProduceApi(
                         components.topics().produces(replicas.produces()::produce), components.producerIds()::allocate),

@@ -34,11 +34,6 @@ public final class Bytes {
         return claim.result();
     }
 
-    /** A field over the buffer's remaining bytes, which must not change any more. */
-    public static ByteString wrap(ByteBuffer buffer) {
-        return buffer.hasRemaining() ? UnsafeByteOperations.unsafeWrap(buffer) : ByteString.EMPTY;
-    }
-
     /** Takes a lone array as it is; gathers several pieces, or a buffer that is not an array, into a new one. */
     private static final class Claim extends ByteOutput {
         private final int size;

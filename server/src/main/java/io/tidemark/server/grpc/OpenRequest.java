@@ -1,6 +1,5 @@
 package io.tidemark.server.grpc;
 
-import com.google.protobuf.MessageLite;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
@@ -12,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <p>Exactly one of two things ends it: its answer, or the end of its stream, which calls off what it waits on.
  */
-public final class OpenRequest<T extends MessageLite> {
+public final class OpenRequest<T> {
     private static final Cancellable DONE = () -> {};
 
     private final ResponseStream<T> stream;

@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
  * caller's cancellation do not. However it ends, what still waits is called off at once. After a storage failure it ends
  * in place of its next answer, which may be an acknowledgement from before: the caller is left with an unknown outcome.
  *
- * @param <T> the answers
+ * @param <T> the responses: protobuf messages, or {@link BatchesResponse}s
  */
-public final class ResponseStream<T extends MessageLite> implements OpenStream {
+public final class ResponseStream<T> implements OpenStream {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseStream.class);
 
     private final ServerCallStreamObserver<T> call;
@@ -74,7 +74,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
 
     /** What is done with a request. Runs on the transport's thread: it neither blocks nor waits. */
     @FunctionalInterface
-    public interface Handler<Q, T extends MessageLite> {
+    public interface Handler<Q, T> {
         void handle(Q message, OpenRequest<T> request);
     }
 
@@ -142,11 +142,17 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
 
     private void enqueue(T message, ReadLease lease) {
         if (!ended) {
-            queuedBytes.addAndGet(message.getSerializedSize());
-            context.streams().unsentBytes().addAndGet(message.getSerializedSize());
+            queuedBytes.addAndGet(sizeOf(message));
+            context.streams().unsentBytes().addAndGet(sizeOf(message));
             outbound.add(new Queued<>(message, lease.transfer()));
             drain();
         }
+    }
+
+    private static int sizeOf(Object message) {
+        return message instanceof BatchesResponse batches
+                ? batches.sizeBytes()
+                : ((MessageLite) message).getSerializedSize();
     }
 
     private void drain() {
@@ -185,7 +191,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
 
     private Queued<T> dequeue() {
         Queued<T> next = outbound.remove();
-        context.streams().unsentBytes().addAndGet(-next.message().getSerializedSize());
+        context.streams().unsentBytes().addAndGet(-sizeOf(next.message()));
         return next;
     }
 
@@ -204,7 +210,7 @@ public final class ResponseStream<T extends MessageLite> implements OpenStream {
         } finally {
             next.lease().release();
         }
-        queuedBytes.addAndGet(-message.getSerializedSize());
+        queuedBytes.addAndGet(-sizeOf(message));
         open.decrementAndGet();
         pull();
     }

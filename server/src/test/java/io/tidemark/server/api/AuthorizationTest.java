@@ -99,8 +99,9 @@ final class AuthorizationTest {
                 .flatMap(part -> Stream.of(part.getType().getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .map(AuthorizationTest::name)
-                // A token reveals nothing, and a listing is filtered instead of refused: see GroupApiTest.
-                .filter(name -> !List.of("GroupApi.newToken", "GroupApi.list").contains(name));
+                // A token or a lease reveals nothing, and a listing is filtered instead of refused: see GroupApiTest.
+                .filter(name -> !List.of("FetchApi.lease", "GroupApi.newToken", "GroupApi.list")
+                        .contains(name));
     }
 
     static List<AdminRequest<?, ?>> adminRequests() {

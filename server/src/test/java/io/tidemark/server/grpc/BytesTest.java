@@ -4,41 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import com.sun.management.ThreadMXBean;
-import io.grpc.Drainable;
-import io.grpc.KnownLength;
-import io.tidemark.wire.v1.FetchPartitionResult;
-import io.tidemark.wire.v1.FetchResponse;
-import io.tidemark.wire.v1.FetchServiceGrpc;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 final class BytesTest {
-    /** So a response needs no marshaller of its own: protobuf's streams a direct buffer through one small array. */
-    @Test
-    void shouldMarshalADirectBufferWithoutGarbage() throws IOException {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        ByteBuffer batches = ByteBuffer.allocateDirect(1 << 20);
-        long allocatedBytes = 0;
-        for (int round = 0; round < 2; round++) {
-            long before = threads.getCurrentThreadAllocatedBytes();
-            InputStream stream = FetchServiceGrpc.getFetchMethod()
-                    .streamResponse(FetchResponse.newBuilder()
-                            .addResults(FetchPartitionResult.newBuilder().setBatches(Bytes.wrap(batches)))
-                            .build());
-            assertThat(stream).isInstanceOf(KnownLength.class);
-            assertThat(((Drainable) stream).drainTo(OutputStream.nullOutputStream()))
-                    .isGreaterThan(1 << 20);
-            allocatedBytes = threads.getCurrentThreadAllocatedBytes() - before;
-        }
-
-        assertThat(allocatedBytes).isLessThan(16 << 10);
-    }
-
     @Test
     void shouldHandOverALoneArrayWithoutACopy() {
         // given
@@ -84,20 +53,7 @@ final class BytesTest {
     }
 
     @Test
-    void shouldTakeAndGiveNothing() {
+    void shouldTakeNothing() {
         assertThat(Bytes.writable(ByteString.EMPTY).hasRemaining()).isFalse();
-        assertThat(Bytes.wrap(ByteBuffer.allocate(0))).isSameAs(ByteString.EMPTY);
-    }
-
-    @Test
-    void shouldWrapWhatRemainsOfABuffer() {
-        // given
-        ByteBuffer buffer = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}, 1, 2);
-
-        // when
-        ByteString wrapped = Bytes.wrap(buffer);
-
-        // then
-        assertThat(wrapped.toByteArray()).containsExactly(2, 3);
     }
 }

@@ -30,6 +30,7 @@ import io.tidemark.wire.internal.v1.LogEndQuery;
 import io.tidemark.wire.internal.v1.PushResponse;
 import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
+import io.tidemark.wire.internal.v1.ReplicaFetchServiceGrpc;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
@@ -195,7 +196,8 @@ final class MappersTest {
                                 new EpochEnd(3, 90))));
 
         // then
-        assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchMapper.toWire(1, answer)))
+        assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchServiceGrpc.getReplicaFetchMethod()
+                        .parseResponse(ReplicaFetchMapper.toWire(1, answer).stream())))
                 .isEqualTo(answer);
     }
 }

@@ -11,12 +11,14 @@ import io.tidemark.server.api.PartOrder;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.api.mapping.TopicIdField;
-import io.tidemark.server.grpc.Bytes;
+import io.tidemark.server.grpc.BatchesResponse;
+import io.tidemark.server.grpc.BatchesResponse.Part;
 import io.tidemark.wire.v1.Divergence;
 import io.tidemark.wire.v1.FetchPartition;
 import io.tidemark.wire.v1.FetchPartitionResult;
 import io.tidemark.wire.v1.FetchRequest;
 import io.tidemark.wire.v1.FetchResponse;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,15 +30,16 @@ final class FetchMapper {
      * @param request the entries that are well-formed
      * @param order of all entries, with the answers of those that are not
      */
-    record Parsed(ConsumerFetch.Request request, PartOrder<FetchPartitionResult> order) {}
+    record Parsed(ConsumerFetch.Request request, PartOrder<Part<FetchPartitionResult>> order) {}
 
     static Parsed fromWire(FetchRequest wire, FetchApi api, Caller caller) {
-        PartOrder<FetchPartitionResult> order = new PartOrder<>();
+        PartOrder<Part<FetchPartitionResult>> order = new PartOrder<>();
         List<ConsumerFetch.Entry> entries = new ArrayList<>(wire.getPartitionsCount());
         for (FetchPartition part : wire.getPartitionsList()) {
             PartError malformed = PartitionFields.malformed(part.getTopic(), part.getPartition(), part.getTopicId());
             if (malformed != null) {
-                order.completed(refusal(part, api.refuse(caller, part.getTopic(), malformed)));
+                order.completed(new Part<>(
+                        refusal(part, api.refuse(caller, part.getTopic(), malformed)), ByteBuffer.allocate(0)));
             } else {
                 order.accepted();
                 entries.add(entry(part));
@@ -48,17 +51,18 @@ final class FetchMapper {
                 order);
     }
 
-    static FetchResponse toWire(
-            long correlationId, PartOrder<FetchPartitionResult> order, List<ConsumerFetch.Result> results) {
-        return FetchResponse.newBuilder()
-                .setCorrelationId(correlationId)
-                .addAllResults(order.merge(results, FetchMapper::toWire))
-                .build();
+    static BatchesResponse toWire(long correlationId, List<Part<FetchPartitionResult>> parts) {
+        return new BatchesResponse(
+                FetchResponse.newBuilder().setCorrelationId(correlationId).build(),
+                FetchResponse.RESULTS_FIELD_NUMBER,
+                FetchPartitionResult.BATCHES_FIELD_NUMBER,
+                parts);
     }
 
     /** The first error of the answer, or NONE. */
-    static ErrorCode firstError(FetchResponse response) {
-        for (FetchPartitionResult result : response.getResultsList()) {
+    static ErrorCode firstError(List<Part<FetchPartitionResult>> parts) {
+        for (Part<FetchPartitionResult> part : parts) {
+            FetchPartitionResult result = part.fields();
             if (result.getError() != io.tidemark.wire.v1.ErrorCode.ERROR_CODE_NONE) {
                 return ErrorCodes.fromWire(result.getError());
             }
@@ -87,15 +91,14 @@ final class FetchMapper {
                 .build();
     }
 
-    private static FetchPartitionResult toWire(ConsumerFetch.Result result) {
+    static Part<FetchPartitionResult> toWire(ConsumerFetch.Result result) {
         FetchPartitionResult.Builder wire = FetchPartitionResult.newBuilder()
                 .setTopic(result.partition().topic())
                 .setPartition(result.partition().partition())
                 .setError(ErrorCodes.toWire(result.error()))
                 .setErrorMessage(result.message())
                 .setHighWatermark(result.highWatermark())
-                .setLogStartOffset(result.logStartOffset())
-                .setBatches(Bytes.wrap(result.batches()));
+                .setLogStartOffset(result.logStartOffset());
         EpochEnd diverging = result.diverging();
         if (diverging != null) {
             wire.setDiverging(
@@ -104,6 +107,6 @@ final class FetchMapper {
         if (result.leader() >= 0) {
             wire.setLeader(Responses.leaderHint(result.leader(), result.leaderEpoch()));
         }
-        return wire.build();
+        return new Part<>(wire.build(), result.batches());
     }
 }

@@ -1,5 +1,9 @@
 package io.tidemark.server.grpc.data;
 
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.server.api.Caller;
@@ -9,6 +13,8 @@ import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.PartOrder;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.api.StreamBounds;
+import io.tidemark.server.grpc.BatchesResponse;
+import io.tidemark.server.grpc.BatchesResponse.Part;
 import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.OpenRequest;
 import io.tidemark.server.grpc.ResponseStream;
@@ -16,14 +22,14 @@ import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.wire.v1.FetchPartitionResult;
 import io.tidemark.wire.v1.FetchRequest;
-import io.tidemark.wire.v1.FetchResponse;
 import io.tidemark.wire.v1.FetchServiceGrpc;
 import io.tidemark.wire.v1.ListOffsetsPartition;
 import io.tidemark.wire.v1.ListOffsetsRequest;
 import io.tidemark.wire.v1.ListOffsetsResponse;
+import java.util.List;
 
 /** {@link FetchApi} and {@link OffsetsApi} over gRPC. A waiting fetch is cancelled when its consumer disconnects. */
-public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
+public final class FetchService implements BindableService {
     private final FetchApi fetches;
     private final OffsetsApi offsets;
     private final StreamContext context;
@@ -38,15 +44,29 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
         this.offsetsMeter = context.meters().of("ListOffsets");
     }
 
+    /** As the generated service, except for how a fetch's response is serialized. */
     @Override
-    public StreamObserver<FetchRequest> fetch(StreamObserver<FetchResponse> responses) {
+    public ServerServiceDefinition bindService() {
+        var fetch = BatchesResponse.method(FetchServiceGrpc.getFetchMethod());
+        var list = FetchServiceGrpc.getListOffsetsMethod();
+        ServiceDescriptor service = ServiceDescriptor.newBuilder(FetchServiceGrpc.SERVICE_NAME)
+                .setSchemaDescriptor(FetchServiceGrpc.getServiceDescriptor().getSchemaDescriptor())
+                .addMethod(fetch)
+                .addMethod(list)
+                .build();
+        return ServerServiceDefinition.builder(service)
+                .addMethod(fetch, ServerCalls.asyncBidiStreamingCall(this::fetch))
+                .addMethod(list, ServerCalls.asyncUnaryCall(this::listOffsets))
+                .build();
+    }
+
+    StreamObserver<FetchRequest> fetch(StreamObserver<BatchesResponse> responses) {
         Caller caller = CallerContext.current();
         return new ResponseStream<>(responses, StreamBounds.FETCH, context, fetchMeter)
                 .read((wire, request) -> fetch(wire, caller, request));
     }
 
-    @Override
-    public void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> observer) {
+    private void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> observer) {
         UnaryResponder<ListOffsetsResponse> responder = new UnaryResponder<>(observer, offsetsMeter);
         Caller caller = CallerContext.current();
         try {
@@ -67,14 +87,14 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
         }
     }
 
-    private void fetch(FetchRequest wire, Caller caller, OpenRequest<FetchResponse> request) {
+    private void fetch(FetchRequest wire, Caller caller, OpenRequest<BatchesResponse> request) {
         long correlationId = wire.getCorrelationId();
         FetchMapper.Parsed parsed = FetchMapper.fromWire(wire, fetches, caller);
-        PartOrder<FetchPartitionResult> order = parsed.order();
+        PartOrder<Part<FetchPartitionResult>> order = parsed.order();
         ReadLease lease = parsed.request().lease();
         request.waitsOn(fetches.fetch(caller, parsed.request(), results -> {
-            FetchResponse response = FetchMapper.toWire(correlationId, order, results);
-            request.respond(response, FetchMapper.firstError(response), lease);
+            List<Part<FetchPartitionResult>> parts = order.merge(results, FetchMapper::toWire);
+            request.respond(FetchMapper.toWire(correlationId, parts), FetchMapper.firstError(parts), lease);
         }));
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.grpc.BatchesResponse;
 import io.tidemark.server.grpc.Bytes;
 import io.tidemark.wire.internal.v1.ReplicaDivergence;
 import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
@@ -53,13 +54,16 @@ public final class ReplicaFetchMapper {
                 forgotten);
     }
 
-    public static ReplicaFetchResponse toWire(long correlationId, ReplicaFetch.Answer answer) {
-        ReplicaFetchResponse.Builder wire = ReplicaFetchResponse.newBuilder()
+    public static BatchesResponse toWire(long correlationId, ReplicaFetch.Answer answer) {
+        ReplicaFetchResponse head = ReplicaFetchResponse.newBuilder()
                 .setCorrelationId(correlationId)
                 .setError(ErrorCodes.toWire(answer.error()))
-                .setSessionId(answer.sessionId());
-        answer.results().forEach(result -> wire.addResults(toWire(result)));
-        return wire.build();
+                .setSessionId(answer.sessionId())
+                .build();
+        List<BatchesResponse.Part<?>> parts = new ArrayList<>(answer.results().size());
+        answer.results().forEach(result -> parts.add(new BatchesResponse.Part<>(toWire(result), result.batches())));
+        return new BatchesResponse(
+                head, ReplicaFetchResponse.RESULTS_FIELD_NUMBER, ReplicaFetchResult.BATCHES_FIELD_NUMBER, parts);
     }
 
     public static ReplicaFetch.Answer fromWire(ReplicaFetchResponse wire) {
@@ -98,8 +102,7 @@ public final class ReplicaFetchMapper {
                 .setPartition(result.partition().partition())
                 .setError(ErrorCodes.toWire(result.error()))
                 .setHighWatermark(result.highWatermark())
-                .setLogStartOffset(result.logStartOffset())
-                .setBatches(Bytes.wrap(result.batches()));
+                .setLogStartOffset(result.logStartOffset());
         EpochEnd diverging = result.diverging();
         if (diverging != null) {
             wire.setDiverging(

@@ -17,6 +17,7 @@ import io.tidemark.wire.v1.FetchPartition;
 import io.tidemark.wire.v1.FetchPartitionResult;
 import io.tidemark.wire.v1.FetchRequest;
 import io.tidemark.wire.v1.FetchResponse;
+import io.tidemark.wire.v1.FetchServiceGrpc;
 import io.tidemark.wire.v1.ListOffsetsPartition;
 import io.tidemark.wire.v1.ListOffsetsPartition.Position;
 import io.tidemark.wire.v1.ListOffsetsRequest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 final class FetchMapperTest {
     private static final int MAX_BYTES = 1_000;
     private final List<ConsumerFetch.Request> handled = new ArrayList<>();
+    private ErrorCode firstError;
 
     /** Through the request layer, to a handler that returns {@code results}. */
     private FetchResponse fetch(FetchRequest wire, ConsumerFetch.Result... results) {
@@ -42,7 +44,9 @@ final class FetchMapperTest {
         FetchMapper.Parsed parsed = FetchMapper.fromWire(wire, api, Caller.ANONYMOUS);
         List<ConsumerFetch.Result> all = new ArrayList<>();
         api.fetch(Caller.ANONYMOUS, parsed.request(), all::addAll);
-        return FetchMapper.toWire(77, parsed.order(), all);
+        var parts = parsed.order().merge(all, FetchMapper::toWire);
+        firstError = FetchMapper.firstError(parts);
+        return FetchServiceGrpc.getFetchMethod().parseResponse(FetchMapper.toWire(77, parts).stream());
     }
 
     private static ConsumerFetch.Result empty(int partition) {
@@ -82,7 +86,9 @@ final class FetchMapperTest {
                         MAX_BYTES,
                         List.of(
                                 new ConsumerFetch.Entry(new TopicPartition("a", 0), -1, 10, 3, MAX_BYTES),
-                                new ConsumerFetch.Entry(new TopicPartition("a", 1), -1, 10, 3, 500))));
+                                new ConsumerFetch.Entry(new TopicPartition("a", 1), -1, 10, 3, 500)),
+                        false,
+                        handled.get(0).lease()));
     }
 
     @Test
@@ -96,7 +102,8 @@ final class FetchMapperTest {
                 sound.toBuilder().setMaxBytes(-1).build(),
                 sound.toBuilder().setMinBytes(-1).build(),
                 sound.toBuilder().setMaxWaitMs(-1).build())) {
-            assertThat(FetchMapper.firstError(fetch(wire))).isEqualTo(ErrorCode.INVALID_REQUEST);
+            fetch(wire);
+            assertThat(firstError).isEqualTo(ErrorCode.INVALID_REQUEST);
         }
         assertThat(handled).isEmpty();
         fetch(sound, empty(0));

@@ -15,15 +15,14 @@ import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.InFlightBytes;
 import io.tidemark.server.api.RequestMeters;
+import io.tidemark.server.grpc.BatchesResponse;
 import io.tidemark.server.grpc.CallerContext;
 import io.tidemark.server.grpc.FakeCall;
 import io.tidemark.server.grpc.OpenStreams;
 import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
-import io.tidemark.wire.internal.v1.ReplicaFetchResponse;
 import io.tidemark.wire.v1.FetchPartition;
 import io.tidemark.wire.v1.FetchRequest;
-import io.tidemark.wire.v1.FetchResponse;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,9 @@ import org.junit.jupiter.api.Test;
 final class QueuedBatchesTest {
     private final ReadBufferPool pool = new ReadBufferPool(1 << 20);
     private final StreamContext context = new StreamContext(
-            new OpenStreams(), InFlightBytes.unlimited(), new RequestMeters(new SimpleMeterRegistry(), new ManualClock()));
+            new OpenStreams(),
+            InFlightBytes.unlimited(),
+            new RequestMeters(new SimpleMeterRegistry(), new ManualClock()));
 
     /** As the fetch handler does. */
     private static Cancellable lend(ReadLease lease, Runnable respond) {
@@ -51,22 +52,26 @@ final class QueuedBatchesTest {
 
     @Test
     void shouldHoldThoseOfAConsumer() {
-        FakeCall<FetchResponse> call = new FakeCall<>();
+        FakeCall<BatchesResponse> call = new FakeCall<>();
         call.ready = false;
         ConsumerFetch.Result result = new ConsumerFetch.Result(
                 new TopicPartition("t", 0), ErrorCode.NONE, "", 0, 0, ByteBuffer.allocate(0), null, -1, -1);
-        FetchApi api = new FetchApi((request, done) -> lend(request.lease(), () -> done.accept(List.of(result))), 1, pool);
+        FetchApi api =
+                new FetchApi((request, done) -> lend(request.lease(), () -> done.accept(List.of(result))), 1, pool);
 
-        CallerContext.with(Caller.ANONYMOUS).run(() -> new FetchService(api, null, context)
-                .fetch(call)
-                .onNext(FetchRequest.newBuilder().addPartitions(FetchPartition.newBuilder().setTopic("t")).build()));
+        CallerContext.with(Caller.ANONYMOUS)
+                .run(() -> new FetchService(api, null, context)
+                        .fetch(call)
+                        .onNext(FetchRequest.newBuilder()
+                                .addPartitions(FetchPartition.newBuilder().setTopic("t"))
+                                .build()));
 
         assertHeldUntilSent(call);
     }
 
     @Test
     void shouldHoldThoseOfAFollower() {
-        FakeCall<ReplicaFetchResponse> call = new FakeCall<>();
+        FakeCall<BatchesResponse> call = new FakeCall<>();
         call.ready = false;
         ReplicaFetch.Answer answer = new ReplicaFetch.Answer(ErrorCode.NONE, 1, List.of());
 

@@ -158,7 +158,8 @@ final class KafkaFetchTest {
                         1,
                         0,
                         List.of(new ConsumerFetch.Entry(new TopicPartition("t", 0), -1, Long.MAX_VALUE, -1, 0)),
-                        true));
+                        true,
+                        passed.get(0).lease()));
     }
 
     @Test
@@ -197,7 +198,9 @@ final class KafkaFetchTest {
     void shouldGiveTheConnectionTheLeaseThatWasReadInto() {
         completeWith(index -> ErrorCode.NONE);
 
-        assertThat(send(12, topic("t", DataRig.ID, 1)).lease).isSameAs(passed.get(0).lease()).isNotSameAs(ReadLease.NONE);
+        assertThat(send(12, topic("t", DataRig.ID, 1)).lease)
+                .isSameAs(passed.get(0).lease())
+                .isNotSameAs(ReadLease.NONE);
     }
 
     private void completeWith(IntFunction<ErrorCode> errors) {
