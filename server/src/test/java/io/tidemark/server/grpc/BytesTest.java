@@ -53,20 +53,7 @@ final class BytesTest {
     }
 
     @Test
-    void shouldTakeAndGiveNothing() {
+    void shouldTakeNothing() {
         assertThat(Bytes.writable(ByteString.EMPTY).hasRemaining()).isFalse();
-        assertThat(Bytes.wrap(ByteBuffer.allocate(0))).isSameAs(ByteString.EMPTY);
-    }
-
-    @Test
-    void shouldWrapWhatRemainsOfABuffer() {
-        // given
-        ByteBuffer buffer = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}, 1, 2);
-
-        // when
-        ByteString wrapped = Bytes.wrap(buffer);
-
-        // then
-        assertThat(wrapped.toByteArray()).containsExactly(2, 3);
     }
 }

@@ -30,6 +30,7 @@ import io.tidemark.wire.internal.v1.LogEndQuery;
 import io.tidemark.wire.internal.v1.PushResponse;
 import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
+import io.tidemark.wire.internal.v1.ReplicaFetchServiceGrpc;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
@@ -198,8 +199,7 @@ final class MappersTest {
                                 new EpochEnd(3, 90))));
 
         // then
-        assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchMapper.RESPONSES.parse(
-                        ReplicaFetchMapper.toWire(1, answer).toByteString().newInput())))
+        assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchMapper.RESPONSES.parse(ReplicaFetchMapper.toWire(1, answer).stream())))
                 .isEqualTo(answer);
     }
 }

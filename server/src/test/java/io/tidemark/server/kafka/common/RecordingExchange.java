@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
@@ -14,6 +15,7 @@ public final class RecordingExchange<R> implements Exchange<R> {
     public final List<R> responses = new ArrayList<>();
     public final List<String> warnings = new ArrayList<>();
     public ErrorCode outcome;
+    public ReadLease lease;
     public String closeReason;
     public boolean respondedNothing;
 
@@ -60,7 +62,8 @@ public final class RecordingExchange<R> implements Exchange<R> {
     }
 
     @Override
-    public void respond(R response, ErrorCode error) {
+    public void respond(R response, ErrorCode error, ReadLease batches) {
+        lease = batches;
         responses.add(response);
         outcome = error;
     }
