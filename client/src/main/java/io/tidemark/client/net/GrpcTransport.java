@@ -11,7 +11,9 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.stub.MetadataUtils;
 import io.tidemark.client.tls.TlsContext;
+import io.tidemark.mapping.ClientIdHeader;
 import io.tidemark.mapping.GrpcTarget;
 import io.tidemark.model.Endpoint;
 import java.time.Duration;
@@ -29,6 +31,7 @@ public final class GrpcTransport implements ClientTransport {
 
     private final Settings settings;
     private final Optional<TlsContext> tls;
+    private final String clientId;
     private final EventLoopGroup group;
     private final Class<? extends Channel> channelType;
 
@@ -51,6 +54,12 @@ public final class GrpcTransport implements ClientTransport {
 
     /** @param tls empty for plaintext */
     public GrpcTransport(Settings settings, Optional<TlsContext> tls) {
+        this(settings, tls, "");
+    }
+
+    /** @param clientId sent with every call; empty for none */
+    public GrpcTransport(Settings settings, Optional<TlsContext> tls, String clientId) {
+        this.clientId = clientId;
         this.tls = tls;
         this.settings = settings;
         DefaultThreadFactory threads = new DefaultThreadFactory("tidemark-client-io", true);
@@ -70,6 +79,9 @@ public final class GrpcTransport implements ClientTransport {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(GrpcTarget.of(broker));
         if (!advertised.equals(broker)) {
             builder.overrideAuthority(advertised.toString());
+        }
+        if (!clientId.isEmpty()) {
+            builder.intercept(MetadataUtils.newAttachHeadersInterceptor(ClientIdHeader.of(clientId)));
         }
         ManagedChannel channel = (tls.isPresent() ? builder.sslContext(tls.get()) : builder.usePlaintext())
                 .eventLoopGroup(group)
