@@ -15,6 +15,11 @@ import java.util.Optional;
 public final class Tidemark {
     private Tidemark() {}
 
+    /** For typed producers and consumers, and for settings under Kafka's names. */
+    public static ClientBuilder builder() {
+        return new ClientBuilder();
+    }
+
     /** In plaintext. */
     public static Producer producer(ProducerConfig config) {
         return producer(config, Optional.empty());
@@ -22,10 +27,15 @@ public final class Tidemark {
 
     /** Over TLS if there are files for it; throws {@link java.io.UncheckedIOException} if they cannot be used. */
     public static Producer producer(ProducerConfig config, Optional<TlsFiles> tls) {
+        return producer(config, tls, "");
+    }
+
+    static Producer producer(ProducerConfig config, Optional<TlsFiles> tls, String clientId) {
         // Fails here if it cannot be loaded, not on the producer's thread, where nobody would see it.
         config.codec().load();
         ClientThread thread = new ClientThread("tidemark-producer");
-        GrpcTransport transport = new GrpcTransport(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient));
+        GrpcTransport transport =
+                new GrpcTransport(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient), clientId);
         return new Producer(config, thread.runtime(), transport, () -> release(thread, transport));
     }
 
@@ -36,8 +46,13 @@ public final class Tidemark {
 
     /** Over TLS if there are files for it; throws {@link java.io.UncheckedIOException} if they cannot be used. */
     public static Consumer consumer(ConsumerConfig config, Optional<TlsFiles> tls) {
+        return consumer(config, tls, "");
+    }
+
+    static Consumer consumer(ConsumerConfig config, Optional<TlsFiles> tls, String clientId) {
         ClientThread thread = new ClientThread("tidemark-consumer");
-        GrpcTransport transport = new GrpcTransport(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient));
+        GrpcTransport transport =
+                new GrpcTransport(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient), clientId);
         return new Consumer(config, thread.runtime(), transport, () -> release(thread, transport));
     }
 
@@ -48,10 +63,15 @@ public final class Tidemark {
 
     /** Over TLS if there are files for it; throws {@link java.io.UncheckedIOException} if they cannot be used. */
     public static Admin admin(Admin.Settings settings, Optional<TlsFiles> tls) {
+        return admin(settings, tls, "");
+    }
+
+    static Admin admin(Admin.Settings settings, Optional<TlsFiles> tls, String clientId) {
         ClientThread thread = new ClientThread("tidemark-admin");
         GrpcTransport transport = new GrpcTransport(
                 new GrpcTransport.Settings(settings.timeout(), GrpcTransport.Settings.DEFAULT.maxMessageBytes()),
-                tls.map(TlsContext::ofClient));
+                tls.map(TlsContext::ofClient),
+                clientId);
         return new Admin(settings, thread.runtime(), transport, () -> release(thread, transport));
     }
 

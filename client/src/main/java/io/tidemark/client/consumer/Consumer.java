@@ -8,6 +8,7 @@ import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.ClusterClient;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.RetryRules;
+import io.tidemark.client.net.TopicLookup;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +35,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Partitions are either assigned by hand, or by a group that the consumer {@linkplain #subscribe subscribes} in (docs/groups.md).
  */
 public final class Consumer implements AutoCloseable {
+    /** The most records that {@link #poll(Duration)} returns at once. */
+    public static final int MAX_POLL_RECORDS = 1_000;
+
     private static final Duration METADATA_MAX_AGE = Duration.ofSeconds(30);
 
     private final ConsumerConfig config;
     private final ClusterClient cluster;
     private final Fetcher fetcher;
     private final OffsetFinder offsets;
+    private final TopicLookup lookup;
     private final Runnable releaseRuntime;
     private final ReadState state;
     /** Used on the loop alone. */
@@ -65,6 +71,7 @@ public final class Consumer implements AutoCloseable {
                 cluster,
                 state);
         this.offsets = new OffsetFinder(cluster);
+        this.lookup = new TopicLookup(cluster);
         runtime.loop().execute(fetcher::start);
     }
 
@@ -264,10 +271,18 @@ public final class Consumer implements AutoCloseable {
      * @throws TidemarkException if a position cannot be read and the configuration says to fail
      */
     public List<ConsumerRecord> poll(Duration timeout) {
+        return poll(timeout, MAX_POLL_RECORDS);
+    }
+
+    /** As {@link #poll(Duration)}, with another limit than {@link #MAX_POLL_RECORDS}. */
+    public List<ConsumerRecord> poll(Duration timeout, int maxRecords) {
+        if (maxRecords < 1) {
+            throw new IllegalArgumentException("maxRecords must be at least 1");
+        }
         GroupReader reader = group;
         List<ConsumerRecord> records = reader != null
-                ? reader.poll(timeout)
-                : state.read(() -> state.await(state::isReady, timeout.toNanos()) ? state.take() : List.of());
+                ? reader.poll(timeout, maxRecords)
+                : state.read(() -> state.await(state::isReady, timeout.toNanos()) ? state.take(maxRecords) : List.of());
         state.fetchSoon();
         return records;
     }
@@ -283,6 +298,24 @@ public final class Consumer implements AutoCloseable {
     /** The id of the topic that {@link #position} belongs to, to be stored with it; empty until a broker has named one. */
     public String topicId(TopicPartition partition) {
         return state.read(() -> state.buffer().topicId(partition));
+    }
+
+    /** The offsets between the positions and the high watermarks of the last fetches, summed over the assigned partitions. */
+    public long lag() {
+        return state.read(state::lag);
+    }
+
+    /** The partitions that a topic has now; throws {@link TidemarkException} if there is no such topic or no broker responds. */
+    public List<TopicPartition> partitionsOf(String topic, Duration timeout) {
+        CompletableFuture<TopicLookup.Found> future = new CompletableFuture<>();
+        cluster.loop().execute(() -> lookup.findCurrent(topic, future::complete));
+        TopicLookup.Found found = await(future, timeout, "looking up topic " + topic);
+        if (found instanceof TopicLookup.Found.Missing missing) {
+            throw new TidemarkException(missing.error(), missing.message());
+        }
+        return IntStream.range(0, ((TopicLookup.Found.Known) found).partitions())
+                .mapToObj(number -> new TopicPartition(topic, number))
+                .toList();
     }
 
     /** Lists an offset: asks the partition's leader for the offset at {@code position}. LATEST is the high watermark. */
@@ -327,6 +360,7 @@ public final class Consumer implements AutoCloseable {
             cluster.loop().execute(() -> {
                 fetcher.close();
                 offsets.close();
+                lookup.close();
                 cluster.close();
                 done.complete(null);
             });

@@ -119,7 +119,7 @@ final class GroupReader implements GroupMember.Owner {
         });
     }
 
-    List<ConsumerRecord> poll(Duration timeout) {
+    List<ConsumerRecord> poll(Duration timeout, int maxRecords) {
         if (inListener) {
             throw new IllegalStateException("a rebalance listener must not poll");
         }
@@ -132,7 +132,7 @@ final class GroupReader implements GroupMember.Owner {
             }
             autoCommitIfDue();
             long leftNs = timeout.toNanos() - (nowNs() - startNs);
-            List<ConsumerRecord> records = state.read(() -> take(leftNs));
+            List<ConsumerRecord> records = state.read(() -> take(leftNs, maxRecords));
             if (records != null) {
                 return records;
             }
@@ -152,7 +152,7 @@ final class GroupReader implements GroupMember.Owner {
     }
 
     /** Null if the poll is not over. */
-    private @Nullable List<ConsumerRecord> take(long leftNs) {
+    private @Nullable List<ConsumerRecord> take(long leftNs, int maxRecords) {
         boolean waited = state.await(
                 () -> !changes.isEmpty() || failure != null || ended || isReadable(), Math.min(leftNs, WAKE_UP_NS));
         if (!waited || ended || state.isClosed()) {
@@ -167,7 +167,7 @@ final class GroupReader implements GroupMember.Owner {
         if (!isReadable()) {
             return leftNs > WAKE_UP_NS ? null : List.of();
         }
-        List<ConsumerRecord> records = state.take();
+        List<ConsumerRecord> records = state.take(maxRecords);
         processor = Thread.currentThread();
         return records;
     }

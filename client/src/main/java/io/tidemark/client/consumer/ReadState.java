@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * take the lock; all others must be called inside {@link #read} or {@link #update}.
  */
 final class ReadState implements Fetcher.Sink {
-    private static final int MAX_POLL_RECORDS = 1_000;
-
     private final ConsumerConfig config;
     private final ClusterClient cluster;
     private final Runnable pump;
@@ -30,6 +28,8 @@ final class ReadState implements Fetcher.Sink {
     private final SortedMap<String, String> followed = new TreeMap<>();
     /** The last deletion that a poll has thrown, by topic. */
     private final SortedMap<String, TopicDeletedException> reported = new TreeMap<>();
+    /** Of assigned partitions, as of their last fetch. */
+    private final SortedMap<TopicPartition, Long> highWatermarks = new TreeMap<>();
 
     private @Nullable RuntimeException failure;
     private boolean isFailureNew;
@@ -84,6 +84,7 @@ final class ReadState implements Fetcher.Sink {
     /** Also clears the failure; that of a partition that stays comes again with its next fetch. */
     void retain(Predicate<TopicPartition> kept) {
         buffer.retain(kept);
+        highWatermarks.keySet().removeIf(kept.negate());
         failure = null;
     }
 
@@ -147,7 +148,7 @@ final class ReadState implements Fetcher.Sink {
         }
     }
 
-    List<ConsumerRecord> take() {
+    List<ConsumerRecord> take(int maxRecords) {
         RuntimeException broken = failure;
         // Not only when nothing is buffered: busy partitions would hide for good that another stands still.
         if (broken != null && (isFailureNew || buffer.isEmpty())) {
@@ -157,7 +158,13 @@ final class ReadState implements Fetcher.Sink {
             }
             throw broken;
         }
-        return buffer.poll(MAX_POLL_RECORDS);
+        return buffer.poll(maxRecords);
+    }
+
+    long lag() {
+        return highWatermarks.entrySet().stream()
+                .mapToLong(each -> Math.max(0, each.getValue() - buffer.position(each.getKey())))
+                .sum();
     }
 
     boolean isClosed() {
@@ -187,7 +194,12 @@ final class ReadState implements Fetcher.Sink {
 
     @Override
     public void fetched(TopicPartition partition, long version, FetchBuffer.Fetched fetched) {
-        update(() -> buffer.fetched(partition, version, fetched));
+        update(() -> {
+            if (buffer.isCurrent(partition, version)) {
+                highWatermarks.put(partition, fetched.highWatermark());
+            }
+            buffer.fetched(partition, version, fetched);
+        });
     }
 
     @Override

@@ -1,0 +1,60 @@
+package io.tidemark.client.settings;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The settings of Kafka's clients that have no equivalent here. */
+final class KafkaKeys {
+    static final String NO_SASL = "only the Kafka listener has SASL, and this client authenticates with a certificate"
+            + " (ssl.keystore.location)";
+
+    /** Tuning that an application can lose without harm. */
+    static final List<String> IGNORED = List.of(
+            "allow.auto.create.topics",
+            "check.crcs",
+            "client.dns.lookup",
+            "client.rack",
+            "connections.max.idle.ms",
+            "enable.metrics.push",
+            "fetch.min.bytes",
+            "group.protocol",
+            "heartbeat.interval.ms",
+            "isolation.level",
+            "metadata.max.age.ms",
+            "metadata.max.idle.ms",
+            "receive.buffer.bytes",
+            "reconnect.backoff.max.ms",
+            "reconnect.backoff.ms",
+            "retry.backoff.max.ms",
+            "retry.backoff.ms",
+            "send.buffer.bytes",
+            "session.timeout.ms",
+            "socket.connection.setup.timeout.max.ms",
+            "socket.connection.setup.timeout.ms");
+
+    /** By a pattern of keys; no key matches two. */
+    private static final Map<String, String> REFUSED = Map.of(
+            "(key|value)\\.(de)?serializer", "pass serializers to producer(...) and deserializers to consumer(...)",
+            "sasl\\..*", NO_SASL,
+            "ssl\\.(.*password|keystore\\.key|.*\\.certificate.*)",
+                    "give unencrypted PEM files in ssl.truststore.location and ssl.keystore.location",
+            "ssl\\.(endpoint.*|.*protocols?|cipher.*)",
+                    "the client uses TLS 1.3 or 1.2 and always checks the host name",
+            "transaction(al\\.id|\\.timeout\\.ms)", "Tidemark has no transactions",
+            "retries", "a record is retried until delivery.timeout.ms is over",
+            "partitioner\\..*", "keys are hashed as in Kafka; for another rule, pass the partition to send(...)",
+            "partition\\.assignment\\.strategy", "the coordinator assigns partitions, by group.remote.assignor",
+            "interceptor\\.classes", "the client has no interceptors",
+            "metrics?\\..*", "pass a Micrometer registry to metrics(...)");
+
+    private KafkaKeys() {}
+
+    /** What to do instead, for a key that cannot be ignored safely. */
+    static Optional<String> refusal(String key) {
+        return REFUSED.entrySet().stream()
+                .filter(each -> key.matches(each.getKey()))
+                .map(Map.Entry::getValue)
+                .findAny();
+    }
+}
