@@ -34,6 +34,13 @@ public final class Caller {
         return new Caller(principal, policy, onRefusal);
     }
 
+    /** The same caller; reported refusals name the client id, unless it is empty. */
+    public Caller withClientId(String id) {
+        return id.isEmpty()
+                ? this
+                : new Caller(principal, policy, why -> onRefusal.accept(why + " (client id " + id + ")"));
+    }
+
     public Principal principal() {
         return principal;
     }

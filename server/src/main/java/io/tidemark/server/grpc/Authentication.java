@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
+import io.tidemark.mapping.ClientIdHeader;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
@@ -54,7 +55,8 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Caller caller = call.getAttributes().get(CALLER);
         if (caller != null) {
-            return Contexts.interceptCall(CallerContext.with(caller, call), call, headers, next);
+            Caller named = caller.withClientId(ClientIdHeader.read(headers));
+            return Contexts.interceptCall(CallerContext.with(named, call), call, headers, next);
         }
         StatusRuntimeException refusal =
                 Errors.unauthenticated(String.valueOf(call.getAttributes().get(REFUSAL)));

@@ -21,6 +21,7 @@ public final class ClientLimits {
     private static final int HANDSHAKE_SECONDS = 20;
 
     private final ConnectionLimits connectionLimits;
+    private final ClientIds clientIds;
     private final CallLimits callLimits;
     private final RequestLimits requestLimits;
 
@@ -30,6 +31,7 @@ public final class ClientLimits {
             LimitMeters.register(registry, limit.resource(), limit.max(), limit, Limit::used, Limit::hits);
         }
         connectionLimits = new ConnectionLimits(budgets, new ClientWarnings(LOG::warn, clock));
+        clientIds = new ClientIds(registry);
         callLimits = new CallLimits(budgets.calls(), budgets.responseBytes(), clock);
         requestLimits = new RequestLimits(budgets.messageBytes(), budgets.requestBytes());
         budgets.onResponsesFull(callLimits::closeStalled);
@@ -43,6 +45,8 @@ public final class ClientLimits {
     void limit(NettyServerBuilder server) {
         server.channelFactory(connectionLimits::newServerChannel)
                 .addTransportFilter(connectionLimits)
+                .addTransportFilter(clientIds)
+                .intercept(clientIds)
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
     }
 

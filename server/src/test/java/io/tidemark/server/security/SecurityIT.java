@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
@@ -48,12 +51,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Who gets in, and what they may do. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -135,6 +140,34 @@ final class SecurityIT {
                     .doesNotContain("first");
         }
         assertThat(cluster.admin.describeCluster().join().topics()).containsKey("secret");
+    }
+
+    @Test
+    void shouldLogTheClientIdOfARefusedClientThatWasBuiltFromSettings() {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                lines.add(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        Logger log = (Logger) LoggerFactory.getLogger(Refusals.class);
+        log.addAppender(appender);
+        try (Admin stranger = Tidemark.builder()
+                .bootstrap(cluster.clients(1).toString())
+                .clientId("night-job")
+                .set("ssl.truststore.location", cluster.authority.ca())
+                .set("ssl.keystore.location", cluster.authority.client("stranger"))
+                .admin()) {
+            // The log takes one refusal a second.
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                assertThatThrownBy(stranger.deleteTopic("secret")::join).hasMessageContaining("AUTHORIZATION_FAILED");
+                assertThat(lines).anyMatch(line -> line.endsWith(" (client id night-job)"));
+            });
+        } finally {
+            log.detachAppender(appender);
+        }
     }
 
     private static String requestAboutSecret(String rpc) {
