@@ -1,0 +1,2 @@
+/** The application of docs/client.md. */
+package com.example;
