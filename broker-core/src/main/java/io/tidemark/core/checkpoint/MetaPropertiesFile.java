@@ -1,8 +1,11 @@
 package io.tidemark.core.checkpoint;
 
 import io.tidemark.core.io.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * {@code meta.properties} of a log directory: text lines {@code version=1}, {@code cluster.id}, {@code broker.id},
@@ -29,6 +32,19 @@ public final class MetaPropertiesFile {
                 .with(BROKER_ID, Integer.toString(meta.brokerId()))
                 .with(DIRECTORY_ID, meta.directoryId())
                 .encode());
+    }
+
+    /**
+     * Whether Apache Kafka wrote the file: version 0 in ZooKeeper mode, a {@code node.id} in KRaft mode. One flipped bit makes our own
+     * file version 0, but does not give it Kafka's header comment or take its {@code directory.id}.
+     */
+    public boolean isKafkas() {
+        String text = new String(file.read().orElse(new byte[0]), StandardCharsets.ISO_8859_1);
+        List<String> lines = text.lines().toList();
+        Predicate<String> has = key -> lines.stream().anyMatch(line -> line.startsWith(key + "="));
+        return lines.contains("version=0")
+                ? has.test(BROKER_ID) && (text.startsWith("#") || !has.test(DIRECTORY_ID))
+                : has.test("node.id") && !has.test(BROKER_ID);
     }
 
     public StoredValue<MetaProperties> read() {

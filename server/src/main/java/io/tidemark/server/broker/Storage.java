@@ -242,8 +242,16 @@ final class Storage {
     }
 
     private Optional<MetaProperties> meta(Path path) throws StartFailure {
-        StoredValue<MetaProperties> stored = new MetaPropertiesFile(files, path).read();
+        MetaPropertiesFile file = new MetaPropertiesFile(files, path);
+        StoredValue<MetaProperties> stored = file.read();
         if (stored instanceof StoredValue.Damaged<MetaProperties> damaged) {
+            if (file.isKafkas()) {
+                throw new StartFailure(
+                        ExitStatus.CONFIGURATION,
+                        "log directory " + path + " belongs to Apache Kafka, whose data Tidemark cannot open;"
+                                + " nothing in it was changed. Set log.dirs to an empty directory, and copy the records"
+                                + " from the running Kafka cluster with a consumer and a producer");
+            }
             throw new StartFailure(
                     ExitStatus.CONFIGURATION,
                     path.resolve(MetaPropertiesFile.FILE_NAME) + " is damaged: " + damaged.reason()

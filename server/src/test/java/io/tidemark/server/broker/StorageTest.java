@@ -26,6 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which log directories a broker takes, and which it refuses. */
 final class StorageTest {
@@ -184,6 +186,32 @@ final class StorageTest {
         assertThatThrownBy(() -> claim(1, CLUSTER, directory("a")))
                 .isInstanceOf(StartFailure.class)
                 .hasMessageContaining("is damaged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "#\n#Mon Jan 06 10:00:00 UTC 2025\nbroker.id=1\ncluster.id=c\ndirectory.id=d\nversion=0\n",
+                "version=0\r\nbroker.id=1\r\n",
+                "#\ncluster.id=c\ndirectory.id=d\nnode.id=1\nversion=1\n"
+            })
+    void shouldRefuseKafkasDirectoryAndChangeNothing(String meta) throws Exception {
+        Path file = Files.createDirectories(directory("kafka")).resolve(MetaPropertiesFile.FILE_NAME);
+        Files.writeString(file, meta);
+        assertThatThrownBy(() -> claim(1, CLUSTER, directory("a"), directory("kafka")))
+                .isInstanceOf(StartFailure.class)
+                .hasMessageContainingAll("belongs to Apache Kafka", "nothing in it was changed", "Set log.dirs");
+        assertThat(directory("kafka").toFile().list()).containsExactly(MetaPropertiesFile.FILE_NAME);
+        assertThat(file).hasContent(meta);
+        assertThat(isClaimed(directory("a"))).isFalse();
+    }
+
+    @Test
+    void shouldNotTakeAFlippedVersionForKafkasFile() throws Exception {
+        claim(1, CLUSTER, directory("a"));
+        Path file = directory("a").resolve(MetaPropertiesFile.FILE_NAME);
+        Files.writeString(file, Files.readString(file).replace("version=1", "version=0"));
+        assertThatThrownBy(() -> claim(1, CLUSTER, directory("a"))).hasMessageContaining("is damaged");
     }
 
     // I11: a clean stop vouches for what its own process had, and not for what a power loss took before
