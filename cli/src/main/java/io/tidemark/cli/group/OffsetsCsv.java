@@ -43,7 +43,8 @@ final class OffsetsCsv {
                 columns = cells.stream()
                         .map(cell -> cell.toLowerCase(Locale.ROOT))
                         .toList();
-                if (columns.containsAll(WITHOUT_GROUP)) {
+                // A row of data ends in a number, whatever its topic is called.
+                if (columns.containsAll(WITHOUT_GROUP) || WITH_GROUP.contains(columns.get(columns.size() - 1))) {
                     checkHeader(line, columns);
                     continue;
                 }
@@ -64,6 +65,8 @@ final class OffsetsCsv {
     }
 
     private static void checkHeader(long line, List<String> columns) {
+        WITHOUT_GROUP.forEach(
+                column -> OffsetsFile.require(columns.contains(column), line, "the header has no column " + column));
         for (String column : columns) {
             OffsetsFile.require(
                     WITH_GROUP.contains(column) && columns.indexOf(column) == columns.lastIndexOf(column),

@@ -7,6 +7,7 @@ import io.tidemark.record.Header;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,14 @@ final class InputOptions {
             description = "do not use this field of the input; default: use all")
     private List<Field> ignored = new ArrayList<>();
 
+    @Option(
+            names = "--skip-blank-lines",
+            description = "send no record for a line that is empty or only white space; default: send it")
+    private boolean skipBlank;
+
+    private boolean warnedOfBlank;
+    private boolean warnedOfNoKey;
+
     /** The names that {@code --input} takes. */
     enum Form {
         lines,
@@ -122,7 +131,7 @@ final class InputOptions {
                 .map(header -> option("--header", () -> LineFormat.header(Bytes.ofArgument(header))))
                 .toList();
         return line -> {
-            InputRecord record = reader.apply(line);
+            InputRecord record = skipBlank && isBlank(line) ? null : reader.apply(line);
             if (record == null) {
                 return null;
             }
@@ -135,6 +144,32 @@ final class InputOptions {
                     record.value,
                     record.headers);
         };
+    }
+
+    /** Warns of the first blank line that became a record, and of the first that {@code -K} left without a key. */
+    void check(byte[] line, ProducerRecord record, long number, Consumer<String> warnings) {
+        if (isBlank(line)) {
+            if (!warnedOfBlank) {
+                warnings.accept("warning: line " + number + " is blank and is sent; --skip-blank-lines skips it");
+            }
+            warnedOfBlank = true;
+        } else if (delimiter != null && record.key() == null && !warnedOfNoKey && isWholeLine(record.value(), line)) {
+            warnedOfNoKey = true;
+            warnings.accept("warning: line " + number + " lacks the delimiter of -K, so it is sent without a key");
+        }
+    }
+
+    private static boolean isWholeLine(@Nullable ByteBuffer value, byte[] line) {
+        return value != null && value.remaining() == line.length;
+    }
+
+    private static boolean isBlank(byte[] line) {
+        for (byte b : line) {
+            if (b != ' ' && b != '\t' && b != '\r') {
+                return false;
+            }
+        }
+        return true;
     }
 
     private Function<byte[], @Nullable InputRecord> reader() {

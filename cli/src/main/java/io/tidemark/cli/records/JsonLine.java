@@ -108,9 +108,11 @@ final class JsonLine {
         return null;
     }
 
+    /** A data frame writes 5 as 5.0. */
     private String number(String name) throws IOException {
         expect(JsonToken.NUMBER, "\"" + name + "\" must be a number");
-        return json.nextString();
+        String text = json.nextString();
+        return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
     }
 
     private String string(String name) throws IOException {

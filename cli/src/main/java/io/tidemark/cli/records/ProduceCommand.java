@@ -232,6 +232,7 @@ public final class ProduceCommand implements Callable<Integer> {
                 tally.skipped();
                 continue;
             }
+            input.check(line, record, number, shown::note);
             pacer.awaitNext();
             synchronized (sending) {
                 producer.send(record, (where, offset, failure) -> tally.completed(number, sizeBytes, failure));

@@ -95,6 +95,7 @@ final class OffsetsFileTest {
                 Arguments.of("orders,0,5\n\"orders\"x,1,5", "line 2: malformed CSV"),
                 Arguments.of("orders,0,5\nmy orders,1,5", "line 2: \"my orders\" is not a topic name"),
                 Arguments.of("topic,partition,offset,lag", "line 1: the column \"lag\" is unknown"),
+                Arguments.of("partition,offset\n0,5", "line 1: the header has no column topic"),
                 Arguments.of("orders,0,5\n\0", "line 2: a NUL byte"),
                 Arguments.of(
                         EXPORT.replace(": 1,", ": 2,"), ".formatVersion must be 1; no other is supported (line 2)"),

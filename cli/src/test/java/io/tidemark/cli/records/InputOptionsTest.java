@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.client.producer.ProducerRecord;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -19,6 +22,28 @@ final class InputOptionsTest {
 
     private static String show(ByteBuffer bytes) {
         return bytes == null ? "null" : "<" + Bytes.text(bytes) + ">";
+    }
+
+    @Test
+    void shouldWarnOnceOfBlankLinesAndOnceOfLinesWithoutAKey() {
+        InputOptions options = CommandLine.populateCommand(new InputOptions(), "-K:", "-Z");
+        List<String> lines = List.of("k:v", ":empty key", "", "alone", " \r", "again");
+        List<String> warnings = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            byte[] line = lines.get(i).getBytes(UTF_8);
+            options.check(line, options.parser("t").parse(line), i + 1, warnings::add);
+        }
+
+        assertThat(warnings)
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("line 3 is blank", "--skip-blank-lines"),
+                        second -> assertThat(second).contains("line 4 lacks the delimiter"));
+    }
+
+    @Test
+    void shouldSkipBlankLinesOnRequest() {
+        assertThat(parser("--skip-blank-lines").parse(" \t".getBytes(UTF_8))).isNull();
+        assertThat(parser("--skip-blank-lines").parse(" a".getBytes(UTF_8))).isNotNull();
     }
 
     @ParameterizedTest
@@ -36,6 +61,7 @@ final class InputOptionsTest {
             -f %p,%T,%v --ignore partition,timestamp | 2,5,v | null null null <v> []
             --input=json -H b=2     | {"value":null,"key":"","headers":[{"key":"a","value":""}]} | null null <> null [a<>, b<2>]
             --input=json            | {"partition":3,"timestampMs":9,"valueBase64":"YQ=="} | 3 9 null <a> []
+            --input=json            | {"partition":3.0,"timestampMs":9.0,"value":"a"} | 3 9 null <a> []
             """)
     void shouldRead(String options, String line, String expected) {
         ProducerRecord record = parser(options).parse(line.getBytes(UTF_8));
