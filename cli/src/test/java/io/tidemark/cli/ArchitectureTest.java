@@ -20,6 +20,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.tidemark.client..",
             "io.tidemark.core.log.offline..",
             "io.tidemark.core.checkpoint..",
+            "io.tidemark.core.config..",
             "io.tidemark.coordination.zookeeper.inspect.."
         };
     }

@@ -199,7 +199,8 @@ public final class AclCommand {
         return policy;
     }
 
-    private static JsonObject json(Acl acl) {
+    /** An ACL as lists and exports show it. */
+    public static JsonObject json(Acl acl) {
         JsonObject json = new JsonObject();
         json.addProperty("permission", acl.permission().name());
         json.addProperty("principal", acl.principal());

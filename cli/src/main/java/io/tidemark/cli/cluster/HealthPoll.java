@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Asks every live broker for its view of the cluster, and the controller for a sign of life, all at once. */
-final class HealthPoll {
+public final class HealthPoll {
     /** A broker that takes longer is not well, whatever its answer is. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -27,7 +27,7 @@ final class HealthPoll {
      *
      * @param limit for each broker's answer, if it is shorter than three seconds
      */
-    static ClusterHealth ask(Admin admin, Metadata any, Duration limit) {
+    public static ClusterHealth ask(Admin admin, Metadata any, Duration limit) {
         Duration patience = limit.compareTo(PATIENCE) < 0 ? limit : PATIENCE;
         SortedMap<Integer, CompletableFuture<Metadata>> asked = new TreeMap<>();
         any.brokers()

@@ -34,12 +34,17 @@ public final class ConfigConfirmation {
         return new ConfigConfirmation(cluster, admin, ConfigTarget.Kind.topic, topic);
     }
 
+    /** Whether a change of this setting can delete records. */
+    public static boolean canDelete(String key) {
+        return DELETING.matcher(key).matches();
+    }
+
     /** Fails the command unless the change, which leaves the overrides {@code after}, is harmless or confirmed. */
     public void require(
             Confirmation confirmation, Map<String, String> set, Collection<String> unset, Map<String, String> after) {
         String label = (kind + " " + name).strip();
         String refusal = label + " was not changed";
-        boolean deletes = Stream.concat(set.keySet().stream(), unset.stream()).anyMatch(DELETING.asMatchPredicate());
+        boolean deletes = Stream.concat(set.keySet().stream(), unset.stream()).anyMatch(ConfigConfirmation::canDelete);
         String effect = "The overrides of " + label + " will be " + after + "."
                 + (deletes ? " Records outside the new retention or cleanup policy will be deleted." : "");
         if (set.getOrDefault(UNCLEAN_ELECTION, "").trim().equalsIgnoreCase("true")

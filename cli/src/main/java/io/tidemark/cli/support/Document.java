@@ -209,6 +209,17 @@ public final class Document {
             return this;
         }
 
+        /** Refuses other keys. */
+        public Node withOnlyKeys(String... known) {
+            for (String key : keys()) {
+                if (!Arrays.asList(known).contains(key)) {
+                    throw refusal(
+                            field(key).line(), "unknown key " + quote(key) + "; known: " + String.join(", ", known));
+                }
+            }
+            return this;
+        }
+
         private static String letters(String key) {
             return key.replaceAll("[^\\p{L}\\d]", "").toLowerCase(Locale.ROOT);
         }
