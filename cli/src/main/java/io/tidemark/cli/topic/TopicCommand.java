@@ -34,7 +34,10 @@ import picocli.CommandLine.Parameters;
             TopicAddPartitions.class,
             TopicAdopt.class,
             TopicCommand.Delete.class,
-            TopicTrim.class
+            TopicTrim.class,
+            TopicExport.class,
+            TopicDiff.class,
+            TopicApply.class
         })
 public final class TopicCommand {
     /** Lists topics. */

@@ -1,0 +1,22 @@
+package io.tidemark.cli.topic;
+
+import io.tidemark.client.net.Metadata;
+import java.util.SortedMap;
+
+/**
+ * A topic as a file declares it, or as a cluster has it.
+ *
+ * @param replicationFactor 0 if the file leaves it to the cluster
+ * @param configs all its overrides
+ * @param line in the file; 0 for a cluster's topic
+ */
+record TopicSpec(String name, int partitions, int replicationFactor, SortedMap<String, String> configs, int line) {
+    /** If the partitions differ in their replication factor, the largest counts, as in {@code topic list}. */
+    static TopicSpec of(Metadata.Topic topic) {
+        int replicationFactor = topic.partitions().values().stream()
+                .mapToInt(Metadata.Partition::replicationFactor)
+                .max()
+                .orElse(0);
+        return new TopicSpec(topic.name(), topic.partitions().size(), replicationFactor, topic.configs(), 0);
+    }
+}
