@@ -4,6 +4,7 @@ import io.tidemark.cli.acl.AclCommand;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
 import io.tidemark.cli.config.ConfigCommand;
+import io.tidemark.cli.debug.DebugCommand;
 import io.tidemark.cli.demo.DemoCommand;
 import io.tidemark.cli.dev.DevCommand;
 import io.tidemark.cli.errors.ErrorCommand;
@@ -63,6 +64,7 @@ final class Commands {
             new Entry("group", "Inspect consumer groups and change their offsets.", () -> GroupCommand.class),
             new Entry("perf", "Measure producer and consumer performance.", () -> PerfCommand.class),
             new Entry("log", "Inspect log files offline.", () -> LogCommand.class),
+            new Entry("debug", "Collect diagnostics for a bug report.", () -> DebugCommand.class),
             new Entry("zk", "Read ZooKeeper nodes, or announce a ZooKeeper restore.", () -> ZkCommand.class),
             new Entry("error", "Explain an error code.", () -> ErrorCommand.class),
             new Entry("version", "Print the version.", () -> VersionCommand.class),
