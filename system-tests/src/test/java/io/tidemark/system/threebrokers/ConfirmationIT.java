@@ -38,6 +38,7 @@ final class ConfirmationIT extends CommandsIT {
 
     private Path plan;
     private Path offsets;
+    private Path topics;
 
     /** @param arrange brings about a state in which the command would do its work */
     private record Row(String command, Executable arrange) {
@@ -50,6 +51,12 @@ final class ConfirmationIT extends CommandsIT {
         return List.of(
                 new Row("topic delete kept"),
                 new Row("acl delete " + ACL, () -> ok("acl create " + ACL)),
+                new Row("topic apply --prune-acls -f " + topics, () -> {
+                    awaitOutput("acl list -o name", "ALLOW app READ on topic kept\n");
+                    Files.writeString(topics, "acls: []");
+                }),
+                new Row("topic apply -f " + topics, () -> declareKept("retention.ms: 1h")),
+                new Row("topic apply -f " + topics, () -> declareKept("retention.ms: -1, " + UNCLEAN + ": True")),
                 new Row("user delete kept", this::createUser),
                 new Row("topic trim kept --to latest"),
                 new Row("topic alter kept -c unclean.leader.election.enable=true"),
@@ -86,6 +93,7 @@ final class ConfirmationIT extends CommandsIT {
     @BeforeAll
     void arrange(@TempDir Path directory) {
         plan = directory.resolve("plan.json");
+        topics = directory.resolve("topics.yaml");
         offsets = directory.resolve("offsets.csv");
         ok("topic create kept --replica-assignment 2:1 -c min.insync.replicas=1 -c retention.ms=-1");
         write("kept", 0, 3);
@@ -139,6 +147,13 @@ final class ConfirmationIT extends CommandsIT {
         return command.getCommandSpec().findOption("--yes") == null
                 ? command.getSubcommands().values().stream().flatMap(ConfirmationIT::asking)
                 : Stream.of(command.getCommandSpec().qualifiedName());
+    }
+
+    /** With a harmless change first, which must not be made either. */
+    private void declareKept(String configs) throws IOException {
+        Files.writeString(
+                topics,
+                "topics: [{name: new, partitions: 1}, {name: kept, partitions: 1, configs: {" + configs + "}}]");
     }
 
     private void createUser() {

@@ -1,14 +1,26 @@
 package io.tidemark.system.threebrokers;
 
 import static io.tidemark.system.threebrokers.ThreeBrokersIT.patiently;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,6 +29,22 @@ import org.junit.jupiter.params.provider.CsvSource;
  * "offline", and it follows "behind". Tests that change something have a topic of their own.
  */
 final class OperatorCommandsIT extends CommandsIT {
+    @TempDir
+    private Path files;
+
+    @Override
+    ThreeBrokers newCluster(Path directory) throws Exception {
+        return new ThreeBrokers(
+                directory,
+                Map.of(
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "offsets.topic.replication.factor",
+                        "2",
+                        "max.partitions.per.broker",
+                        "40"));
+    }
+
     @BeforeAll
     void arrange() throws Exception {
         ok("topic create lost --replica-assignment 3:2 -c min.insync.replicas=1");
@@ -103,5 +131,131 @@ final class OperatorCommandsIT extends CommandsIT {
         assertThat(ok("partition elect unclean lost --confirm-name lost -o json"))
                 .contains("\"outcome\":\"elected\",\"leader\":2");
         assertThat(write("lost", 0, 1)).isEqualTo(2);
+    }
+
+    @Test
+    void shouldRestoreTopicsAndAclsFromAnExport() throws IOException {
+        String declared = """
+                topics:
+                - {name: no, partitions: 2, replicationFactor: 2, configs: {retention.ms: 7d}}
+                - {name: 007, partitions: 1, replicationFactor: 1}
+                acls:
+                - {permission: allow, principal: 1e3, operation: read, resource: group, name: "ü: #*"}
+                """;
+        assertThat(run("topic diff -f -", "", declared).code()).isEqualTo(2);
+        assertThat(run("topic apply -f -", "", declared).out()).contains("applied 3 of 3 changes");
+        assertThat(run("topic diff -f -", "", declared).out()).isEqualTo("no differences\n");
+        Path file = files.resolve("topics.yaml");
+        ok("topic export -f " + file);
+        assertThat(run("topic export -f " + file).code()).isEqualTo(4);
+        assertThat(Files.readString(file)).contains("\"604800000\"").doesNotContain("__consumer_offsets");
+        ok("topic diff --prune-acls -f " + file);
+
+        ok("topic delete no --yes");
+        ok("topic delete 007 --yes");
+        assertThat(run("topic apply -f - --prune-acls --yes", "", "acls: []").out())
+                .contains("delete-acl");
+        patiently().until(() -> !ok("topic list -o name").contains("007"));
+        assertThat(ok("topic apply -f " + file)).contains("applied 3 of 3 changes");
+
+        assertThat(ok("topic export")).isEqualTo(Files.readString(file));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {name: wide, partitions: 1, replicationFactor: 9} | 1 | cannot create topic wide (line 3)
+            {name: kept, partitions: 1, replicationFactor: 1} | 4 | reassign plan set-rf kept=1
+            {name: kept, partitions: 100000}                  | 1 | cannot add partitions to topic kept
+            """)
+    void shouldApplyNothingOfAPlanThatIsNotValid(String topic, int code, String text) {
+        String file = "topics:\n- {name: first, partitions: 1, replicationFactor: 1}\n- " + topic;
+        for (String command : List.of("topic apply -f - --dry-run", "topic apply -f - --yes")) {
+            Result result = run(command, "", file);
+            assertThat(result.err()).contains(text);
+            assertThat(result.code()).isEqualTo(code);
+        }
+        ok("topic create first -r 1 --dry-run");
+    }
+
+    /** Each topic fits within max.partitions.per.broker, but both do not. */
+    @Test
+    void shouldSayWhatWasAppliedBeforeAFailureAndContinueFromThere() {
+        String file = """
+                topics:
+                - {name: big-1, partitions: 21, replicationFactor: 2}
+                - {name: big-2, partitions: 20, replicationFactor: 2}
+                """;
+        Result failed = run("topic apply -f - -o json", "", file);
+        assertThat(failed.code()).as("%s", failed).isEqualTo(1);
+        JsonObject report = JsonParser.parseString(failed.out()).getAsJsonObject();
+        assertThat(report.get("done").toString()).contains("big-1").doesNotContain("big-2");
+        assertThat(report.get("pending").toString()).contains("big-2");
+        patiently().until(() -> ok("topic list -o name").contains("big-1"));
+
+        String corrected = file.replace("21", "22").replace("20", "1");
+        assertThat(run("topic apply -f -", "", corrected).out()).contains("add-partitions", "applied 2 of 2 changes");
+        ok("topic delete big-1 --yes");
+    }
+
+    @Test
+    void shouldBundleASickClusterWithoutSecrets() throws IOException {
+        ok("topic create private --replica-assignment 1:2");
+        assertThat(run("produce private", "", "s3cr3t record\n").code()).isZero();
+        assertThat(run("user create alice --password-stdin", "", "s3cr3t password\n")
+                        .code())
+                .isZero();
+        ok("group seek bundled --topic private --to earliest --yes");
+        Path settings = Files.writeString(files.resolve("server.properties"), "broker.id=1\nssl.key.password=s3cr3t");
+        Files.writeString(files.resolve("server.log"), "WARN cannot reach a:s3cr3t@zk:2181\n");
+        Path zip = files.resolve("bundle.zip");
+        String command = "debug bundle --interval 0s -f " + zip + " --broker-config " + settings + " --logs " + files;
+
+        ok(command);
+
+        Map<String, String> entries = entries(zip);
+        assertThat(entries.toString()).doesNotContain("s3cr3t");
+        Map.of(
+                        "topics.jsonl", "\"name\":\"private\"",
+                        "brokers.jsonl", "DOWN",
+                        "health.jsonl", "\"healthy\":false",
+                        "groups.jsonl", "\"lagRecords\":1",
+                        "broker-2/settings.jsonl", "{\"broker.id\":{\"FILE\":\"2\"",
+                        "broker-2/log-dirs.jsonl", "private-0",
+                        "broker-2/metrics-2.txt", "tidemark_build_info",
+                        "local/settings.properties", "broker.id=1",
+                        "local/logs/server.log", "cannot reach")
+                .forEach((name, text) -> assertThat(entries.get(name)).as(name).contains(text));
+        assertThat(entries.get("broker-1/metrics-1.txt")).doesNotContain("<redacted>");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(zip)))
+                .isEqualTo("rw-------");
+        assertThat(run(command).code()).isEqualTo(4);
+        assertThat(entries(zip)).isEqualTo(entries);
+    }
+
+    @Test
+    void shouldBundleTheOthersWhileABrokerHangs() throws IOException {
+        Path zip = files.resolve("bundle.zip");
+        brokers.stallClients(2);
+        try {
+            Result result = run("debug bundle --interval 0s --timeout 2s -f " + zip);
+            assertThat(result.code()).as("%s", result).isEqualTo(2);
+            assertThat(result.err()).contains("broker-2/settings.jsonl is incomplete");
+        } finally {
+            brokers.mend(2);
+        }
+        assertThat(entries(zip))
+                .containsKeys("topics.jsonl", "broker-1/settings.jsonl", "manifest.json")
+                .doesNotContainKey("broker-2/settings.jsonl");
+    }
+
+    private static Map<String, String> entries(Path file) throws IOException {
+        Map<String, String> entries = new TreeMap<>();
+        try (ZipFile zip = new ZipFile(file.toFile())) {
+            for (ZipEntry entry : Collections.list(zip.entries())) {
+                entries.put(
+                        entry.getName(), new String(zip.getInputStream(entry).readAllBytes(), UTF_8));
+            }
+        }
+        return entries;
     }
 }
