@@ -14,6 +14,7 @@
     <module>kafka-wire</module>
     <module>groups</module>
     <module>server</module>
+    <module>testkit</module>
     <module>cli</module>
     <module>deploy</module>
     <module>system-tests</module>
@@ -46,7 +47,10 @@
     <!-- What a module's tests may take; 0 for as long as they like. Longer than a test's own limit and a slow machine need. -->
     <tidemark.test.maxSeconds>1200</tidemark.test.maxSeconds>
     <tidemark.it.maxSeconds>1800</tidemark.it.maxSeconds>
-    <tidemark.test.jvm>-Xmx768m -XX:+UseSerialGC ${tidemark.test.tiers} -Dfile.encoding=UTF-8</tidemark.test.jvm>
+    <!-- Netty tracks every buffer, with few stack traces for each; ./test fails if it reports a leak. -->
+    <tidemark.leaks>-Dio.grpc.netty.shaded.io.netty.leakDetection</tidemark.leaks>
+    <tidemark.test.leaks>${tidemark.leaks}.level=paranoid ${tidemark.leaks}.targetRecords=1 ${tidemark.leaks}.acquireAndReleaseOnly=true ${tidemark.leaks}.trackClose=false</tidemark.test.leaks>
+    <tidemark.test.jvm>-Xmx768m -XX:+UseSerialGC ${tidemark.test.tiers} ${tidemark.test.leaks} -Dfile.encoding=UTF-8</tidemark.test.jvm>
     <tidemark.config>${maven.multiModuleProjectDirectory}/build-tools</tidemark.config>
     <!-- Shared sources that only some modules' tests take; the default adds nothing. -->
     <tidemark.test.sources>src/test/java</tidemark.test.sources>
@@ -281,6 +285,11 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
+        <artifactId>testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
         <artifactId>client</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -389,6 +398,10 @@
             <excludedGroups>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <!-- For the brokers and commands that tests start. -->
+              <TIDEMARK_OPTS>${tidemark.test.tiers}</TIDEMARK_OPTS>
+            </environmentVariables>
             <forkedProcessTimeoutInSeconds>${tidemark.it.maxSeconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
