@@ -3,6 +3,7 @@ package io.tidemark.cli.debug;
 import io.tidemark.cli.support.Printable;
 import io.tidemark.text.PropertiesFile;
 import io.tidemark.text.TextFile;
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,7 +69,7 @@ final class LocalParts {
     }
 
     private static void tail(Path file, Consumer<String> lines) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             long skipped = Files.size(file) - LOG_TAIL_BYTES;
             if (skipped > 0) {
                 in.skipNBytes(skipped);
