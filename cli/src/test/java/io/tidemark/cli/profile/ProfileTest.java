@@ -59,7 +59,7 @@ final class ProfileTest {
             "topic add-partitions",
             "topic adopt",
             "topic alter",
-            "topic create",
+            "topic apply", "topic create",
             "topic delete",
             "topic trim",
             "user create",

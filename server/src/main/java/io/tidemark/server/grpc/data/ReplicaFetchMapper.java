@@ -10,7 +10,6 @@ import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.grpc.BatchesResponse;
-import io.tidemark.server.grpc.Bytes;
 import io.tidemark.wire.internal.v1.ReplicaDivergence;
 import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
