@@ -96,18 +96,19 @@ final class Comparison {
             results.add(warmUp(phase, runner == null ? start(phase, system) : runner, jobs, limit));
         }
         // A thousand partitions change the cluster, so they come after all repetitions of the other jobs.
-        alternate(phase, jobs.stream().filter(job -> job != Job.PARTITIONS).toList());
-        alternate(phase, jobs.stream().filter(job -> job == Job.PARTITIONS).toList());
+        alternate(phase, jobs.stream().filter(job -> job != Job.PARTITIONS).toList(), settings.repetitions());
+        alternate(phase, jobs.stream().filter(job -> job == Job.PARTITIONS).toList(), settings.repetitions());
     }
 
-    private void alternate(Phase phase, List<Job> jobs) throws IOException, InterruptedException {
-        for (int repetition = 1; repetition <= settings.repetitions(); repetition++) {
+    private void alternate(Phase phase, List<Job> jobs, int repetitions) throws IOException, InterruptedException {
+        for (int repetition = 1; repetition <= repetitions; repetition++) {
             for (Job job : jobs) {
                 measureEach(phase, job, repetition);
             }
         }
     }
 
+    /** Runs the job on each cluster that is up. */
     private void measureEach(Phase phase, Job job, int repetition) throws IOException, InterruptedException {
         if (job == Job.FLOOR) {
             results.add(floor(new Sample.Id(phase, Floor.NAME, job, repetition)));
@@ -123,16 +124,8 @@ final class Comparison {
     private void failover(List<Job> jobs) throws IOException, InterruptedException {
         for (String system : order(1)) {
             start(Phase.FAILOVER, system);
-            for (int kill = 1; kill <= settings.kills(); kill++) {
-                failoverRound(jobs, kill);
-            }
+            alternate(Phase.FAILOVER, jobs, settings.kills());
             stop(system);
-        }
-    }
-
-    private void failoverRound(List<Job> jobs, int kill) throws IOException, InterruptedException {
-        for (Job job : jobs) {
-            measureEach(Phase.FAILOVER, job, kill);
         }
     }
 
@@ -144,15 +137,21 @@ final class Comparison {
         long startNs = instruments.clock().monotonicNs();
         Usage usage = Usage.NONE;
         double seconds = 0;
+        boolean isFirstPass = true;
         while (!loads.isEmpty() && seconds <= limit.toSeconds() && !usage.isSteady()) {
             CpuMeter meter = runner.meter();
             double roundEnd = Math.min(seconds + WARM_UP_ROUND_SECONDS, (double) limit.toSeconds());
             while (seconds <= roundEnd) {
                 for (Job job : loads) {
-                    Sample.Id id = new Sample.Id(phase, system, job, 0);
-                    attempt(runner, new Run(id, workload.forWarmUp(), (int) Math.max(1, runner.fullLoad() / 2), false));
+                    if (isFirstPass || seconds <= limit.toSeconds()) {
+                        Sample.Id id = new Sample.Id(phase, system, job, 0);
+                        attempt(
+                                runner,
+                                new Run(id, workload.forWarmUp(), (int) Math.max(1, runner.fullLoad() / 2), false));
+                        seconds = instruments.secondsSince(startNs);
+                    }
                 }
-                seconds = instruments.secondsSince(startNs);
+                isFirstPass = false;
             }
             usage = meter.usage();
             System.err.printf(

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * command and its arguments in JSON, separated by tabs. The response is a line of JSON; {@code error} says what failed.
  *
  * <pre>
- *   produce   Address Produce     starts a load
+ *   produce   Address Produce     starts a load, and responds when its first record is through
  *   consume   Address Consume
  *   begin, end                    of the load's window; the load stops after the end
  *   result                        waits until the load has stopped; Window.Result
@@ -26,6 +26,9 @@ import java.util.function.Consumer;
  * </pre>
  */
 public final class Probe {
+    private static final int LOOK_AGAIN_MS = 10;
+    private static final int START_LIMIT_MS = 60_000;
+
     private final Gson gson = new Gson();
     private final Clock clock = new SystemClock();
     private Window window = new Window(clock);
@@ -83,7 +86,7 @@ public final class Probe {
         return Map.of();
     }
 
-    private void start(String address, Consumer<ProbeTarget> work) {
+    private void start(String address, Consumer<ProbeTarget> work) throws InterruptedException {
         window = new Window(clock);
         load = new Thread(
                 () -> {
@@ -94,6 +97,12 @@ public final class Probe {
                 "probe-load");
         load.setUncaughtExceptionHandler((thread, failure) -> window.fail(failure));
         load.start();
+        for (int waitedMs = 0; window.completed() == 0 && load.isAlive(); waitedMs += LOOK_AGAIN_MS) {
+            if (waitedMs == START_LIMIT_MS) {
+                window.fail(new TimeoutException("no record within " + START_LIMIT_MS + " ms"));
+            }
+            load.join(LOOK_AGAIN_MS);
+        }
     }
 
     private ProbeTarget connect(String json) {
