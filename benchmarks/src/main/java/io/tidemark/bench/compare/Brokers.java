@@ -17,11 +17,10 @@ public final class Brokers {
 
     /**
      * @param distribution of Tidemark
-     * @param benchmarks the jar of this module
      * @param kafkaJars the directory with Kafka's broker and its libraries
      * @param heap of each broker, such as 1g
      */
-    public record Setup(Path distribution, Path benchmarks, Path kafkaJars, String heap) {}
+    public record Setup(Path distribution, Path kafkaJars, String heap) {}
 
     /** @param system {@code kafka} or {@code tidemark} */
     public Brokers(String system, Setup setup, Path directory, Clock clock) throws IOException {

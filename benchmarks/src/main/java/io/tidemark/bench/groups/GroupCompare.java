@@ -65,9 +65,6 @@ public final class GroupCompare implements Callable<Integer> {
     @Option(names = "--distribution", hidden = true, required = true)
     private Path distribution = Path.of(".");
 
-    @Option(names = "--benchmarks-jar", hidden = true, required = true)
-    private Path benchmarksJar = Path.of(".");
-
     @Option(names = "--kafka-jars", hidden = true, required = true)
     private Path kafkaJars = Path.of(".");
 
@@ -144,7 +141,7 @@ public final class GroupCompare implements Callable<Integer> {
     /** After a failure the cluster's data and logs stay. */
     private void measure(Part each) throws Exception {
         String system = each == Part.KAFKA ? "kafka" : "tidemark";
-        Brokers.Setup setup = new Brokers.Setup(distribution, benchmarksJar, kafkaJars, heap);
+        Brokers.Setup setup = new Brokers.Setup(distribution, kafkaJars, heap);
         Brokers brokers = new Brokers(system, setup, run.resolve(each.name()), clock);
         brokers.start();
         try (PrintWriter file = new PrintWriter(
