@@ -40,6 +40,11 @@ enum Job {
         return this == LATENCY || this == GRPC_LATENCY;
     }
 
+    /** Whether {@link #FULL_LOAD} must run before it: for its rate, or to warm the brokers up in its place. */
+    boolean needsFullLoad() {
+        return isAtHalfLoad() || this == PARTITIONS;
+    }
+
     /** Whether it is a load that leaves the cluster as it was. */
     boolean warmsUp() {
         return this != FLOOR && compareTo(WARM_UP) > 0 && compareTo(MEMORY) < 0;

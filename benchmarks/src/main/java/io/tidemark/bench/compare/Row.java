@@ -127,7 +127,8 @@ record Row(Phase phase, String key, String title, Job job, Metric metric, Target
     static List<Job> jobs(List<Row> rows, Phase phase) {
         return rows.stream()
                 .filter(row -> row.phase == phase)
-                .flatMap(row -> Stream.of(row.job, row.reference.job, row.job.isAtHalfLoad() ? Job.FULL_LOAD : row.job))
+                .flatMap(
+                        row -> Stream.of(row.job, row.reference.job, row.job.needsFullLoad() ? Job.FULL_LOAD : row.job))
                 .distinct()
                 .sorted()
                 .toList();

@@ -43,5 +43,7 @@ final class RowTest {
                         Job.GRPC_LATENCY,
                         Job.PARTITIONS);
         assertThat(Row.jobs(rows, Phase.COLD)).isEmpty();
+        assertThat(Row.jobs(Row.select(List.of("partitions-cpu"), PHASES), Phase.STEADY))
+                .containsExactly(Job.PRODUCE_1K_16K, Job.PARTITIONS);
     }
 }
