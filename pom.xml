@@ -285,6 +285,11 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
+        <artifactId>testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
         <artifactId>client</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -371,6 +376,10 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${tidemark.test.jvm}</argLine>
+            <environmentVariables>
+              <!-- The developer's current profile must not redirect a test. -->
+              <TIDEMARK_PROFILE>none</TIDEMARK_PROFILE>
+            </environmentVariables>
             <!-- Unit tests own their clocks, so two JVMs side by side cannot disturb each other. Integration tests run alone. -->
             <forkCount>2</forkCount>
             <excludedGroups>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</excludedGroups>
@@ -390,13 +399,15 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${tidemark.test.jvm}</argLine>
-            <excludedGroups>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</excludedGroups>
-            <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
+              <!-- The developer's current profile must not redirect a test. -->
+              <TIDEMARK_PROFILE>none</TIDEMARK_PROFILE>
               <!-- For the brokers and commands that tests start. -->
               <TIDEMARK_OPTS>${tidemark.test.tiers}</TIDEMARK_OPTS>
             </environmentVariables>
+            <excludedGroups>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</excludedGroups>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${tidemark.it.maxSeconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
@@ -488,6 +499,7 @@
             <includes>
               <include>src/*/java/**/*.java</include>
               <include>build-tools/tests/**/*.java</include>
+              <include>examples/java/src/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.103.0</version>
@@ -611,6 +623,56 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- For "install": the jars that an application needs, with sources and javadoc, and without tests or checks (docs/client.md). -->
+      <id>library</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <checkstyle.skip>true</checkstyle.skip>
+        <mdep.analyze.skip>true</mdep.analyze.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>none</proc>
+              <compilerArgs combine.self="override">
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.11.2</version>
+            <configuration>
+              <doclint>reference</doclint>
+              <quiet>true</quiet>
+              <excludePackageNames>io.tidemark.wire:io.tidemark.wire.*</excludePackageNames>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>slow</id>

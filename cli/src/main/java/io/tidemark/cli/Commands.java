@@ -4,6 +4,7 @@ import io.tidemark.cli.acl.AclCommand;
 import io.tidemark.cli.broker.BrokerCommand;
 import io.tidemark.cli.cluster.ClusterCommand;
 import io.tidemark.cli.config.ConfigCommand;
+import io.tidemark.cli.debug.DebugCommand;
 import io.tidemark.cli.demo.DemoCommand;
 import io.tidemark.cli.dev.DevCommand;
 import io.tidemark.cli.errors.ErrorCommand;
@@ -11,6 +12,7 @@ import io.tidemark.cli.group.GroupCommand;
 import io.tidemark.cli.log.LogCommand;
 import io.tidemark.cli.partition.PartitionCommand;
 import io.tidemark.cli.perf.PerfCommand;
+import io.tidemark.cli.profile.ProfileCommand;
 import io.tidemark.cli.reassign.ReassignCommand;
 import io.tidemark.cli.records.ConsumeCommand;
 import io.tidemark.cli.records.ProduceCommand;
@@ -63,7 +65,9 @@ final class Commands {
             new Entry("group", "Inspect consumer groups and change their offsets.", () -> GroupCommand.class),
             new Entry("perf", "Measure producer and consumer performance.", () -> PerfCommand.class),
             new Entry("log", "Inspect log files offline.", () -> LogCommand.class),
+            new Entry("debug", "Collect diagnostics for a bug report.", () -> DebugCommand.class),
             new Entry("zk", "Read ZooKeeper nodes, or announce a ZooKeeper restore.", () -> ZkCommand.class),
+            new Entry("profile", "Manage named settings for clusters.", () -> ProfileCommand.class),
             new Entry("error", "Explain an error code.", () -> ErrorCommand.class),
             new Entry("version", "Print the version.", () -> VersionCommand.class),
             new Entry("completion", "Print a shell completion script.", () -> CompletionCommand.class));

@@ -26,7 +26,10 @@ import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerEpoch;
 import io.tidemark.server.broker.LocalControllerHandle;
 import io.tidemark.server.broker.Transport;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -140,19 +143,62 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
     @Override
     public LeaderChannel open(int leaderId, Endpoint peer) {
         SimHost leader = host(leaderId);
-        return new SimLeaderChannel(leader, network.open(MessageKind.FETCH, threads, leader));
+        return new SimLeaderChannel(leader, network.open(MessageKind.FETCH, threads, leader), new ArrayList<>());
     }
 
-    private record SimLeaderChannel(SimHost leader, SimStream stream) implements LeaderChannel {
+    /** The process reuses the memory of a response's batches, so this overwrites them once the fetcher has gone on. */
+    private record SimLeaderChannel(SimHost leader, SimStream stream, List<byte[]> lent) implements LeaderChannel {
         @Override
         public void fetch(ReplicaFetch.Request request, Consumer<ReplicaFetch.Answer> answer) {
+            lent.forEach(batches -> Arrays.fill(batches, (byte) 0xdb));
+            lent.clear();
             stream.<ReplicaFetch.Answer>call(
                     Duration.ofMillis(request.maxWaitMs()).plus(FETCH_MARGIN),
                     reply -> {
-                        var unused = leader.running().replication().fetches().fetchAsReplica(request, reply);
+                        var unused = leader.running()
+                                .replication()
+                                .fetches()
+                                .fetchAsReplica(
+                                        request.into(leader.readBuffers().lease()), sent -> reply.accept(copy(sent)));
                     },
                     result -> answer.accept(
-                            result == null ? ReplicaFetch.Answer.failed(ErrorCode.REQUEST_TIMED_OUT) : result));
+                            result == null ? ReplicaFetch.Answer.failed(ErrorCode.REQUEST_TIMED_OUT) : lend(result)));
+        }
+
+        private ReplicaFetch.Answer lend(ReplicaFetch.Answer sent) {
+            return new ReplicaFetch.Answer(
+                    sent.error(),
+                    sent.sessionId(),
+                    sent.results().stream().map(this::lend).toList());
+        }
+
+        private ReplicaFetch.Result lend(ReplicaFetch.Result sent) {
+            byte[] batches = new byte[sent.batches().remaining()];
+            sent.batches().duplicate().get(batches);
+            lent.add(batches);
+            return new ReplicaFetch.Result(
+                    sent.partition(),
+                    sent.error(),
+                    sent.highWatermark(),
+                    sent.logStartOffset(),
+                    ByteBuffer.wrap(batches),
+                    sent.diverging());
+        }
+
+        /** As a real wire does: the leader uses its buffers again. */
+        private static ReplicaFetch.Answer copy(ReplicaFetch.Answer sent) {
+            List<ReplicaFetch.Result> results = sent.results().stream()
+                    .map(result -> new ReplicaFetch.Result(
+                            result.partition(),
+                            result.error(),
+                            result.highWatermark(),
+                            result.logStartOffset(),
+                            ByteBuffer.allocate(result.batches().remaining())
+                                    .put(result.batches().duplicate())
+                                    .flip(),
+                            result.diverging()))
+                    .toList();
+            return new ReplicaFetch.Answer(sent.error(), sent.sessionId(), results);
         }
 
         @Override

@@ -34,7 +34,10 @@ import picocli.CommandLine.Parameters;
             TopicAddPartitions.class,
             TopicAdopt.class,
             TopicCommand.Delete.class,
-            TopicTrim.class
+            TopicTrim.class,
+            TopicExport.class,
+            TopicDiff.class,
+            TopicApply.class
         })
 public final class TopicCommand {
     /** Lists topics. */
@@ -121,8 +124,8 @@ public final class TopicCommand {
             if (!dryRun.isAsked()) {
                 confirmation.require(
                         name, "All records of " + name + " will be deleted.", "topic " + name + " was not deleted");
-                cluster.ask(what, admin -> admin.deleteTopic(name, id));
             }
+            cluster.ask(what, admin -> admin.deleteTopic(name, id, dryRun.effect()));
             JsonObject json = new JsonObject();
             json.addProperty("name", name);
             json.addProperty("topicId", id);

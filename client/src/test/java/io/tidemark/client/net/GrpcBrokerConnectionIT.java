@@ -3,6 +3,7 @@ package io.tidemark.client.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -22,6 +23,7 @@ import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -203,6 +205,29 @@ final class GrpcBrokerConnectionIT {
 
             assertThat(fetched.get(20, TimeUnit.SECONDS)).isInstanceOf(Reply.Value.class);
             reader.close();
+        }
+    }
+
+    // Fails if: the response goes through gRPC's own marshaller, which copies it twice
+    @Test
+    void shouldCopyAFetchResponseOnce() throws Exception {
+        int sizeBytes = 8 << 20;
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (GrpcTransport usual = new GrpcTransport(GrpcTransport.Settings.DEFAULT)) {
+            BrokerConnection reader = usual.connect(new Endpoint("127.0.0.1", server.getPort()));
+            FetchLane lane = reader.openFetches();
+            long[] allocated = new long[2];
+            for (int i = 0; i < allocated.length; i++) {
+                CompletableFuture<Long> onTransport = new CompletableFuture<>();
+                lane.fetch(
+                        new Wire.FetchCall(0, 1, sizeBytes, List.of()),
+                        reply -> onTransport.complete(threads.getCurrentThreadAllocatedBytes()));
+                allocated[i] = onTransport.get(20, TimeUnit.SECONDS);
+            }
+            reader.close();
+
+            // Netty's leak detection adds about 0.3.
+            assertThat((double) (allocated[1] - allocated[0]) / sizeBytes).isBetween(1.0, 1.7);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.replication.fetch;
 
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.ReadRequest.Minimum;
 import io.tidemark.core.purgatory.Completion;
@@ -23,8 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +59,7 @@ final class ReplicaFetches {
     /** One pass over a session's marked partitions. */
     private static final class Pass {
         private final ReadScope reach;
+        private final ReadLease lease;
         private final List<ReplicaFetch.Result> results = new ArrayList<>();
         private final List<Tracked> told = new ArrayList<>();
         private final List<Tracked> untold = new ArrayList<>();
@@ -70,7 +70,8 @@ final class ReplicaFetches {
         private boolean foundData;
         private boolean mustTell;
 
-        private Pass(ReadScope reach, long limitBytes) {
+        private Pass(ReadScope reach, ReadLease lease, long limitBytes) {
+            this.lease = lease;
             this.reach = reach;
             this.leftBytes = limitBytes;
         }
@@ -86,6 +87,9 @@ final class ReplicaFetches {
         }
         List<ReplicaFetch.Result> refused = count(session, request);
         Exchange exchange = new Exchange(session, request, refused, answer);
+        if (refused.isEmpty() && request.minBytes() > 0 && request.maxWaitMs() > 0 && session.isCaughtUp()) {
+            return park(exchange);
+        }
         if (!session.isCold()) {
             return firstPass(exchange, ReadScope.ALL);
         }
@@ -101,19 +105,25 @@ final class ReplicaFetches {
             exchange.answer.accept(ReplicaFetch.Answer.failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND));
             return NOTHING_WAITS;
         }
-        Pass pass = read(exchange, reach);
-        boolean enough = pass.mustTell || pass.availableBytes >= request.minBytes();
-        if (enough || !exchange.refused.isEmpty() || request.maxWaitMs() <= 0) {
-            deliver(exchange, pass);
-            return NOTHING_WAITS;
+        Pass pass;
+        try {
+            pass = read(exchange, reach);
+            boolean enough = pass.mustTell || pass.availableBytes >= request.minBytes();
+            if (enough || !exchange.refused.isEmpty() || request.maxWaitMs() <= 0) {
+                deliver(exchange, pass);
+                return NOTHING_WAITS;
+            }
+        } finally {
+            // Before the wait begins: the last pass may run on another thread.
+            request.lease().release();
         }
-        return park(exchange, pass);
+        exchange.session.restoreMarks(pass.untold);
+        exchange.session.restoreMarks(pass.told);
+        return park(exchange);
     }
 
-    private Cancellable park(Exchange exchange, Pass pass) {
+    private Cancellable park(Exchange exchange) {
         FetchSession session = exchange.session;
-        session.restoreMarks(pass.untold);
-        session.restoreMarks(pass.told);
         DelayedReplicaFetch operation = new DelayedReplicaFetch(
                 session,
                 exchange.request.minBytes(),
@@ -135,7 +145,11 @@ final class ReplicaFetches {
         if (exchange.session.isClosed()) {
             exchange.answer.accept(ReplicaFetch.Answer.failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND));
         } else {
-            deliver(exchange, read(exchange, reach));
+            try {
+                deliver(exchange, read(exchange, reach));
+            } finally {
+                exchange.request.lease().release();
+            }
         }
     }
 
@@ -143,9 +157,7 @@ final class ReplicaFetches {
     private List<ReplicaFetch.Result> count(FetchSession session, ReplicaFetch.Request request) {
         long nowNs = clock.monotonicNs();
         List<ReplicaFetch.Result> refused = new ArrayList<>();
-        Set<TopicPartition> changed = new TreeSet<>();
         for (FetchEntry entry : request.changed()) {
-            changed.add(entry.partition());
             Tracked at = session.tracked(entry.partition());
             // An entry that a later one of the same request replaced counts for nothing.
             if (at != null && at.entry().equals(entry)) {
@@ -156,7 +168,7 @@ final class ReplicaFetches {
             }
         }
         long intervalNs = settings.roundInterval().toNanos();
-        for (Partition partition : session.dueRound(changed, nowNs, intervalNs)) {
+        for (Partition partition : session.dueRound(request.changed(), nowNs, intervalNs)) {
             signal(partition.partition(), partition.onSessionRound(session.follower(), nowNs));
         }
         return refused;
@@ -196,7 +208,8 @@ final class ReplicaFetches {
     }
 
     private Pass read(Exchange exchange, ReadScope reach) {
-        Pass pass = new Pass(reach, Math.min(exchange.request.maxBytes(), settings.responseMaxBytes()));
+        Pass pass = new Pass(
+                reach, exchange.request.lease(), Math.min(exchange.request.maxBytes(), settings.responseMaxBytes()));
         for (Tracked at : exchange.session.takeMarked()) {
             Partition partition = exchange.session.source(at);
             if (partition != null) {
@@ -224,7 +237,8 @@ final class ReplicaFetches {
         long endPosition = partition.log().end().position();
         FollowerRead outcome;
         try {
-            outcome = partition.readForFollower(entry, limitBytes(pass, entry, allowance), minimum(pass, allowance));
+            outcome = partition.readForFollower(
+                    entry, limitBytes(pass, entry, allowance), minimum(pass, allowance), pass.lease);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             outcome = new FollowerRead.Refused(ErrorCode.KAFKA_STORAGE_ERROR, -1);

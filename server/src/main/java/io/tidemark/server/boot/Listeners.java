@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.micrometer.core.instrument.Gauge;
 import io.tidemark.coordination.broker.AclStore;
 import io.tidemark.coordination.broker.ProducerIds;
+import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.Endpoint;
@@ -59,6 +60,7 @@ import io.tidemark.server.http.JvmMeters;
 import io.tidemark.server.http.PageSource;
 import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.TopicSettings;
+import io.tidemark.server.metrics.LimitMeters;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.metrics.TopicMeters;
 import io.tidemark.server.plain.PlainAccess;
@@ -81,6 +83,7 @@ final class Listeners {
     private final StoppablePublishes publishes;
     private final PlainService plain;
     private final ClientBudgets budgets;
+    private final ReadBufferPool readBuffers = ReadBufferPool.forDirectMemory(NettyLoops.maxDirectMemory());
     private final BrokerApi api;
     private final GroupMethods groupMethods;
     private final Health health;
@@ -180,12 +183,14 @@ final class Listeners {
     /** The one request layer of this broker, which every listener for clients calls. */
     private BrokerApi api(BrokerConfig config, BrokerRuntime runtime, Components components) {
         ReplicationAssembly replicas = components.replicas();
+        LimitMeters.register(runtime.registry(), readBuffers);
         return new BrokerApi(
                 new ProduceApi(
                         components.topics().produces(replicas.produces()::produce), components.producerIds()::allocate),
                 new FetchApi(
                         components.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
-                        config.requests().fetchMaxBytes()),
+                        config.requests().fetchMaxBytes(),
+                        readBuffers),
                 new OffsetsApi(OffsetsPort.of(replicas.local()), timeSearches, EpochEndsPort.of(replicas.local())),
                 new MetadataApi(
                         components.metadata()::view,
@@ -239,7 +244,9 @@ final class Listeners {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(
                 new ReplicaFetchService(
-                        components.topics().replicaFetches(components.replicas().fetches()::fetchAsReplica), peers),
+                        components.topics().replicaFetches(components.replicas().fetches()::fetchAsReplica),
+                        readBuffers,
+                        peers),
                 components.commands(),
                 controller,
                 controller.adminCalls(),

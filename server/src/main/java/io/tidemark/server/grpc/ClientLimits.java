@@ -22,6 +22,7 @@ public final class ClientLimits {
     private static final int HANDSHAKE_SECONDS = 20;
 
     private final ConnectionLimits connectionLimits;
+    private final ClientIds clientIds;
     private final CallLimits callLimits;
     private final RequestLimits requestLimits;
 
@@ -31,6 +32,7 @@ public final class ClientLimits {
             LimitMeters.register(registry, limit.resource(), limit.max(), limit, Limit::used, Limit::hits);
         }
         connectionLimits = new ConnectionLimits(budgets, new ClientWarnings(LOG::warn, clock));
+        clientIds = new ClientIds(registry);
         callLimits = new CallLimits(budgets.calls(), budgets.responseBytes(), clock);
         requestLimits = new RequestLimits(budgets.messageBytes(), budgets.requestBytes());
         budgets.onResponsesFull(callLimits::closeStalled);
@@ -47,7 +49,10 @@ public final class ClientLimits {
 
     /** Limits the connections of a server that listens with {@link #newServerChannel}. */
     void limit(NettyServerBuilder server) {
-        server.addTransportFilter(connectionLimits).handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+        server.addTransportFilter(connectionLimits)
+                .addTransportFilter(clientIds)
+                .intercept(clientIds)
+                .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
     }
 
     /** The service behind {@link UnreadableMessages} and the limits of calls, requests and responses. */

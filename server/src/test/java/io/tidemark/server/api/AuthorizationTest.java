@@ -99,8 +99,9 @@ final class AuthorizationTest {
                 .flatMap(part -> Stream.of(part.getType().getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .map(AuthorizationTest::name)
-                // A token reveals nothing, and a listing is filtered instead of refused: see GroupApiTest.
-                .filter(name -> !List.of("GroupApi.newToken", "GroupApi.list").contains(name));
+                // A token or a lease reveals nothing, and a listing is filtered instead of refused: see GroupApiTest.
+                .filter(name -> !List.of("FetchApi.lease", "GroupApi.newToken", "GroupApi.list")
+                        .contains(name));
     }
 
     static List<AdminRequest<?, ?>> adminRequests() {
@@ -270,7 +271,7 @@ final class AuthorizationTest {
             case "AclApi.alter" -> () -> api.acls().alter(caller, NO_CHANGE, false, altered -> {});
             case "AclApi.authorizeAlter" -> () -> api.acls().authorizeAlter(caller);
             case "UserApi.describe" -> () -> api.users().describe(caller);
-            case "UserApi.alter" -> () -> api.users().alter(caller, List.of(), outcome -> {});
+            case "UserApi.alter" -> () -> api.users().alter(caller, List.of(), false, outcome -> {});
             case "UserApi.authorizeAlter" -> () -> api.users().authorizeAlter(caller);
             case "GroupApi.find" -> () -> api.groups().find(caller, "secret", this::noteGroupRefusal);
             case "GroupApi.delete" -> () -> api.groups().delete(caller, "secret", this::noteGroupRefusal);

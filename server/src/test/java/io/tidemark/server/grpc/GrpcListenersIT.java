@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -48,6 +49,7 @@ import io.tidemark.wire.v1.ProduceRequest;
 import io.tidemark.wire.v1.ProduceResponse;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -237,6 +239,33 @@ final class GrpcListenersIT {
         public void onCompleted() {
             // Comes after the test.
         }
+    }
+
+    // Fails if: a request is not closed, so that the next ones go to the heap
+    @Test
+    void shouldPassProducedBatchesOnWithoutACopyOnTheHeap() {
+        // given a handler that reports its thread's allocations in place of an offset
+        int sizeBytes = 1 << 20;
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        broker.produce = (request, answer) -> {
+            answer.accept(written(request, threads.getCurrentThreadAllocatedBytes()));
+            return () -> {};
+        };
+        Received<ProduceResponse> responses = new Received<>();
+        StreamObserver<ProduceRequest> stream =
+                ProduceServiceGrpc.newStub(client).produce(responses);
+
+        // when
+        for (int id = 0; id < 12; id++) {
+            stream.onNext(produce(id, sizeBytes));
+        }
+        await().until(() -> responses.size() == 12);
+
+        // then
+        long allocatedBytes = responses.messages().get(11).getResults(0).getBaseOffset()
+                - responses.messages().get(3).getResults(0).getBaseOffset();
+        // Netty's leak detection allocates about 0.3.
+        assertThat(allocatedBytes / 8.0 / sizeBytes).isStrictlyBetween(0.0, 0.7);
     }
 
     /** A definite error, and other streams are not harmed. */

@@ -30,6 +30,7 @@ import io.tidemark.wire.internal.v1.LogEndQuery;
 import io.tidemark.wire.internal.v1.PushResponse;
 import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
+import io.tidemark.wire.internal.v1.ReplicaFetchServiceGrpc;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
@@ -169,7 +170,10 @@ final class MappersTest {
                 500,
                 1,
                 1 << 20,
-                List.of(new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19)),
+                List.of(
+                        new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19),
+                        new FetchEntry(TOPIC_ID, new TopicPartition("orders", 8), 1, 2, 1, 0, 100),
+                        new FetchEntry(new TopicId(5, 6), new TopicPartition("other", 0), 1, 2, 1, 0, 100)),
                 List.of(new TopicPartition("orders", 9)));
 
         // then
@@ -195,7 +199,7 @@ final class MappersTest {
                                 new EpochEnd(3, 90))));
 
         // then
-        assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchMapper.toWire(1, answer)))
+        assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchMapper.RESPONSES.parse(ReplicaFetchMapper.toWire(1, answer).stream())))
                 .isEqualTo(answer);
     }
 }

@@ -1,23 +1,31 @@
 package io.tidemark.server.grpc.data;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.mapping.BatchesMarshaller;
+import io.tidemark.mapping.Received;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.server.api.mapping.ErrorCodes;
-import io.tidemark.server.grpc.Bytes;
+import io.tidemark.server.grpc.BatchesResponse;
 import io.tidemark.wire.internal.v1.ReplicaDivergence;
 import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
 import io.tidemark.wire.internal.v1.ReplicaFetchResponse;
 import io.tidemark.wire.internal.v1.ReplicaFetchResult;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A follower's fetch between values and messages. Malformed messages raise {@link IllegalArgumentException}. */
 public final class ReplicaFetchMapper {
+    public static final BatchesMarshaller<ReplicaFetchResponse> RESPONSES = new BatchesMarshaller<>(
+            ReplicaFetchResponse.parser(),
+            ReplicaFetchResponse.RESULTS_FIELD_NUMBER,
+            ReplicaFetchResult.BATCHES_FIELD_NUMBER);
+
     private ReplicaFetchMapper() {}
 
     public static ReplicaFetchRequest toWire(long correlationId, ReplicaFetch.Request request) {
@@ -30,14 +38,31 @@ public final class ReplicaFetchMapper {
                 .setMaxWaitMs(request.maxWaitMs())
                 .setMinBytes(request.minBytes())
                 .setMaxBytes(request.maxBytes());
-        request.changed().forEach(entry -> wire.addPartitions(toWire(entry)));
+        // Entries come sorted by topic, so each id is converted once.
+        TopicId id = null;
+        String text = "";
+        for (FetchEntry entry : request.changed()) {
+            if (!entry.topicId().equals(id)) {
+                id = entry.topicId();
+                text = id.toString();
+            }
+            wire.addPartitions(toWire(entry, text));
+        }
         request.forgotten().forEach(partition -> wire.addForgotten(toWire(partition)));
         return wire.build();
     }
 
     public static ReplicaFetch.Request fromWire(ReplicaFetchRequest wire) {
         List<FetchEntry> changed = new ArrayList<>(wire.getPartitionsCount());
-        wire.getPartitionsList().forEach(entry -> changed.add(fromWire(entry)));
+        TopicId id = null;
+        String text = "";
+        for (ReplicaFetchPartition entry : wire.getPartitionsList()) {
+            if (id == null || !entry.getTopicId().equals(text)) {
+                text = entry.getTopicId();
+                id = TopicId.parse(text);
+            }
+            changed.add(fromWire(entry, id));
+        }
         List<TopicPartition> forgotten = new ArrayList<>(wire.getForgottenCount());
         wire.getForgottenList()
                 .forEach(
@@ -53,26 +78,33 @@ public final class ReplicaFetchMapper {
                 forgotten);
     }
 
-    public static ReplicaFetchResponse toWire(long correlationId, ReplicaFetch.Answer answer) {
-        ReplicaFetchResponse.Builder wire = ReplicaFetchResponse.newBuilder()
+    public static BatchesResponse toWire(long correlationId, ReplicaFetch.Answer answer) {
+        ReplicaFetchResponse head = ReplicaFetchResponse.newBuilder()
                 .setCorrelationId(correlationId)
                 .setError(ErrorCodes.toWire(answer.error()))
-                .setSessionId(answer.sessionId());
-        answer.results().forEach(result -> wire.addResults(toWire(result)));
-        return wire.build();
+                .setSessionId(answer.sessionId())
+                .build();
+        List<BatchesResponse.Part<?>> parts = new ArrayList<>(answer.results().size());
+        answer.results().forEach(result -> parts.add(new BatchesResponse.Part<>(toWire(result), result.batches())));
+        return new BatchesResponse(
+                head, ReplicaFetchResponse.RESULTS_FIELD_NUMBER, ReplicaFetchResult.BATCHES_FIELD_NUMBER, parts);
     }
 
-    public static ReplicaFetch.Answer fromWire(ReplicaFetchResponse wire) {
+    /** The batches are valid until {@code received} is closed. */
+    public static ReplicaFetch.Answer fromWire(Received<ReplicaFetchResponse> received) {
+        ReplicaFetchResponse wire = received.message();
         List<ReplicaFetch.Result> results = new ArrayList<>(wire.getResultsCount());
-        wire.getResultsList().forEach(result -> results.add(fromWire(result)));
+        for (int i = 0; i < wire.getResultsCount(); i++) {
+            results.add(fromWire(wire.getResults(i), received.batches(i)));
+        }
         return new ReplicaFetch.Answer(ErrorCodes.fromWire(wire.getError()), wire.getSessionId(), results);
     }
 
-    private static ReplicaFetchPartition toWire(FetchEntry entry) {
+    private static ReplicaFetchPartition toWire(FetchEntry entry, String topicId) {
         return ReplicaFetchPartition.newBuilder()
                 .setTopic(entry.partition().topic())
                 .setPartition(entry.partition().partition())
-                .setTopicId(entry.topicId().toString())
+                .setTopicId(topicId)
                 .setCurrentLeaderEpoch(entry.currentLeaderEpoch())
                 .setFetchOffset(entry.fetchOffset())
                 .setLastFetchedEpoch(entry.lastFetchedEpoch())
@@ -81,9 +113,9 @@ public final class ReplicaFetchMapper {
                 .build();
     }
 
-    private static FetchEntry fromWire(ReplicaFetchPartition wire) {
+    private static FetchEntry fromWire(ReplicaFetchPartition wire, TopicId topicId) {
         return new FetchEntry(
-                TopicId.parse(wire.getTopicId()),
+                topicId,
                 new TopicPartition(wire.getTopic(), wire.getPartition()),
                 wire.getCurrentLeaderEpoch(),
                 wire.getFetchOffset(),
@@ -98,8 +130,7 @@ public final class ReplicaFetchMapper {
                 .setPartition(result.partition().partition())
                 .setError(ErrorCodes.toWire(result.error()))
                 .setHighWatermark(result.highWatermark())
-                .setLogStartOffset(result.logStartOffset())
-                .setBatches(Bytes.wrap(result.batches()));
+                .setLogStartOffset(result.logStartOffset());
         EpochEnd diverging = result.diverging();
         if (diverging != null) {
             wire.setDiverging(
@@ -108,7 +139,7 @@ public final class ReplicaFetchMapper {
         return wire.build();
     }
 
-    private static ReplicaFetch.Result fromWire(ReplicaFetchResult wire) {
+    private static ReplicaFetch.Result fromWire(ReplicaFetchResult wire, ByteBuffer batches) {
         EpochEnd diverging = wire.hasDiverging()
                 ? new EpochEnd(
                         wire.getDiverging().getEpoch(), wire.getDiverging().getEndOffset())
@@ -118,7 +149,7 @@ public final class ReplicaFetchMapper {
                 ErrorCodes.fromWire(wire.getError()),
                 wire.getHighWatermark(),
                 wire.getLogStartOffset(),
-                Bytes.writable(wire.getBatches()),
+                batches,
                 diverging);
     }
 
