@@ -43,5 +43,27 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- For benchmarks/startup. Kafka's test kit needs the other two without declaring them. -->
+    <profile>
+      <id>testkit</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-test-common-runtime</artifactId>
+          <version>${kafka.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-clients</artifactId>
+          <version>${kafka.version}</version>
+          <classifier>test-fixtures</classifier>
+        </dependency>
+        <dependency>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>bcpkix-jdk18on</artifactId>
+          <version>1.80</version>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

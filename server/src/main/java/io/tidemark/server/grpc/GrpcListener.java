@@ -7,6 +7,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.tidemark.model.Endpoint;
@@ -35,6 +37,7 @@ final class GrpcListener {
     private final NettyLoops workers;
     private final ConnectionCount connections;
     private final OpenCalls calls = new OpenCalls();
+    private final OpenSockets sockets = new OpenSockets();
     private final Server server;
     private volatile int port;
 
@@ -112,11 +115,9 @@ final class GrpcListener {
         awaitTermination(CLOSE_WAIT);
     }
 
-    /** Closes the port and all connections without responding to open calls. */
+    /** Closes the port and all connections without responding to open calls. {@link #stop} must follow. */
     void abort() {
-        server.shutdown();
-        closeLoops();
-        awaitTermination(CLOSE_WAIT);
+        sockets.abort(CLOSE_WAIT);
     }
 
     private boolean awaitTermination(Duration limit) {
@@ -147,11 +148,13 @@ final class GrpcListener {
                 .keepAliveTime(ListenerSettings.KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(ListenerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .addTransportFilter(connections);
+        builder.channelFactory(() -> sockets.track(spec.limits()
+                .map(ClientLimits::newServerChannel)
+                .orElseGet(new ReflectiveChannelFactory<ServerChannel>(NettyLoops.listening())::newChannel)));
         spec.limits()
                 .ifPresentOrElse(
                         limits -> limits.limit(builder),
-                        () -> builder.channelType(NettyLoops.listening())
-                                .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, PEER_WRITES));
+                        () -> builder.withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, PEER_WRITES));
         spec.guard().ifPresentOrElse(guard -> guard.secure(builder), () -> builder.intercept(Authentication.NONE));
         builder.intercept(calls);
         for (BindableService service : services) {
