@@ -78,7 +78,7 @@ final class AdminRig {
                             decide(request, reply);
                         }
                     },
-                    (request, timeout, reply) -> {
+                    (request, validateOnly, timeout, reply) -> {
                         decide(request, reply);
                         return () -> {};
                     },
