@@ -14,6 +14,7 @@ final class ArchitectureTest extends ArchitectureContract {
     protected String[] visiblePackages() {
         return new String[] {
             "io.tidemark.testkit..",
+            "io.tidemark.client..",
             "io.tidemark.core.config",
             "io.tidemark.coordination.cluster",
             "io.tidemark.coordination.zookeeper",
