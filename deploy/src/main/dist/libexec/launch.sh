@@ -57,15 +57,16 @@ launch() {
     ${TIDEMARK_OPTS:-} "${tmpdir_flags[@]}" -cp "$TIDEMARK_HOME/lib/*" "$main" "$@"
 }
 
-# The optimising compiler waits twenty times as long as by default: a failover calls each of its methods once for every
-# partition, and compiling them would take the processors that it needs. While all threads stand still the JVM writes
-# neither its counters nor its log to a file, which may have to wait for the disk.
+# CRC32C uses the processor's instruction only where the optimising compiler has compiled it, and it is called just once for
+# each batch: by the usual thresholds that would take a minute.
+early_crc=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,java.util.zip.CRC32C::update,0.01')
+
+# docs/decisions/0003-processes.md has the reasons and the measurements.
 server_tuning=(
   -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
-  -XX:MetaspaceSize=96m
-  -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000
-  -XX:Tier4BackEdgeThreshold=800000
-  -XX:+PerfDisableSharedMem -Xlog:async
+  -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=15 -XX:MetaspaceSize=96m
+  -XX:MaxInlineLevel=3 -XX:FreqInlineSize=50 -XX:InlineSmallCode=400 "${early_crc[@]}"
+  -XX:+PerfDisableSharedMem -Xlog:async -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled
 )
 
 # launch_server NAME DEFAULT_HEAP MAIN_CLASS ARGUMENTS...
