@@ -8,6 +8,7 @@ import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.Pause;
 import io.tidemark.cli.support.ReportOption;
 import io.tidemark.cli.support.Seconds;
+import io.tidemark.cli.support.UsefulWithoutCluster;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.runtime.SystemClock;
@@ -48,7 +49,7 @@ import picocli.CommandLine.Spec;
             "  tidemark debug bundle -f incident.zip --logs /var/log/tidemark --pid 4711",
             "  tidemark debug bundle --broker-config /etc/tidemark/server.properties"
         })
-final class BundleCommand implements Callable<Integer> {
+final class BundleCommand implements Callable<Integer>, UsefulWithoutCluster {
     private static final int MAX_PART_BYTES = 16 << 20;
 
     @Spec
@@ -82,6 +83,13 @@ final class BundleCommand implements Callable<Integer> {
 
     @Option(names = "--pid", paramLabel = "PID", description = "add a thread dump of this local broker; default: none")
     private @Nullable Long pid;
+
+    private @Nullable CommandFailure unchecked;
+
+    @Override
+    public void skipCluster(CommandFailure reason) {
+        unchecked = reason;
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -135,6 +143,9 @@ final class BundleCommand implements Callable<Integer> {
     /** The local parts are worth most when no broker responds. */
     private void addCluster(Bundle bundle, Duration timeout) {
         try {
+            if (unchecked != null) {
+                throw unchecked;
+            }
             var unused = cluster.talk(admin -> collect(bundle, admin, timeout));
         } catch (CommandFailure e) {
             if (List.of(ExitCode.USAGE, ExitCode.REFUSED, ExitCode.INTERRUPTED).contains(e.exitCode())) {

@@ -4,6 +4,7 @@ import io.tidemark.cli.support.ClusterAccess;
 import io.tidemark.cli.support.CommandFailure;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Printable;
+import io.tidemark.cli.support.UsefulWithoutCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -67,7 +68,7 @@ public final class ProfileOptions {
             throw refusal(command, "profile " + selected + " is read-only", "select another profile with --profile");
         } else if (cluster != null) {
             fill(parsed, profile, store);
-            requireCluster(profile, cluster);
+            requireCluster(profile, cluster, command.userObject());
         }
     }
 
@@ -115,12 +116,21 @@ public final class ProfileOptions {
         return environment.getOrDefault(key, "");
     }
 
-    private static void requireCluster(Profile profile, ClusterAccess cluster)
+    private static void requireCluster(Profile profile, ClusterAccess cluster, Object command)
             throws IOException, InterruptedException {
         if (profile.clusterId().isEmpty()) {
             return;
         }
-        String actual = cluster.clusterId();
+        String actual;
+        try {
+            actual = cluster.clusterId();
+        } catch (CommandFailure e) {
+            if (command instanceof UsefulWithoutCluster partlyLocal) {
+                partlyLocal.skipCluster(e);
+                return;
+            }
+            throw e;
+        }
         if (!actual.equals(profile.clusterId().get())) {
             throw new CommandFailure(
                     ExitCode.REFUSED,

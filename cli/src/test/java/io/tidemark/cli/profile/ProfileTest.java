@@ -6,6 +6,9 @@ import io.tidemark.cli.Tidemark;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +64,8 @@ final class ProfileTest {
             "topic add-partitions",
             "topic adopt",
             "topic alter",
-            "topic apply", "topic create",
+            "topic apply",
+            "topic create",
             "topic delete",
             "topic trim",
             "user create",
@@ -211,6 +217,29 @@ final class ProfileTest {
         assertThat(run("--read-only new")).startsWith("4 ").doesNotContain("ran");
         assertThat(run("new --profile p --read-only=false")).startsWith("4 ").contains("profile p is read-only");
         assertThat(run("new")).isEqualTo("0 ran");
+    }
+
+    // Fails if: the check of the cluster id ends debug bundle too, or no longer ends other commands
+    @Test
+    void shouldBundleTheLocalPartsWhenTheClusterIdCannotBeChecked() throws IOException {
+        Path settings = Files.writeString(home.resolve("server.properties"), "broker.id=7");
+        Path zip = home.resolve("bundle.zip");
+        // Bound and not listening, so it refuses connections.
+        try (Socket down = new Socket()) {
+            down.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            run("profile create p --cluster-id c1 -b 127.0.0.1:" + down.getLocalPort());
+
+            assertThat(run("debug bundle --profile p --timeout 1 -f " + zip + " --broker-config " + settings))
+                    .startsWith("2 ")
+                    .contains("cluster.jsonl is incomplete: cannot check the cluster id");
+            assertThat(run("topic list --profile p --timeout 1"))
+                    .startsWith("5 ")
+                    .contains("cannot check the cluster id");
+        }
+        try (ZipFile bundle = new ZipFile(zip.toFile())) {
+            assertThat(bundle.stream().map(ZipEntry::getName))
+                    .containsExactly("versions.txt", "local/settings.properties", "manifest.json");
+        }
     }
 
     private static Stream<CommandSpec> leaves(CommandSpec command) {
