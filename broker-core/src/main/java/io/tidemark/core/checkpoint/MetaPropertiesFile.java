@@ -39,7 +39,12 @@ public final class MetaPropertiesFile {
      * file version 0, but does not give it Kafka's header comment or take its {@code directory.id}.
      */
     public boolean isKafkas() {
-        String text = new String(file.read().orElse(new byte[0]), StandardCharsets.ISO_8859_1);
+        return isKafkas(file.read().orElse(new byte[0]));
+    }
+
+    /** The same for a file's content. */
+    public static boolean isKafkas(byte[] content) {
+        String text = new String(content, StandardCharsets.ISO_8859_1);
         List<String> lines = text.lines().toList();
         Predicate<String> has = key -> lines.stream().anyMatch(line -> line.startsWith(key + "="));
         return lines.contains("version=0")

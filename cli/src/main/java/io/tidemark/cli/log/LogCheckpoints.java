@@ -60,6 +60,7 @@ final class LogCheckpoints implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         LogDirectoryReport report = LogFiles.directory(directory);
+        OfflinePath.refuseKafkas(directory);
         List<StoredValue<?>> files = new ArrayList<>(report.checkpoints().values());
         files.add(report.meta());
         files.add(report.brokerEpoch());

@@ -51,9 +51,13 @@ final class LogEpochs implements Callable<Integer> {
                 "a partition directory, its leader-epoch-checkpoint or a .log file");
         boolean isFileWanted = LogFiles.kindOf(path) != OfflineTarget.Kind.LOG;
         EpochReport report = LogFiles.epochs(path);
+        boolean lacksFile = isFileWanted && !report.hasFile();
+        if (lacksFile) {
+            OfflinePath.refuseKafkas(path);
+        }
         Output out = output.output();
         out.list(LISTING, report.rows());
-        if (isFileWanted && !report.hasFile()) {
+        if (lacksFile) {
             out.note("leader-epoch-checkpoint is missing or damaged, so START is unknown; the broker rebuilds it"
                     + " at startup");
             return ExitCode.CHECK_FAILED;

@@ -76,6 +76,7 @@ final class LogVerify implements Callable<Integer> {
                 path,
                 EnumSet.complementOf(EnumSet.of(OfflineTarget.Kind.OTHER)),
                 "a log directory, a partition directory or a file in one");
+        OfflinePath.refuseKafkas(path);
         Output out = output.output();
         LogVerifier verifier =
                 LogFiles.verifier(deep ? LogVerifier.Depth.RECORDS : LogVerifier.Depth.BATCHES, collector);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -102,6 +103,25 @@ final class OfflineCommandsTest {
         // then
         assertThat(code).isZero();
         assertThat(out.toString()).contains("3 batches, 3 records").endsWith(": clean\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "verify, .",
+        "verify, orders-0",
+        "verify, orders-0/00000000000000000000.index",
+        "checkpoints, .",
+        "epochs, orders-0"
+    })
+    void shouldNameKafkasDirectoryInsteadOfCallingItDamaged(String command, String path) throws IOException {
+        Files.writeString(data.resolve("meta.properties"), "#\nbroker.id=1\ncluster.id=c\nversion=0\n");
+        Files.writeString(partition.resolve("leader-epoch-checkpoint"), "0\n1\n3 0\n");
+
+        assertThat(run(command, data.resolve(path))).isEqualTo(64);
+
+        assertThat(err.toString()).contains(data.toRealPath() + " belongs to Apache Kafka");
+        assertThat(out.toString()).isEmpty();
+        assertThat(run("find", log, "--key", "k1")).isZero();
     }
 
     @Test
