@@ -102,6 +102,9 @@ public final class ClusterOptions implements ClusterAccess {
             return explained;
         }
         return TlsMismatch.find(what, bootstrap(), tls().isPresent())
+                .or(() -> tls().isPresent()
+                        ? Optional.empty()
+                        : KafkaListenerProbe.find(what, bootstrap().get(0)))
                 .orElseGet(() -> ClosedConnections.addTo(explained, bootstrap()));
     }
 }
