@@ -140,8 +140,8 @@ find_server_archive() {
   archive_flags=()
   [ "${TIDEMARK_ARCHIVE:-}" != off ] && [ -r "$archive" ] || return 0
   case $archive in
-    *.aot) archive_flags=("-XX:AOTCache=$archive" -Xlog:aot=off) ;;
-    *) archive_flags=("-XX:SharedArchiveFile=$archive" -Xlog:cds=off) ;;
+    *.aot) archive_flags=("-XX:AOTCache=$archive" '-Xlog:aot*=off') ;;
+    *) archive_flags=("-XX:SharedArchiveFile=$archive" '-Xlog:cds*=off') ;;
   esac
 }
 
