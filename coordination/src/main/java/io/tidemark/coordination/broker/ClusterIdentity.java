@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * session; waits for ZooKeeper as long as it takes.
  */
 public final class ClusterIdentity {
+    /** How the node begins that Apache Kafka keeps at the same path. */
+    private static final String KAFKAS_ID = "{\"version\":\"1\",\"id\":";
+
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private final ZkSession session;
@@ -88,6 +91,11 @@ public final class ClusterIdentity {
             onNewCluster();
         } else if (node == null) {
             giveUpOrRetry(read.kind());
+        } else if (node.data().startsWith(KAFKAS_ID)) {
+            finish(new Resolved(
+                    null,
+                    "zookeeper.connect names the nodes of an Apache Kafka cluster, which Tidemark cannot join;"
+                            + " give Tidemark its own chroot, as in host:2181/tidemark"));
         } else {
             finish(compare(ZkCodec.decodeClusterId(node.data())));
         }

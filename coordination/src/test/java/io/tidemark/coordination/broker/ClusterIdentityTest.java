@@ -72,6 +72,18 @@ final class ClusterIdentityTest {
     }
 
     @Test
+    void shouldNameTheNodesOfApacheKafka() {
+        String kafkas = "{\"version\":\"1\",\"id\":\"08HXlVOeQ3O6hl4AhHo4yw\"}";
+        ensemble.tree().create(0, ZkPaths.CLUSTER, "", CreateMode.PERSISTENT);
+        ensemble.tree().create(0, ZkPaths.CLUSTER_ID, kafkas, CreateMode.PERSISTENT);
+
+        Resolved answer = answerFor(Optional.empty());
+
+        assertThat(answer.clusterId()).isNull();
+        assertThat(answer.problem()).contains("Apache Kafka", "its own chroot");
+    }
+
+    @Test
     void shouldAnswerOnceWhateverReplyIsLost() {
         for (int lost = 0; lost < 14; lost++) {
             ClusterIdentityTest run = new ClusterIdentityTest();
