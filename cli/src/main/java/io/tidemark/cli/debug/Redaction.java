@@ -13,7 +13,7 @@ final class Redaction {
 
     private static final String SECRET_NAME =
             "(?i:passw|passphrase|pwd|secret|token|credential|jaas|digest|verifier|salt"
-                    + "|authorization|user_|auth(?![a-z])|(?:api|access|private|stored|server|store)[._-]?key)";
+                    + "|authorization(?!_failed)|user_|auth(?![a-z])|(?:api|access|private|stored|server|store)[._-]?key)";
     private static final Pattern SECRET_KEY = Pattern.compile(SECRET_NAME);
 
     /** Group 1 of a match is kept. */

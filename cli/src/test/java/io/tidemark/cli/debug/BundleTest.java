@@ -151,4 +151,12 @@ final class BundleTest {
                 .contains("broker.id=7\n", "log.retention.hours=168", "custom.pin=<redacted>", "@zk:2181");
         assertThat(entries.get("manifest.json")).contains("is not a Tidemark broker");
     }
+
+    @Test
+    void shouldKeepTheReasonOfADenialButNotAnAuthorizationHeader() {
+        String denial = "AUTHORIZATION_FAILED: no ACL allows principal app DESCRIBE on cluster";
+
+        assertThat(Redaction.logLine(denial)).isEqualTo(denial);
+        assertThat(Redaction.logLine("Authorization: s3cr3t")).isEqualTo("Authorization:<redacted>");
+    }
 }
