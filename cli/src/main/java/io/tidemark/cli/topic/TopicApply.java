@@ -61,11 +61,12 @@ final class TopicApply extends TopicsFileCommand {
         try {
             refuseUnsupported(plan.unsupported());
             plan.steps().forEach(step -> validate(admin, step));
+            boolean risky = warnOfRisks(admin, plan.steps());
             if (dryRun.isAsked()) {
                 report(plan, 0, "the plan is valid and would be applied; " + UNCHANGED);
                 return ExitCode.OK;
             }
-            confirm(admin, plan.steps());
+            confirm(admin, plan.steps(), risky);
         } catch (CommandFailure e) {
             report(plan, 0, UNCHANGED);
             throw e;
@@ -137,28 +138,39 @@ final class TopicApply extends TopicsFileCommand {
         var unused = cluster.answer("cannot " + step.title(), response);
     }
 
-    /** One question for retention and ACLs, however many topics change; one more for each topic that may elect uncleanly. */
-    private void confirm(Admin admin, List<Step> steps) {
+    /** Returns whether the plan can lose records or access. */
+    private boolean warnOfRisks(Admin admin, List<Step> steps) {
         List<String> risks = new ArrayList<>();
-        List<Alter> alters = new ArrayList<>();
         for (Step step : steps) {
-            if (step instanceof Alter alter) {
-                alters.add(alter);
-            } else if (step instanceof Acls acls) {
+            if (step instanceof Acls acls) {
                 risks.addAll(AclRisks.of(cluster.answer("cannot read the ACLs", admin.describeAcls()), acls.change()));
             }
         }
-        if (alters.stream()
+        if (alters(steps).stream()
                 .flatMap(alter -> alter.differences().stream())
                 .anyMatch(row -> ConfigConfirmation.canDelete(Objects.requireNonNull(row.key())))) {
             risks.add("Records outside the new retention or cleanup policy will be deleted.");
         }
         if (!risks.isEmpty()) {
             output.output().note("warning: " + String.join(" ", risks));
+        }
+        return !risks.isEmpty();
+    }
+
+    private static List<Alter> alters(List<Step> steps) {
+        return steps.stream()
+                .filter(Alter.class::isInstance)
+                .map(Alter.class::cast)
+                .toList();
+    }
+
+    /** One question for retention and ACLs, however many topics change; one more for each topic that may elect uncleanly. */
+    private void confirm(Admin admin, List<Step> steps, boolean risky) {
+        if (risky) {
             confirmation.require("The plan can lose records or access.", "the file was not applied");
         }
         Predicate<String> asked = ConfigConfirmation::canDelete;
-        for (Alter alter : alters) {
+        for (Alter alter : alters(steps)) {
             Map<String, String> set = new TreeMap<>(alter.set());
             set.keySet().removeIf(asked);
             ConfigConfirmation.ofTopic(cluster, admin, alter.topic().name())

@@ -187,6 +187,9 @@ final class OperatorCommandsIT extends CommandsIT {
         assertThat(Files.readString(file)).contains("\"604800000\"").doesNotContain("__consumer_offsets");
         ok("topic diff --prune-acls -f " + file);
 
+        assertThat(run("topic apply -f - --prune-acls --dry-run", "", "acls: []")
+                        .err())
+                .contains("warning: ACLs will be deleted");
         ok("topic delete no --yes");
         ok("topic delete 007 --yes");
         assertThat(run("topic apply -f - --prune-acls --yes", "", "acls: []").out())
