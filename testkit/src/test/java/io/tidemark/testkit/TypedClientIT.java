@@ -65,6 +65,14 @@ final class TypedClientIT {
     }
 
     @Test
+    void shouldSuggestCreatingAnUnknownTopic() {
+        try (var producer = builder.set("max.block.ms", 200).producer(Serdes.string(), Serdes.string())) {
+            assertThatThrownBy(() -> producer.send("absent", "k", "v"))
+                    .hasMessageEndingWith("topic absent is not known; check that it was created");
+        }
+    }
+
+    @Test
     void shouldNotCommitPastAnUnreadableRecordWhenItEndsTheConsumer() {
         cluster.createTopic("mixed", 1);
         try (var producer = builder.producer(Serdes.bytes(), Serdes.bytes())) {

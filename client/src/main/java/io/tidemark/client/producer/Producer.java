@@ -471,7 +471,7 @@ public final class Producer implements AutoCloseable {
         try {
             while (waiting.has(topic) && !cluster.loop().inLoop()) {
                 requireOpen();
-                await(deadlineNs, "topic " + topic + " is not known; " + cluster.lastProblem());
+                await(deadlineNs, whyUnknown(topic));
             }
         } finally {
             lock.unlock();
@@ -498,7 +498,7 @@ public final class Producer implements AutoCloseable {
                 if (found != null) {
                     cluster.loop().execute(cluster::refresh);
                 }
-                await(deadlineNs, "topic " + topic + " is not known; " + cluster.lastProblem());
+                await(deadlineNs, whyUnknown(topic));
                 var denial = cluster.denial(topic);
                 if (denial != null) {
                     throw denial.exception();
@@ -523,6 +523,11 @@ public final class Producer implements AutoCloseable {
         if (closed) {
             throw new TidemarkException(ErrorCode.INVALID_REQUEST, ErrorCode.Outcome.FAILED, "the producer is closed");
         }
+    }
+
+    private String whyUnknown(String topic) {
+        String problem = cluster.lastProblem();
+        return "topic " + topic + " is not known; " + (problem.isEmpty() ? "check that it was created" : problem);
     }
 
     private void requireOtherThread(String why) {
