@@ -50,14 +50,13 @@ final class LogEpochs implements Callable<Integer> {
                 EnumSet.of(OfflineTarget.Kind.PARTITION, OfflineTarget.Kind.EPOCHS, OfflineTarget.Kind.LOG),
                 "a partition directory, its leader-epoch-checkpoint or a .log file");
         boolean isFileWanted = LogFiles.kindOf(path) != OfflineTarget.Kind.LOG;
-        EpochReport report = LogFiles.epochs(path);
-        boolean lacksFile = isFileWanted && !report.hasFile();
-        if (lacksFile) {
+        if (isFileWanted) {
             OfflinePath.refuseKafkas(path);
         }
+        EpochReport report = LogFiles.epochs(path);
         Output out = output.output();
         out.list(LISTING, report.rows());
-        if (lacksFile) {
+        if (isFileWanted && !report.hasFile()) {
             out.note("leader-epoch-checkpoint is missing or damaged, so START is unknown; the broker rebuilds it"
                     + " at startup");
             return ExitCode.CHECK_FAILED;

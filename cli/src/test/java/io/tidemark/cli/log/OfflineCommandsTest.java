@@ -115,7 +115,6 @@ final class OfflineCommandsTest {
     })
     void shouldNameKafkasDirectoryInsteadOfCallingItDamaged(String command, String path) throws IOException {
         Files.writeString(data.resolve("meta.properties"), "#\nbroker.id=1\ncluster.id=c\nversion=0\n");
-        Files.writeString(partition.resolve("leader-epoch-checkpoint"), "0\n1\n3 0\n");
 
         assertThat(run(command, data.resolve(path))).isEqualTo(64);
 
