@@ -30,7 +30,6 @@ import io.tidemark.wire.internal.v1.LogEndQuery;
 import io.tidemark.wire.internal.v1.PushResponse;
 import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
-import io.tidemark.wire.internal.v1.ReplicaFetchServiceGrpc;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
@@ -199,7 +198,8 @@ final class MappersTest {
                                 new EpochEnd(3, 90))));
 
         // then
-        assertThat(ReplicaFetchMapper.fromWire(ReplicaFetchMapper.RESPONSES.parse(ReplicaFetchMapper.toWire(1, answer).stream())))
+        assertThat(ReplicaFetchMapper.fromWire(
+                        ReplicaFetchMapper.RESPONSES.parse(ReplicaFetchMapper.toWire(1, answer).stream())))
                 .isEqualTo(answer);
     }
 }
