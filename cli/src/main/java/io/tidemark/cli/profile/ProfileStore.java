@@ -90,7 +90,7 @@ final class ProfileStore {
 
     SortedMap<String, Profile> all() {
         SortedMap<String, Profile> all = new TreeMap<>();
-        files.forEach(file -> read(file).forEach(all::putIfAbsent));
+        files.forEach(file -> read(file).forEach((name, profile) -> all.putIfAbsent(name, profile)));
         return all;
     }
 
