@@ -13,6 +13,7 @@
     <module>client</module>
     <module>kafka-wire</module>
     <module>groups</module>
+    <module>transactions</module>
     <module>server</module>
     <module>testkit</module>
     <module>cli</module>
@@ -276,6 +277,11 @@
       <dependency>
         <groupId>io.tidemark</groupId>
         <artifactId>groups</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>transactions</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,5 +1,6 @@
 package io.tidemark.groups;
 
+import io.tidemark.model.TxnMarker;
 import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.GroupRecord.Protocol;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
@@ -104,13 +105,38 @@ public sealed interface GroupEvent {
             long token, String group, Identity member, int epoch, SortedMap<TopicPartition, Commit> offsets)
             implements GroupRequest {}
 
-    /** OffsetFetch, of all partitions if they are null: gets {@link Response.Fetched}. Only KIP-848 checks member and epoch. */
+    /**
+     * TxnOffsetCommit: gets {@link Response.PartitionResults}. The offsets are pending until the transaction's {@link EndTransaction}.
+     *
+     * @param number of the transaction, whose coordinator has confirmed that it includes the group
+     */
+    record CommitInTransaction(CommitOffsets commit, long producerId, long number) implements GroupRequest {
+        @Override
+        public long token() {
+            return commit.token();
+        }
+
+        @Override
+        public String group() {
+            return commit.group();
+        }
+    }
+
+    /** A marker for all groups of the shard: gets {@link Response.Done}. After any failure it must be repeated. */
+    record EndTransaction(long token, TxnMarker marker) implements Request {}
+
+    /**
+     * OffsetFetch, of all partitions if they are null: gets {@link Response.Fetched}. Only KIP-848 checks member and epoch.
+     *
+     * @param requireStable whether a partition with a pending offset is reported as unstable
+     */
     record FetchOffsets(
-            long token,
-            String group,
-            Identity member,
-            int epoch,
-            @Nullable SortedSet<TopicPartition> partitions) implements GroupRequest {}
+            long token, String group, Identity member, int epoch, @Nullable SortedSet<TopicPartition> partitions, boolean requireStable)
+            implements GroupRequest {
+        public FetchOffsets(long token, String group, Identity member, int epoch, @Nullable SortedSet<TopicPartition> partitions) {
+            this(token, group, member, epoch, partitions, false);
+        }
+    }
 
     /** OffsetDelete: gets {@link Response.PartitionResults}. */
     record DeleteOffsets(long token, String group, SortedSet<TopicPartition> partitions) implements GroupRequest {}

@@ -1,2 +1,2 @@
-/** The decisions of the group coordinator. Pure: no I/O, threads, clocks or protocol. No broker runs them yet. */
+/** The decisions of the group coordinator. Pure: no I/O, threads, clocks or protocol. */
 package io.tidemark.groups;

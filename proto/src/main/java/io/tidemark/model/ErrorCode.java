@@ -65,7 +65,16 @@ public enum ErrorCode {
     GROUP_MAX_SIZE_REACHED(Outcome.FAILED),
     NON_EMPTY_GROUP(Outcome.FAILED),
     GROUP_SUBSCRIBED_TO_TOPIC(Outcome.FAILED),
-    OFFSET_METADATA_TOO_LARGE(Outcome.FAILED);
+    OFFSET_METADATA_TOO_LARGE(Outcome.FAILED),
+    INVALID_TXN_STATE(Outcome.FAILED),
+    INVALID_PRODUCER_ID_MAPPING(Outcome.FAILED),
+    INVALID_TRANSACTION_TIMEOUT(Outcome.FAILED),
+    CONCURRENT_TRANSACTIONS(Outcome.FAILED_RETRY),
+    PRODUCER_FENCED(Outcome.FAILED),
+    TRANSACTIONAL_ID_NOT_FOUND(Outcome.FAILED),
+    TRANSACTIONAL_ID_AUTHORIZATION_FAILED(Outcome.FAILED),
+    UNSTABLE_OFFSET_COMMIT(Outcome.FAILED_RETRY),
+    FORMAT_TOO_OLD(Outcome.FAILED);
 
     /** What an error says about the write that it answers. */
     public enum Outcome {
@@ -91,7 +100,7 @@ public enum ErrorCode {
 
     /** Whether the caller is refused for who it is. */
     public boolean isDenial() {
-        return this == AUTHENTICATION_FAILED || this == AUTHORIZATION_FAILED;
+        return this == AUTHENTICATION_FAILED || this == AUTHORIZATION_FAILED || this == TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
 
     /** Whether a retry may succeed; for {@link Outcome#UNKNOWN} only an idempotent one avoids duplicates. */

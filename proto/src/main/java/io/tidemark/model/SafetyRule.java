@@ -193,7 +193,52 @@ public enum SafetyRule {
     LOAD_STARTS_SESSIONS("G6", "no sessions after a load"),
 
     /** A loaded classic group is stable in its stored generation. Without it each failover stops all members for a rebalance. */
-    LOAD_KEEPS_GENERATION("G6", "rebalance after each load");
+    LOAD_KEEPS_GENERATION("G6", "rebalance after each load"),
+
+    /** The last stable offset is the first offset of the oldest open transaction. Without it a record is read that is aborted later. */
+    STABLE_AT_FIRST_OPEN_RECORD("T1", "last stable offset one too far"),
+
+    /** A transaction is open until its marker is below the high watermark. Without it a reader gets records whose marker a failover removes. */
+    STABLE_WHEN_MARKER_COMMITTED("T1", "last stable offset passes a marker above the high watermark"),
+
+    /** The cleaner keeps a marker until every replica has it. Without it a replica that was away keeps the transaction open forever. */
+    MARKER_OUTLIVES_ABSENT_REPLICA("T1", "marker cleaned before every replica has it"),
+
+    /** A response that ends at its size limit moves the reader no further than what it holds. Without it committed records are skipped. */
+    LIMIT_SKIPS_NO_RECORD("T2", "records dropped at the size limit of a response"),
+
+    /** A marker whose number is not new changes nothing. Without it a delayed copy ends the next transaction in one partition. */
+    MARKER_APPLIED_ONCE("T2", "repeated marker ends the next transaction"),
+
+    /** Markers are sent when the decision is committed. Without it the next coordinator may decide the other way. */
+    MARKERS_AFTER_DECISION("T2", "markers sent before the decision is committed"),
+
+    /** A coordinator loads its state in each leader epoch. Without it one that leads again forgets partitions that another has added. */
+    TXN_STATE_LOADED_EACH_TERM("T2", "coordinator state kept when leadership went and came back"),
+
+    /** An end whose write may be in the log is reported as unknown. Without it a commit that failed for the client takes effect. */
+    UNKNOWN_OUTCOME_IS_NO_FAILURE("T3", "commit of unknown outcome reported as failed"),
+
+    /** A produce that failed has the offset -1. Without it a client can take offset 0 for an acknowledgement. */
+    NO_OFFSET_BESIDE_ERROR("T3", "offset 0 beside an error"),
+
+    /** A transactional batch that is sent again is recognised by its sequence. Without it its records are read twice. */
+    TXN_RETRY_IS_RECOGNIZED("T4", "repeated transactional batch appended twice"),
+
+    /** An end applies to the transaction of its own epoch. Without it a delayed request ends the next one. */
+    END_CHECKS_EPOCH("T5", "end applied to another epoch"),
+
+    /** A batch opens a transaction only if its number is above that of the last marker. Without it a delayed batch opens one that nobody ends. */
+    APPEND_CHECKS_NUMBER("T6", "transaction opened behind its marker"),
+
+    /** The last stable offset is computed again when a marker is committed. Without it readers wait for records that are committed. */
+    STABLE_OFFSET_FOLLOWS_MARKERS("T6", "stale cached last stable offset"),
+
+    /** A load sends the markers of each decided transaction. Without it a failover leaves the transaction open forever. */
+    LOAD_RESUMES_MARKERS("T6", "markers not sent after a load"),
+
+    /** Offsets in a transaction take effect with its commit. Without it the input of an aborted transaction is never processed. */
+    OFFSETS_PENDING_UNTIL_MARKER("T7", "offsets of an open transaction take effect");
 
     private final String rule;
     private final String fault;
@@ -209,7 +254,7 @@ public enum SafetyRule {
         this.firstLine = firstLine;
     }
 
-    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I25, G1 to G6). */
+    /** The rule of {@code docs/rules.md} that this belongs to (I1 to I25, G1 to G6, T1 to T7). */
     public String rule() {
         return rule;
     }

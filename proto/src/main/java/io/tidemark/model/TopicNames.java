@@ -7,6 +7,9 @@ public final class TopicNames {
     /** The topic that stores consumer groups and their offsets. */
     public static final String OFFSETS = "__consumer_offsets";
 
+    /** The topic that stores the state of transactions. */
+    public static final String TRANSACTIONS = "__transaction_state";
+
     private static final Pattern LEGAL = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
     private TopicNames() {}

@@ -1,0 +1,57 @@
+package io.tidemark.core.log;
+
+import io.tidemark.model.AbortedTxn;
+import io.tidemark.model.ActiveProducer;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TxnMarker;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/** The transactions in a {@link Log}. They are a function of its batches, so all replicas agree. Thread-safe; fails as the log does. */
+public interface LogTransactions {
+    /** Where a transaction begins; the position is that of {@link Log#positionOf}. */
+    record Start(long offset, long position) {}
+
+    /**
+     * As {@link Log#appendAsLeader}, for transactional batches of one producer. Unless it has a transaction open in the batches' epoch, they
+     * open one: that is refused with CONCURRENT_TRANSACTIONS without a number, and with INVALID_TXN_STATE if the number is not above
+     * that of the producer's last marker.
+     *
+     * @param number of the transaction, from its coordinator; or {@link TxnMarker#NO_NUMBER}
+     */
+    AppendResult append(ByteBuffer batches, int leaderEpoch, UnknownProducers unknown, long number);
+
+    /**
+     * Appends a marker, whether or not the transaction has records here. One whose number is not above that of the producer's last marker,
+     * or whose epoch is below the producer's, is a {@link AppendResult.Duplicate} at the log's last offset.
+     */
+    AppendResult appendMarker(TxnMarker marker, long wallMs, int leaderEpoch);
+
+    /** Appends an abort marker for the open transaction that begins at the offset; INVALID_TXN_STATE if none does. */
+    AppendResult abortOpenAt(long firstOffset, long wallMs, int leaderEpoch);
+
+    /** Whether the producer has a transaction open in that epoch, so that its next batch needs no number. */
+    boolean isOpen(ProducerIdAndEpoch producer);
+
+    /**
+     * The start of the oldest transaction that has no marker below the high watermark; it may lie below the log start offset. Takes no lock
+     * and reads no file. The owner calls it with each high watermark that it publishes.
+     */
+    Optional<Start> firstUnstable(long highWatermark);
+
+    /**
+     * The aborted transactions that begin below {@code toOffset} and have their marker at or above {@code fromOffset}, by first offset.
+     * Complete if {@code toOffset} is not above the last stable offset.
+     */
+    List<AbortedTxn> aborted(long fromOffset, long toOffset);
+
+    /** All producers that the log knows. */
+    List<ActiveProducer> producers();
+
+    /** Every assigned replica, in sync or not, has the log below this offset; the cleaner keeps the markers from there on. 0 until it is set. */
+    long replicatedBound();
+
+    /** Sets {@link #replicatedBound()}; a volatile write. */
+    void replicatedBound(long offset);
+}
