@@ -558,6 +558,12 @@ final class ClassicGroup extends Group {
         }
     }
 
+    /** Producers treat REBALANCE_IN_PROGRESS as fatal, so the generation alone decides. */
+    @Override
+    void admitCommitInTransaction(CommitOffsets request) {
+        var unused = member(request.member(), request.epoch());
+    }
+
     @Override
     @Nullable
     SortedSet<String> subscribedTopics() {

@@ -42,6 +42,10 @@ abstract sealed class Group permits ClassicGroup, ConsumerGroup {
     /** Refuses a commit from a sender that may not make it. */
     abstract void admitCommit(CommitOffsets request);
 
+    void admitCommitInTransaction(CommitOffsets request) {
+        admitCommit(request);
+    }
+
     /** Whether a commit without a topic id was probably meant for a deleted topic that had the name of {@code current}'s. */
     boolean isForDeletedTopic(CommitOffsets request, PartitionId current) {
         return false;

@@ -36,22 +36,30 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
     }
 
     /**
-     * Names a group's head, one of its members or one of its offsets.
+     * Names a group's head, one of its members or offsets, or a producer's last transaction, which has the empty group id.
      *
      * @param name the member id, or the topic of an offset; empty for a head
      * @param partition of an offset; otherwise 0
+     * @param producerId of a pending offset or an ended transaction; otherwise 0
      */
-    public record RecordKey(String group, Kind kind, String name, int partition) implements Comparable<RecordKey> {
+    public record RecordKey(String group, Kind kind, String name, int partition, long producerId) implements Comparable<RecordKey> {
         private static final Comparator<RecordKey> ORDER = Comparator.comparing(RecordKey::group)
                 .thenComparing(RecordKey::kind)
                 .thenComparing(RecordKey::name)
-                .thenComparingInt(RecordKey::partition);
+                .thenComparingInt(RecordKey::partition)
+                .thenComparingLong(RecordKey::producerId);
 
         /** What the value is. Both protocols use the same keys. */
         public enum Kind {
             HEAD,
             MEMBER,
-            OFFSET
+            OFFSET,
+            PENDING_OFFSET,
+            ENDED_TRANSACTION
+        }
+
+        public RecordKey(String group, Kind kind, String name, int partition) {
+            this(group, kind, name, partition, 0);
         }
 
         public static RecordKey head(String group) {
@@ -64,6 +72,19 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
 
         public static RecordKey offset(String group, TopicPartition partition) {
             return new RecordKey(group, Kind.OFFSET, partition.topic(), partition.partition());
+        }
+
+        public static RecordKey pendingOffset(String group, TopicPartition partition, long producerId) {
+            return new RecordKey(group, Kind.PENDING_OFFSET, partition.topic(), partition.partition(), producerId);
+        }
+
+        public static RecordKey endedTransaction(long producerId) {
+            return new RecordKey("", Kind.ENDED_TRANSACTION, "", 0, producerId);
+        }
+
+        /** Of an offset, pending or not. */
+        public TopicPartition topicPartition() {
+            return new TopicPartition(name, partition);
         }
 
         @Override
@@ -233,6 +254,27 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
         @Override
         public long size() {
             return 48 + sizeOf(metadata);
+        }
+    }
+
+    /**
+     * An offset that takes effect if its transaction commits.
+     *
+     * @param number of the transaction
+     * @param order greater than that of the partition's other pending offsets when it was written
+     */
+    public record PendingOffset(Offset offset, long number, long order) implements Value {
+        @Override
+        public long size() {
+            return 48 + offset.size();
+        }
+    }
+
+    /** The number of the producer's last marker in this partition of the offsets topic. */
+    public record EndedTransaction(long number) implements Value {
+        @Override
+        public long size() {
+            return 24;
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.tidemark.groups;
 
+import io.tidemark.groups.GroupEvent.CommitInTransaction;
+import io.tidemark.groups.GroupEvent.EndTransaction;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.GroupEvent.Abandoned;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
@@ -38,6 +41,7 @@ import java.util.stream.Stream;
 public final class GroupShard {
     private final ShardContext shard;
     private final Offsets offsets;
+    private final PendingOffsets pendingOffsets;
     private final SortedMap<String, Group> groups = new TreeMap<>();
 
     /** An empty shard that knows no topics yet. The first assignor is the default. */
@@ -47,6 +51,7 @@ public final class GroupShard {
         }
         shard = new ShardContext(settings, assignors);
         offsets = new Offsets(shard);
+        pendingOffsets = new PendingOffsets(shard, offsets);
     }
 
     /**
@@ -78,7 +83,13 @@ public final class GroupShard {
         loaded.shard.topics = topics;
         SortedMap<String, StoredGroup> stored = new TreeMap<>();
         values.forEach((key, value) -> {
-            stored.computeIfAbsent(key.group(), StoredGroup::new).apply(new GroupRecord(key, value));
+            GroupRecord record = new GroupRecord(key, value);
+            if (key.kind() == RecordKey.Kind.ENDED_TRANSACTION) {
+                loaded.pendingOffsets.scheduleExpiry(key.producerId());
+            } else {
+                stored.computeIfAbsent(key.group(), StoredGroup::new).apply(record);
+            }
+            loaded.shard.transactions.apply(record);
             loaded.shard.heapBytes += Footprint.of(key, value);
         });
         for (StoredGroup each : stored.values()) {
@@ -115,6 +126,8 @@ public final class GroupShard {
             SortedMap<String, Response> results = new TreeMap<>();
             request.groups().forEach(id -> results.put(id, delete(id)));
             shard.reply(new Reply(request.token(), new Deleted(results), List.copyOf(request.groups()), false));
+        } else if (event instanceof EndTransaction request) {
+            shard.reply(new Reply(request.token(), end(request.marker()), List.of(), true));
         } else if (event instanceof Abandoned abandoned) {
             String id = shard.deferred.get(abandoned.token());
             if (id != null) {
@@ -167,7 +180,7 @@ public final class GroupShard {
 
     /** All stored state, including writes that are not yet committed: what {@link #load} would get from the log. */
     public SortedMap<RecordKey, Value> snapshot() {
-        SortedMap<RecordKey, Value> values = new TreeMap<>();
+        SortedMap<RecordKey, Value> values = new TreeMap<>(shard.transactions.ended());
         groups.values().forEach(group -> values.putAll(group.stored.snapshot()));
         return values;
     }
@@ -199,6 +212,9 @@ public final class GroupShard {
         } else if (request instanceof CommitOffsets commit) {
             Group group = commit.epoch() < 0 ? findOrCreate(id) : existing(id);
             return update(group, () -> offsets.commit(group, commit));
+        } else if (request instanceof CommitInTransaction commit) {
+            Group group = commit.commit().epoch() < 0 ? findOrCreate(id) : existing(id);
+            return update(group, () -> pendingOffsets.commit(group, commit));
         } else if (request instanceof FetchOffsets fetch) {
             return offsets.fetch(findOrEmpty(id), fetch);
         } else if (request instanceof DeleteOffsets delete) {
@@ -208,6 +224,18 @@ public final class GroupShard {
         return request instanceof GroupEvent.Validation validation
                 ? validate(validation)
                 : existing(id).describe();
+    }
+
+    private Response end(TxnMarker marker) {
+        pendingOffsets.fence(marker);
+        for (RecordKey key : shard.transactions.pendingOf(marker.producer().id())) {
+            Group group = existing(key.group());
+            if (!pendingOffsets.resolve(group.stored, key, marker)) {
+                return new Failed(GroupError.COORDINATOR_NOT_AVAILABLE, "the transaction's offsets need another write");
+            }
+            register(group);
+        }
+        return new Done();
     }
 
     private Response validate(GroupEvent.Validation request) {
@@ -338,7 +366,9 @@ public final class GroupShard {
                 return;
             }
             Group group = groups.get(timer.group());
-            if (group != null && timer.kind() == Timers.Kind.RETENTION) {
+            if (timer.kind() == Timers.Kind.ENDED_TRANSACTION) {
+                pendingOffsets.expire(timer);
+            } else if (group != null && timer.kind() == Timers.Kind.RETENTION) {
                 group.schedule(
                         Timers.Kind.RETENTION, "", offsets.expire(group) ? shard.settings.retentionCheckMs() : 0);
                 register(group);

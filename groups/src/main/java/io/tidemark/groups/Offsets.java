@@ -1,5 +1,8 @@
 package io.tidemark.groups;
 
+import java.util.function.BiFunction;
+import java.util.TreeSet;
+import java.util.Collections;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.DeleteOffsets;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
@@ -32,6 +35,19 @@ final class Offsets {
         if (shard.rules.keeps(SafetyRule.COMMIT_CHECKS_MEMBER)) {
             group.admitCommit(request);
         }
+        return store(group, request, (partition, offset) -> replacing(group.stored, partition, offset));
+    }
+
+    /** Sets or deletes an offset. The pending ones were written earlier, so they can no longer take effect. */
+    static List<GroupRecord> replacing(StoredGroup group, TopicPartition partition, @Nullable Offset offset) {
+        List<GroupRecord> records = new ArrayList<>(1);
+        records.add(new GroupRecord(RecordKey.offset(group.id, partition), offset));
+        group.pending(partition).keySet().forEach(key -> records.add(new GroupRecord(key, null)));
+        return records;
+    }
+
+    /** Checks each offset of an admitted commit, and writes the records that {@code recordsOf} gives for the valid ones. */
+    Response store(Group group, CommitOffsets request, BiFunction<TopicPartition, Offset, List<GroupRecord>> recordsOf) {
         SortedMap<TopicPartition, GroupError> errors = new TreeMap<>();
         List<GroupRecord> records = new ArrayList<>();
         request.offsets().forEach((partition, commit) -> {
@@ -50,7 +66,7 @@ final class Offsets {
                 errors.put(partition, GroupError.NONE);
                 Offset offset = new Offset(
                         commit.offset(), commit.leaderEpoch(), commit.metadata(), shard.now.wallMs(), topic.id());
-                records.add(new GroupRecord(RecordKey.offset(request.group(), partition), offset));
+                records.addAll(recordsOf.apply(partition, offset));
             }
         });
         shard.writeOrRefuse(group.stored, records, GroupError.INVALID_COMMIT_OFFSET_SIZE);
@@ -61,7 +77,16 @@ final class Offsets {
         if (group instanceof ConsumerGroup consumers) {
             consumers.admitFetch(request);
         }
-        return new Fetched(current(group, request.partitions()));
+        SortedMap<TopicPartition, Offset> found = current(group, request.partitions());
+        SortedSet<TopicPartition> unstable = new TreeSet<>();
+        if (request.requireStable()) {
+            group.stored.pending().keySet().forEach(key -> unstable.add(key.topicPartition()));
+            if (request.partitions() != null) {
+                unstable.retainAll(request.partitions());
+            }
+            found.keySet().removeAll(unstable);
+        }
+        return new Fetched(found, Collections.emptySortedSet(), unstable);
     }
 
     /** The offsets of these partitions, or of all, without those of deleted topics. */
@@ -88,9 +113,9 @@ final class Offsets {
         for (TopicPartition partition : request.partitions()) {
             if (subscribed == null || subscribed.contains(partition.topic())) {
                 errors.put(partition, GroupError.GROUP_SUBSCRIBED_TO_TOPIC);
-            } else if (group.stored.offsets().containsKey(partition)) {
+            } else if (group.stored.offsets().containsKey(partition) || !group.stored.pending(partition).isEmpty()) {
                 errors.put(partition, GroupError.NONE);
-                records.add(new GroupRecord(RecordKey.offset(request.group(), partition), null));
+                records.addAll(replacing(group.stored, partition, null));
             } else {
                 errors.put(
                         partition,
@@ -117,12 +142,15 @@ final class Offsets {
             long ageMs = shard.now.wallMs() - Math.max(emptySinceMs, offset.commitTimeMs());
             boolean isNeeded =
                     subscribed.contains(partition.topic()) && shard.topics.isCurrent(partition.topic(), offset);
-            if (!isNeeded && ageMs >= shard.settings.retentionMs()) {
+            // The transaction may abort, and the group then goes on from this offset.
+            boolean isPending = !group.stored.pending(partition).isEmpty();
+            if (!isNeeded && !isPending && ageMs >= shard.settings.retentionMs()) {
                 tombstones.add(new GroupRecord(RecordKey.offset(group.stored.id, partition), null));
             }
         });
         if (head != null
                 && group.isEmpty()
+                && group.stored.pending().isEmpty()
                 && tombstones.size() == group.stored.offsets().size()) {
             tombstones.add(group.headRecord(null));
         }

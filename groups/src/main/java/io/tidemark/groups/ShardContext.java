@@ -1,5 +1,6 @@
 package io.tidemark.groups;
 
+import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.assign.Assignor;
 import io.tidemark.model.SafetyRules;
@@ -14,6 +15,7 @@ final class ShardContext {
     final GroupSettings settings;
     final List<Assignor> assignors;
     final Timers timers = new Timers();
+    final StoredTransactions transactions = new StoredTransactions();
 
     /** The group of each request that has no reply yet, by token. */
     final SortedMap<Long, String> deferred = new TreeMap<>();
@@ -73,10 +75,21 @@ final class ShardContext {
 
     /** For a record that is known to fit. */
     void write(StoredGroup group, GroupRecord record) {
+        add(record, group.growth(record));
+        group.apply(record);
+    }
+
+    /** For a record that is known to fit and belongs to no group. */
+    void write(GroupRecord record) {
+        RecordKey key = record.key();
+        add(record, Footprint.of(key, record.value()) - Footprint.of(key, transactions.ended().get(key)));
+    }
+
+    private void add(GroupRecord record, long growth) {
         records.add(record);
         batchBytes += record.size();
-        heapBytes += group.growth(record);
-        group.apply(record);
+        heapBytes += growth;
+        transactions.apply(record);
     }
 
     boolean hasRecords() {

@@ -1,5 +1,7 @@
 package io.tidemark.groups;
 
+import io.tidemark.groups.GroupRecord.PendingOffset;
+import java.util.NavigableMap;
 import io.tidemark.groups.GroupRecord.ClassicMember;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Head;
@@ -20,6 +22,7 @@ final class StoredGroup {
     private final SortedMap<String, ConsumerMember> consumerMembers = new TreeMap<>();
     private final SortedMap<PartitionId, String> owners = new TreeMap<>();
     private final SortedMap<TopicPartition, Offset> offsets = new TreeMap<>();
+    private final NavigableMap<RecordKey, PendingOffset> pending = new TreeMap<>();
 
     StoredGroup(String id) {
         this.id = id;
@@ -31,8 +34,9 @@ final class StoredGroup {
         switch (key.kind()) {
             case HEAD -> head = (Head) value;
             case MEMBER -> applyMember(key.name(), value);
-            case OFFSET ->
-                offsets.compute(new TopicPartition(key.name(), key.partition()), (partition, old) -> (Offset) value);
+            case OFFSET -> offsets.compute(key.topicPartition(), (partition, old) -> (Offset) value);
+            case PENDING_OFFSET -> pending.compute(key, (same, old) -> (PendingOffset) value);
+            case ENDED_TRANSACTION -> throw notOfAGroup();
         }
     }
 
@@ -59,13 +63,19 @@ final class StoredGroup {
                 classicMembers.containsKey(key.name())
                         ? classicMembers.get(key.name())
                         : consumerMembers.get(key.name());
-            case OFFSET -> offsets.get(new TopicPartition(key.name(), key.partition()));
+            case OFFSET -> offsets.get(key.topicPartition());
+                    case PENDING_OFFSET -> pending.get(key);
+                    case ENDED_TRANSACTION -> throw notOfAGroup();
         };
         return Footprint.of(key, record.value()) - Footprint.of(key, old);
     }
 
+    private static IllegalArgumentException notOfAGroup() {
+        return new IllegalArgumentException("an ended transaction belongs to no group");
+    }
+
     boolean exists() {
-        return head != null || !offsets.isEmpty();
+        return head != null || !offsets.isEmpty() || !pending.isEmpty();
     }
 
     @Nullable
@@ -89,13 +99,26 @@ final class StoredGroup {
         return Collections.unmodifiableSortedMap(offsets);
     }
 
+    SortedMap<RecordKey, PendingOffset> pending() {
+        return Collections.unmodifiableSortedMap(pending);
+    }
+
+    /** The pending offsets of all producers for one partition. */
+    SortedMap<RecordKey, PendingOffset> pending(TopicPartition partition) {
+        return pending.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(pending.subMap(
+                        RecordKey.pendingOffset(id, partition, Long.MIN_VALUE), true,
+                        RecordKey.pendingOffset(id, partition, Long.MAX_VALUE), true));
+    }
+
     boolean isOwned(PartitionId partition) {
         return owners.containsKey(partition);
     }
 
     /** The last value of each key. */
     SortedMap<RecordKey, Value> snapshot() {
-        SortedMap<RecordKey, Value> values = new TreeMap<>();
+        SortedMap<RecordKey, Value> values = new TreeMap<>(pending);
         if (head != null) {
             values.put(RecordKey.head(id), head);
         }

@@ -15,7 +15,9 @@ final class Timers {
         PENDING_MEMBER,
         REBALANCE,
         REVOCATION,
-        RETENTION
+        RETENTION,
+        /** Of no group; the member id is the producer id. */
+        ENDED_TRANSACTION
     }
 
     /** The member id is empty for a timer of the whole group. */

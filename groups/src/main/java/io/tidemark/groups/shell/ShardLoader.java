@@ -94,7 +94,7 @@ final class ShardLoader {
     private RecordKey sharingGroupId(RecordKey key) {
         RecordKey first = values.ceilingKey(RecordKey.head(key.group()));
         return first != null && first.group().equals(key.group())
-                ? new RecordKey(first.group(), key.kind(), key.name(), key.partition())
+                ? new RecordKey(first.group(), key.kind(), key.name(), key.partition(), key.producerId())
                 : key;
     }
 

@@ -18,6 +18,8 @@ public final class RecordCodec {
     private static final short HEAD_KEY = 1000;
     private static final short MEMBER_KEY = 1001;
     private static final short BARRIER_KEY = 1002;
+    private static final short PENDING_OFFSET_KEY = 1003;
+    private static final short ENDED_TRANSACTION_KEY = 1004;
     private static final short OFFSET_VALUE = 4;
     private static final short PROTOBUF_VALUE = 0;
     private static final int TOPIC_ID_TAG = 0;
@@ -33,12 +35,15 @@ public final class RecordCodec {
     public static ByteBuffer encode(RecordKey key) {
         byte[] group = key.group().getBytes(StandardCharsets.UTF_8);
         byte[] name = key.name().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = ByteBuffer.allocate(10 + group.length + name.length);
+        ByteBuffer out = ByteBuffer.allocate(18 + group.length + name.length);
         switch (key.kind()) {
             case HEAD -> putString(out.putShort(HEAD_KEY), group);
             case MEMBER -> putString(putString(out.putShort(MEMBER_KEY), group), name);
             case OFFSET ->
                 putString(putString(out.putShort(OFFSET_KEY), group), name).putInt(key.partition());
+            case PENDING_OFFSET ->
+                putString(putString(out.putShort(PENDING_OFFSET_KEY), group), name).putInt(key.partition()).putLong(key.producerId());
+            case ENDED_TRANSACTION -> out.putShort(ENDED_TRANSACTION_KEY).putLong(key.producerId());
         }
         return out.flip();
     }
@@ -85,6 +90,9 @@ public final class RecordCodec {
             case MEMBER_KEY -> RecordKey.member(string(in, in.getShort()), string(in, in.getShort()));
             case OFFSET_KEY ->
                 RecordKey.offset(string(in, in.getShort()), new TopicPartition(string(in, in.getShort()), in.getInt()));
+            case PENDING_OFFSET_KEY ->
+                RecordKey.pendingOffset(string(in, in.getShort()), new TopicPartition(string(in, in.getShort()), in.getInt()), in.getLong());
+            case ENDED_TRANSACTION_KEY -> RecordKey.endedTransaction(in.getLong());
             default -> null;
         };
     }
@@ -98,10 +106,19 @@ public final class RecordCodec {
             return decodeOffset(in);
         }
         Value value = ValueMapper.decode(in);
-        if ((value instanceof Head) != (kind == RecordKey.Kind.HEAD)) {
+        if (kindOf(value) != kind) {
             throw new IllegalArgumentException("a value does not match its key");
         }
         return value;
+    }
+
+    private static RecordKey.Kind kindOf(Value value) {
+        if (value instanceof GroupRecord.PendingOffset) {
+            return RecordKey.Kind.PENDING_OFFSET;
+        } else if (value instanceof GroupRecord.EndedTransaction) {
+            return RecordKey.Kind.ENDED_TRANSACTION;
+        }
+        return value instanceof Head ? RecordKey.Kind.HEAD : RecordKey.Kind.MEMBER;
     }
 
     private static Offset decodeOffset(ByteBuffer in) {

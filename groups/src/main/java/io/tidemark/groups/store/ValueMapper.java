@@ -1,5 +1,9 @@
 package io.tidemark.groups.store;
 
+import io.tidemark.wire.store.v1.StoredPendingOffset;
+import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.EndedTransaction;
+import io.tidemark.groups.GroupRecord.PendingOffset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.groups.Bytes;
@@ -30,7 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Heads and members as protobuf messages. */
+/** All values but committed offsets, as protobuf messages. */
 final class ValueMapper {
     private ValueMapper() {}
 
@@ -50,6 +54,10 @@ final class ValueMapper {
                     .setAssignor(head.assignor())
                     .setTopicsHash(head.topicsHash())
                     .setEmptySinceMs(head.emptySinceMs()));
+        } else if (value instanceof PendingOffset pending) {
+            stored.setPendingOffset(toStored(pending));
+        } else if (value instanceof EndedTransaction ended) {
+            stored.setEndedTransactionNumber(ended.number());
         } else if (value instanceof ClassicMember member) {
             stored.setClassicMember(toStored(member));
         } else {
@@ -71,8 +79,23 @@ final class ValueMapper {
             case CONSUMER_HEAD -> fromStored(stored.getConsumerHead());
             case CLASSIC_MEMBER -> fromStored(stored.getClassicMember());
             case CONSUMER_MEMBER -> fromStored(stored.getConsumerMember());
+            case PENDING_OFFSET -> fromStored(stored.getPendingOffset());
+            case ENDED_TRANSACTION_NUMBER -> new EndedTransaction(stored.getEndedTransactionNumber());
             case KIND_NOT_SET -> throw new IllegalArgumentException("a value is of an unknown kind");
         };
+    }
+
+    private static StoredPendingOffset.Builder toStored(PendingOffset pending) {
+        Offset offset = pending.offset();
+        return StoredPendingOffset.newBuilder()
+                .setOffset(offset.offset())
+                .setLeaderEpoch(offset.leaderEpoch())
+                .setMetadata(offset.metadata())
+                .setCommitTimeMs(offset.commitTimeMs())
+                .setTopicIdHigh(offset.topicId().high())
+                .setTopicIdLow(offset.topicId().low())
+                .setTransactionNumber(pending.number())
+                .setOrder(pending.order());
     }
 
     private static StoredClassicMember.Builder toStored(ClassicMember member) {
@@ -120,6 +143,14 @@ final class ValueMapper {
                 .setTopicIdLow(partition.topic().low())
                 .setPartition(partition.partition())
                 .setSinceEpoch(sinceEpoch);
+    }
+
+    private static PendingOffset fromStored(StoredPendingOffset stored) {
+        TopicId topic = new TopicId(stored.getTopicIdHigh(), stored.getTopicIdLow());
+        return new PendingOffset(
+                new Offset(stored.getOffset(), stored.getLeaderEpoch(), stored.getMetadata(), stored.getCommitTimeMs(), topic),
+                stored.getTransactionNumber(),
+                stored.getOrder());
     }
 
     private static ClassicHead fromStored(StoredClassicHead head) {
