@@ -66,6 +66,21 @@ public enum MessageKind {
     /** A request to a group coordinator, or for its address. */
     GROUP(Way.CALL),
     GROUP_ANSWER(Way.ANSWER),
+    /** A producer's request about its transaction, other than a produce. */
+    TXN(Way.CALL),
+    TXN_ANSWER(Way.ANSWER),
+    /** A produce of a Kafka client. Each attempt has a connection of its own, so it can arrive after later ones. */
+    KAFKA_PRODUCE(Way.CALL),
+    KAFKA_PRODUCE_ANSWER(Way.ANSWER),
+    /** A fetch of a Kafka client. */
+    KAFKA_FETCH(Way.CALL),
+    KAFKA_FETCH_ANSWER(Way.ANSWER),
+    /** A leader asks a transaction coordinator to add or verify its partition. */
+    VERIFY(Way.CALL),
+    VERIFY_ANSWER(Way.ANSWER),
+    /** A transaction coordinator sends markers to a leader. */
+    MARKER(Way.CALL),
+    MARKER_ANSWER(Way.ANSWER),
     /** A broker that ends tells the controller that its disk failed; nobody answers. */
     STORAGE_FAILED(Way.NOTICE),
     /** A host breaks a connection. */

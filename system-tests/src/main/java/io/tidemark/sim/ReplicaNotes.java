@@ -30,6 +30,9 @@ final class ReplicaNotes {
         world.mark(view.leaderEpoch());
         world.mark(view.highWatermark());
         world.mark(mirror.logEnd());
+        if (mirror.logEnd() == 0 && !mirror.partition().topic().equals(SimCluster.PARTITION.topic())) {
+            return;
+        }
         world.note(() -> "broker " + mirror.brokerId() + " is "
                 + view.role().name().toLowerCase(Locale.ROOT) + " in epoch " + view.leaderEpoch() + ", log "
                 + content(mirror) + ", high watermark " + view.highWatermark());
@@ -41,7 +44,7 @@ final class ReplicaNotes {
     }
 
     private static String content(ReplicaMirror mirror) {
-        if (mirror.partition().topic().equals(GroupCoordinator.OFFSETS_TOPIC)) {
+        if (!mirror.partition().topic().equals(SimCluster.PARTITION.topic())) {
             return mirror.partition() + " up to " + mirror.logEnd();
         }
         StringBuilder text = new StringBuilder("[");

@@ -40,6 +40,9 @@ public final class SimCluster {
     /** The one topic of a run. */
     public static final TopicPartition PARTITION = new TopicPartition("sim", 0);
 
+    /** The only partition of the transaction topic. */
+    public static final TopicPartition TRANSACTIONS = new TopicPartition(TopicNames.TRANSACTIONS, 0);
+
     /** Of the offsets topic. */
     static final int OFFSETS_PARTITIONS = 2;
 
@@ -58,7 +61,7 @@ public final class SimCluster {
     private final AckedRecords acked;
     private final RunChecks checks;
     private final ReplicaNotes notes;
-    private Cleanup cleanup = Cleanup.DELETE;
+    private final Set<String> compacted = new HashSet<>(Set.of(TopicNames.OFFSETS, TopicNames.TRANSACTIONS));
 
     public SimCluster(SimWorld world, int brokers, SimSettings settings) {
         this.world = world;
@@ -85,8 +88,7 @@ public final class SimCluster {
                         settings.flushMode(),
                         settings.replica().truncation(),
                         CheckSettings.Unclean.FORBIDDEN,
-                        partition ->
-                                partition.topic().equals(GroupCoordinator.OFFSETS_TOPIC) ? Cleanup.COMPACT : cleanup),
+                        this::cleanup),
                 notes::changed);
         this.acked = new AckedRecords((offset, value) -> checks.isExcused(PARTITION, offset, value));
         zooKeeper.observe(checks.zooKeeperChanges());
@@ -167,7 +169,7 @@ public final class SimCluster {
 
     /** One bit of a sealed segment of the broker's replica turns over; empty if it has none with anything in it. */
     public Optional<FlippedBit> flipBit(int id) {
-        Optional<FlippedBit> flipped = host(id).flipBit(PARTITION, cleanup);
+        Optional<FlippedBit> flipped = host(id).flipBit(PARTITION, cleanup(PARTITION));
         flipped.ifPresent(bit -> checks.damaged(id, PARTITION, bit.batchOffset()));
         return flipped;
     }
@@ -313,17 +315,27 @@ public final class SimCluster {
 
     /** Creates the topic, on fewer brokers than there are. */
     public void createTopic(TopicSpec spec) {
-        boolean compacts = spec.configs().getOrDefault("cleanup.policy", "").contains("compact");
-        cleanup = compacts ? Cleanup.COMPACT : Cleanup.DELETE;
-        TopicId id = TopicId.random(world.fork("topic"));
+        if (spec.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
+            compacted.add(spec.name());
+        }
+        TopicId id = TopicId.random(world.fork(spec.name().equals(PARTITION.topic()) ? "topic" : "topic/" + spec.name()));
         ask(token -> new ClusterEvent.TopicCreationRequested(token, spec, id, 0));
-        await("the topic has a leader", () -> leader().isPresent(), Duration.ofSeconds(30));
+        await("the topic has a leader", () -> leader(new TopicPartition(spec.name(), 0)).isPresent(), Duration.ofSeconds(30));
+    }
+
+    private Cleanup cleanup(TopicPartition partition) {
+        return compacted.contains(partition.topic()) ? Cleanup.COMPACT : Cleanup.DELETE;
     }
 
     /** Moves the leadership to another member of the ISR. */
     public void transferLeader(int to) {
         world.note("transfer leadership to " + to);
-        ask(token -> new ClusterEvent.LeaderTransferRequested(token, PARTITION, to));
+        transferLeader(PARTITION, to);
+    }
+
+    /** The same for any partition. */
+    public void transferLeader(TopicPartition partition, int to) {
+        ask(token -> new ClusterEvent.LeaderTransferRequested(token, partition, to));
     }
 
     /** Asks every broker; the one that is the controller does it. */

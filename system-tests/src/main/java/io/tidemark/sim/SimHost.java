@@ -124,6 +124,12 @@ public final class SimHost implements NetworkPeer {
         return there;
     }
 
+    /** Defers a response of its process until the checks have seen this event. The response is lost if the process ends in the event. */
+    public <A> Consumer<A> afterChecks(Consumer<A> reply) {
+        ProcessThreads threads = running().threads();
+        return response -> threads.schedule(Duration.ZERO, () -> reply.accept(response));
+    }
+
     /** Starts a process on what the disk holds, if none is there. */
     void start() {
         watchdog.callOff(id);

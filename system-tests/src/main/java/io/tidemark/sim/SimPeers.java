@@ -41,8 +41,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One process's ways to its peers and the controller, as messages. */
-final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChannel, BrokerCommands, PeerProbe, Pinger {
+final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChannel, BrokerCommands, PeerProbe, Pinger, TxnPeers {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration TXN_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration OPINION_TIMEOUT = Duration.ofMillis(500);
     private static final Duration FETCH_MARGIN = Duration.ofSeconds(1);
@@ -105,6 +106,11 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
 
     @Override
     public Pinger pinger() {
+        return this;
+    }
+
+    @Override
+    public TxnPeers transactions() {
         return this;
     }
 
@@ -389,6 +395,24 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
                 route(MessageKind.LOG_ENDS, of.id(), CALL_TIMEOUT),
                 reply -> broker.running().describeLogEnds(logs, reply),
                 answer);
+    }
+
+    @Override
+    public void writeMarkers(BrokerRegistration leader, List<MarkerWrite> writes, Consumer<List<ErrorCode>> callback) {
+        SimHost broker = host(leader.id());
+        network.<List<ErrorCode>>call(
+                route(MessageKind.MARKER, leader.id(), TXN_TIMEOUT),
+                reply -> broker.running().broker().transactions().writeMarkers(writes, reply),
+                errors -> callback.accept(errors == null ? Collections.nCopies(writes.size(), ErrorCode.REQUEST_TIMED_OUT) : errors));
+    }
+
+    @Override
+    public void submit(BrokerRegistration coordinator, TxnRequest request, Consumer<TxnResponse> callback) {
+        SimHost broker = host(coordinator.id());
+        network.<TxnResponse>call(
+                route(MessageKind.VERIFY, coordinator.id(), TXN_TIMEOUT),
+                reply -> broker.running().broker().transactions().coordinator().submit(request, reply),
+                response -> callback.accept(response == null ? new TxnResponse.Failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no response") : response));
     }
 
     @Override

@@ -146,6 +146,8 @@ public record SimSettings(
         set.accept("log.scrub.bytes.per.second", maintenance.scrubBytesPerSecond());
         set.accept("log.scrub.start.bytes", maintenance.scrubStartBytes());
         setGroups(set);
+        set.accept("transaction.state.log.num.partitions", 1);
+        set.accept("transaction.state.log.segment.bytes", 1_024);
         ConfigOutcome<BrokerConfig> parsed = BrokerConfig.parse(file);
         if (parsed instanceof ConfigOutcome.Valid<BrokerConfig> valid) {
             return valid.config();

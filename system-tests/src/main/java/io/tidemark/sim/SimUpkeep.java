@@ -26,6 +26,11 @@ public record SimUpkeep(CleanerConfig cleaner, MaintenanceConfig maintenance) {
         return new SimUpkeep(cleaner(backoff), maintenance);
     }
 
+    /** The same with another {@code log.retention.check.interval.ms}. */
+    public SimUpkeep withRetentionCheck(Duration interval) {
+        return new SimUpkeep(cleaner, new MaintenanceConfig(interval, maintenance.scrubBytesPerSecond(), maintenance.scrubStartBytes()));
+    }
+
     private static CleanerConfig cleaner(Duration backoff) {
         return new CleanerConfig(1, BUFFER_BYTES, BUFFER_BYTES, Long.MAX_VALUE, backoff);
     }

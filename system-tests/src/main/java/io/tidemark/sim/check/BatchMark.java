@@ -9,8 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param epoch leader epoch that it was appended in
  * @param crc over everything but offset and epoch
  * @param records that are left of it, in offset order
+ * @param transaction null unless it is a transactional batch or a marker
  */
-public record BatchMark(long baseOffset, long lastOffset, int epoch, long crc, List<RecordMark> records) {
+public record BatchMark(long baseOffset, long lastOffset, int epoch, long crc, List<RecordMark> records, @Nullable TxnMark transaction) {
+    /** Outside a transaction. */
+    public BatchMark(long baseOffset, long lastOffset, int epoch, long crc, List<RecordMark> records) {
+        this(baseOffset, lastOffset, epoch, crc, records, null);
+    }
+
     public BatchMark {
         records = List.copyOf(records);
     }
@@ -52,6 +58,9 @@ public record BatchMark(long baseOffset, long lastOffset, int epoch, long crc, L
 
     /** Values at their offsets, for a reader. */
     String text() {
+        if (transaction != null && transaction.isControl()) {
+            return transaction.marker() + "@" + baseOffset;
+        }
         StringBuilder text = new StringBuilder();
         for (RecordMark record : records) {
             text.append(text.isEmpty() ? "" : " ")

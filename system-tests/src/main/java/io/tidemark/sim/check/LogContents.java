@@ -40,16 +40,21 @@ public final class LogContents {
         return marks;
     }
 
-    private static BatchMark mark(RecordBatch batch) {
+    /** A copy of what the checks need of the batch. */
+    public static BatchMark mark(RecordBatch batch) {
         List<RecordMark> records = new ArrayList<>(batch.recordCount());
         for (LogRecord each : batch.records()) {
             records.add(new RecordMark(each.offset(), text(each.key()), text(each.value())));
         }
+        TxnMark transaction = batch.isTransactional()
+                ? new TxnMark(new ProducerIdAndEpoch(batch.producerId(), batch.producerEpoch()), batch.isControl(), MarkerBatch.in(batch).orElse(null))
+                : null;
         return new BatchMark(
-                batch.baseOffset(), batch.lastOffset(), batch.partitionLeaderEpoch(), batch.crc(), records);
+                batch.baseOffset(), batch.lastOffset(), batch.partitionLeaderEpoch(), batch.crc(), records, transaction);
     }
 
-    private static @Nullable String text(@Nullable ByteBuffer bytes) {
+    /** The bytes as in a {@link RecordMark}. */
+    public static @Nullable String text(@Nullable ByteBuffer bytes) {
         if (bytes == null) {
             return null;
         }

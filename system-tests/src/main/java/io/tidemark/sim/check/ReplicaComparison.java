@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Of the last line: cleaning never removes the latest record of a key, however far each replica is with it, but for tombstones, which
- * stand for nothing. A key whose latest record is a tombstone and one that is not there are therefore the same. Pure.
+ * stand for nothing. A key whose latest record is a tombstone and one that is not there are therefore the same. Records of transactions
+ * are left out of that line, since the latest one may be aborted. Pure.
  */
 public final class ReplicaComparison {
     private final Cleanup cleanup;
@@ -117,14 +118,14 @@ public final class ReplicaComparison {
         return Optional.empty();
     }
 
-    private record Stored(int epoch, RecordMark record) {}
+    private record Stored(int epoch, RecordMark record, boolean isTransactional) {}
 
     private static SortedMap<Long, Stored> stored(Replica replica, long from, long to) {
         SortedMap<Long, Stored> found = new TreeMap<>();
         for (BatchMark batch : replica.batches()) {
             for (RecordMark record : batch.records()) {
                 if (record.offset() >= from && record.offset() < to) {
-                    found.put(record.offset(), new Stored(batch.epoch(), record));
+                    found.put(record.offset(), new Stored(batch.epoch(), record, batch.transaction() != null));
                 }
             }
         }
@@ -134,7 +135,7 @@ public final class ReplicaComparison {
     private static SortedMap<String, Stored> latest(SortedMap<Long, Stored> stored) {
         SortedMap<String, Stored> latest = new TreeMap<>();
         for (Stored each : stored.values()) {
-            String key = each.record.key();
+            String key = each.isTransactional ? null : each.record.key();
             if (key != null && each.record.value() == null) {
                 latest.remove(key);
             } else if (key != null) {

@@ -284,7 +284,7 @@ public final class ReplicaMirror {
             return mine != null && mine.isSame(batch);
         }
         for (RecordMark record : batch.records()) {
-            if (!holdsOrSupersedes(record, batch.epoch())) {
+            if (!holdsOrSupersedes(record, batch)) {
                 return false;
             }
         }
@@ -295,15 +295,19 @@ public final class ReplicaMirror {
         return isBehindDamage(offset) && at(offset) == null;
     }
 
-    private boolean holdsOrSupersedes(RecordMark record, int epoch) {
+    private boolean holdsOrSupersedes(RecordMark record, BatchMark committed) {
         BatchMark batch = at(record.offset());
         RecordMark mine = batch == null ? null : batch.recordAt(record.offset());
         if (batch != null && mine != null) {
-            return mine.equals(record) && batch.epoch() == epoch;
+            return mine.equals(record) && batch.epoch() == committed.epoch();
         }
         String key = record.key();
         if (key == null || record.offset() >= logEnd()) {
             return false;
+        }
+        // Aborted records and markers go without a successor. The checks of transactions know which ones may.
+        if (committed.transaction() != null) {
+            return true;
         }
         // What supersedes it may be what cannot be read.
         return damagedFrom < logEnd() || latestByKey.getOrDefault(key, NONE) > record.offset();

@@ -57,6 +57,9 @@ final class MixOptions {
             description = "one run in N has consumer groups; 0 for none; default: 10")
     private int groupsOneIn = Mix.ORDINARY.groupsOneIn();
 
+    @Option(names = "--transactions-one-in", paramLabel = "N", description = "one run in N has transactions; 0 for none; default: 10")
+    private int transactionsOneIn = Mix.ORDINARY.transactionsOneIn();
+
     /** The mix that was asked for. */
     Mix mix() {
         if (steps < 0) {
@@ -65,8 +68,11 @@ final class MixOptions {
         if (groupsOneIn < 0) {
             throw new ParameterException(command.commandLine(), "--groups-one-in must not be negative");
         }
+        if (transactionsOneIn < 0) {
+            throw new ParameterException(command.commandLine(), "--transactions-one-in must not be negative");
+        }
         return new Mix(
-                families(), steps, SafetyRules.without(waived.toArray(new SafetyRule[0])), truncation(), groupsOneIn);
+                families(), steps, SafetyRules.without(waived.toArray(new SafetyRule[0])), truncation(), groupsOneIn, transactionsOneIn);
     }
 
     /** True if nobody asked for anything else than the ordinary mix. */
@@ -86,6 +92,9 @@ final class MixOptions {
         }
         if (groupsOneIn != Mix.ORDINARY.groupsOneIn()) {
             words.add("--groups-one-in " + groupsOneIn);
+        }
+        if (transactionsOneIn != Mix.ORDINARY.transactionsOneIn()) {
+            words.add("--transactions-one-in " + transactionsOneIn);
         }
         mix.rules().waived().forEach(rule -> words.add("--without " + rule.name()));
         if (mix.truncation() != TruncationMode.LEADER_EPOCH) {

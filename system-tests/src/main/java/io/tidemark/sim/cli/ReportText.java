@@ -54,6 +54,9 @@ final class ReportText {
                             .map(what -> sum.groups().getOrDefault(what, 0L) + " " + what.text())
                             .collect(Collectors.joining(", ")));
         }
+        if (!sum.transactions().isEmpty()) {
+            lines.add("in all: " + Stream.of(TxnCoverage.values()).map(what -> sum.transactions().getOrDefault(what, 0L) + " " + what.text()).collect(Collectors.joining(", ")));
+        }
         missed.forEach(floor -> lines.add("too little: " + floor));
         return lines;
     }
@@ -70,6 +73,9 @@ final class ReportText {
         JsonObject groups = new JsonObject();
         report.sum().groups().forEach((what, count) -> groups.addProperty(what.name(), count));
         json.add("groups", groups);
+        JsonObject transactions = new JsonObject();
+        report.sum().transactions().forEach((what, count) -> transactions.addProperty(what.name(), count));
+        json.add("transactions", transactions);
         JsonArray violations = new JsonArray();
         report.violations().forEach(found -> violations.add(violation(found)));
         json.add("violations", violations);

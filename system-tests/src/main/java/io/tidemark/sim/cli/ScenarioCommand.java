@@ -86,8 +86,8 @@ final class ScenarioCommand implements Callable<Integer> {
             ScriptResult without = new ScriptRunner(script, claim.waiver(), Trace.OFF).run();
             boolean lost = without instanceof ScriptResult.Violated violated
                     && violated.invariant().equals(claim.invariant());
-            asClaimed &= safe instanceof ScriptResult.Safe && lost;
-            out.println(each + ": " + safe.text() + "; without "
+            asClaimed &= (safe instanceof ScriptResult.Safe || claim.isKnownLimit()) && lost;
+            out.println(claim.isKnownLimit() ? each + ": known limit: " + safe.text() : each + ": " + safe.text() + "; without "
                     + String.join(", ", claim.waiver().names()) + ": " + without.text());
         }
         out.flush();

@@ -117,7 +117,7 @@ public final class FaultMix {
         SimPlan monitored = mix.families().containsAll(UnresponsiveMix.FAMILIES)
                 ? UnresponsiveMix.over(restoring, chance.fork("unresponsive"))
                 : restoring;
-        return GroupMix.over(monitored, mix, chance.fork("groups"));
+        return TxnMix.over(GroupMix.over(monitored, mix, chance.fork("groups")), mix, chance.fork("transactions"));
     }
 
     private static ClusterShape shape(SeededRandomness chance, Mix mix) {

@@ -15,20 +15,21 @@ import java.util.TreeSet;
  * @param rules that brokers keep
  * @param truncation how followers find what to cut
  * @param groupsOneIn one plan in so many has consumer groups; 0 for none
+ * @param transactionsOneIn the same for transactions
  */
 public record Mix(
-        SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation, int groupsOneIn) {
+        SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation, int groupsOneIn, int transactionsOneIn) {
     /** The ordinary mix: everything but damage, for some three seconds, under all rules. */
     public static final Mix ORDINARY = new Mix(
             new TreeSet<>(EnumSet.complementOf(EnumSet.of(FaultFamily.DAMAGE))),
             6,
             SafetyRules.ALL,
             TruncationMode.LEADER_EPOCH,
-            10);
+            10, 10);
 
-    /** Without groups. */
+    /** Without groups and transactions. */
     public Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {
-        this(families, steps, rules, truncation, 0);
+        this(families, steps, rules, truncation, 0, 0);
     }
 
     public Mix {
@@ -40,11 +41,11 @@ public record Mix(
 
     /** The same under other rules. */
     public Mix with(SafetyRules otherRules) {
-        return new Mix(families, steps, otherRules, truncation, groupsOneIn);
+        return new Mix(families, steps, otherRules, truncation, groupsOneIn, transactionsOneIn);
     }
 
     /** The same with another way to truncate. */
     public Mix with(TruncationMode otherTruncation) {
-        return new Mix(families, steps, rules, otherTruncation, groupsOneIn);
+        return new Mix(families, steps, rules, otherTruncation, groupsOneIn, transactionsOneIn);
     }
 }

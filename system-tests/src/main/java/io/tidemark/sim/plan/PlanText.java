@@ -52,6 +52,7 @@ public final class PlanText {
         plan.rules().waived().forEach(rule -> line(text, "without " + rule.name()));
         plan.clients().forEach(client -> line(text, client(client)));
         plan.members().forEach(member -> line(text, member.text()));
+        plan.transactions().forEach(client -> line(text, client.text()));
         line(text, "length " + plan.lengthMs() + "ms");
         plan.faults().forEach(fault -> line(text, fault.text()));
         return text.toString();
@@ -89,6 +90,7 @@ public final class PlanText {
         private final List<TimedFault> faults = new ArrayList<>();
         private final List<ClientPlan> clients = new ArrayList<>();
         private final List<MemberPlan> members = new ArrayList<>();
+        private final List<TxnClientPlan> transactions = new ArrayList<>();
         private final List<SafetyRule> waived = new ArrayList<>();
         private ClusterShape shape = ClusterShape.DEFAULT;
         private long seed = 1;
@@ -96,7 +98,7 @@ public final class PlanText {
 
         SimPlan plan() {
             SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
-            return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members);
+            return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, transactions);
         }
 
         void read(Words words) {
@@ -108,6 +110,10 @@ public final class PlanText {
                 clients.add(readClient(words));
             } else if (words.take("member")) {
                 members.add(MemberPlan.read(words));
+            } else if (words.take("txn-producer")) {
+                transactions.add(TxnClientPlan.Writer.read(words));
+            } else if (words.take("txn-consumer")) {
+                transactions.add(TxnClientPlan.Reader.read(words));
             } else if (words.take("length")) {
                 lengthMs = positive(words, "length");
             } else if (words.take("at")) {

@@ -12,7 +12,8 @@ import java.util.List;
  * @param faults in any order; what strikes at one time strikes in the order of the list
  * @param clients that write from the beginning to the end
  * @param lengthMs from the topic's first leader until everything is healed
- * @param members of consumer groups; without any, there is no offsets topic
+ * @param members of consumer groups
+ * @param transactions their clients; without any, their topics do not exist
  */
 public record SimPlan(
         long seed,
@@ -21,8 +22,8 @@ public record SimPlan(
         List<TimedFault> faults,
         List<ClientPlan> clients,
         long lengthMs,
-        List<MemberPlan> members) {
-    /** Without groups. */
+        List<MemberPlan> members, List<TxnClientPlan> transactions) {
+    /** Without groups and transactions. */
     public SimPlan(
             long seed,
             ClusterShape shape,
@@ -30,13 +31,14 @@ public record SimPlan(
             List<TimedFault> faults,
             List<ClientPlan> clients,
             long lengthMs) {
-        this(seed, shape, rules, faults, clients, lengthMs, List.of());
+        this(seed, shape, rules, faults, clients, lengthMs, List.of(), List.of());
     }
 
     public SimPlan {
         faults = List.copyOf(faults);
         clients = List.copyOf(clients);
         members = List.copyOf(members);
+        transactions = List.copyOf(transactions);
         if (lengthMs < 0) {
             throw new IllegalArgumentException("a run of " + lengthMs + " ms");
         }
@@ -44,21 +46,26 @@ public record SimPlan(
 
     /** The same with other faults. */
     public SimPlan withFaults(List<TimedFault> other) {
-        return new SimPlan(seed, shape, rules, other, clients, lengthMs, members);
+        return new SimPlan(seed, shape, rules, other, clients, lengthMs, members, transactions);
     }
 
     /** The same with other clients. */
     public SimPlan withClients(List<ClientPlan> other) {
-        return new SimPlan(seed, shape, rules, faults, other, lengthMs, members);
+        return new SimPlan(seed, shape, rules, faults, other, lengthMs, members, transactions);
     }
 
     /** The same, longer or shorter. */
     public SimPlan withLengthMs(long otherMs) {
-        return new SimPlan(seed, shape, rules, faults, clients, otherMs, members);
+        return new SimPlan(seed, shape, rules, faults, clients, otherMs, members, transactions);
     }
 
     /** The same with other members. */
     public SimPlan withMembers(List<MemberPlan> other) {
-        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, other);
+        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, other, transactions);
+    }
+
+    /** The same with other clients of transactions. */
+    public SimPlan withTransactions(List<TxnClientPlan> other) {
+        return new SimPlan(seed, shape, rules, faults, clients, lengthMs, members, other);
     }
 }

@@ -22,11 +22,13 @@ public sealed interface Target {
         /** The next running broker behind the leader, in the order of their numbers. */
         FOLLOWER,
         /** Leads the partition of the offsets topic that has the group {@code a}. */
-        COORDINATOR;
+        COORDINATOR,
+        /** Leads the transaction topic. */
+        TXN_COORDINATOR;
 
         @Override
         public String text() {
-            return name().toLowerCase(Locale.ROOT);
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param excused committed batches that disasters took and nobody had promised to keep
  * @param unjudged runs whose history was not judged, since a disaster took last copies
  * @param groups what happened to consumer groups; what never did is left out
+ * @param transactions the same for transactions
  */
 public record RunCounts(
         long events,
@@ -28,14 +29,12 @@ public record RunCounts(
         long leaderChanges,
         long excused,
         long unjudged,
-        SortedMap<Coverage, Long> groups) {
+        SortedMap<Coverage, Long> groups, SortedMap<TxnCoverage, Long> transactions) {
     /** Nothing happened yet. */
-    public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>());
+    public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>());
 
     /** Both together. */
     public RunCounts plus(RunCounts other) {
-        SortedMap<Coverage, Long> both = new TreeMap<>(groups);
-        other.groups.forEach((what, count) -> both.merge(what, count, Long::sum));
         return new RunCounts(
                 events + other.events,
                 sent + other.sent,
@@ -46,6 +45,12 @@ public record RunCounts(
                 leaderChanges + other.leaderChanges,
                 excused + other.excused,
                 unjudged + other.unjudged,
-                both);
+sum(groups, other.groups), sum(transactions, other.transactions));
+    }
+
+    private static <K> SortedMap<K, Long> sum(SortedMap<K, Long> one, SortedMap<K, Long> other) {
+        SortedMap<K, Long> both = new TreeMap<>(one);
+        other.forEach((what, count) -> both.merge(what, count, Long::sum));
+        return both;
     }
 }

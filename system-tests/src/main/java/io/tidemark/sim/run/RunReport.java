@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, Duration elapsed) {
     private static final double NS_PER_S = 1e9;
 
-    /** So many runs with groups show everything that is counted of them. */
-    private static final int GROUP_RUNS_FOR_COVERAGE = 50;
+    /** So many runs with groups, or with transactions, show everything that is counted of them. */
+    private static final int RUNS_FOR_COVERAGE = 50;
 
     /**
      * What runs have to show on average, lest many runs show nothing.
@@ -52,9 +52,14 @@ public record RunReport(long runs, RunCounts sum, List<SeedResult> violations, D
         compare(missed, "acknowledged records", sum.acknowledged(), floors.acknowledged());
         compare(missed, "crashes or cuts", sum.crashes() + sum.cuts(), floors.crashesOrCuts());
         compare(missed, "leader changes", sum.leaderChanges(), floors.leaderChanges());
-        if (sum.groups().getOrDefault(Coverage.RUNS, 0L) >= GROUP_RUNS_FOR_COVERAGE) {
+        if (sum.groups().getOrDefault(Coverage.RUNS, 0L) >= RUNS_FOR_COVERAGE) {
             Stream.of(Coverage.values())
                     .filter(what -> what != Coverage.EXCUSED && !sum.groups().containsKey(what))
+                    .forEach(what -> missed.add("no " + what.text()));
+        }
+        if (sum.transactions().getOrDefault(TxnCoverage.RUNS, 0L) >= RUNS_FOR_COVERAGE) {
+            Stream.of(TxnCoverage.values())
+                    .filter(what -> !what.needsDisaster() && !sum.transactions().containsKey(what))
                     .forEach(what -> missed.add("no " + what.text()));
         }
         return missed;

@@ -50,6 +50,7 @@ public final class Shrinker {
         dropFaults();
         dropClients();
         dropMembers();
+        dropTxnClients();
         cutLength();
         eachFault(Shrinker::shorter);
         eachFault(Shrinker::rounder);
@@ -108,6 +109,12 @@ public final class Shrinker {
             attempt(best.withMembers(best.members().stream()
                     .filter(other -> !other.equals(member))
                     .toList()));
+        }
+    }
+
+    private void dropTxnClients() {
+        for (TxnClientPlan client : best.transactions()) {
+            attempt(best.withTransactions(best.transactions().stream().filter(other -> !other.equals(client)).toList()));
         }
     }
 

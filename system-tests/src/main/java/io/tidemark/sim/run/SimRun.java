@@ -51,19 +51,27 @@ public final class SimRun {
     private final FaultStriker striker;
     private final Workload workload;
     private final GroupWorkload groups;
+    private final TxnWorkload transactions;
     private boolean isJudged;
 
     public SimRun(SimPlan plan, Trace trace) {
         this.plan = plan;
         this.world = new SimWorld(plan.seed(), trace);
         world.clock().shiftWall(INTO_CLOCK_FLOORS);
-        SimSettings settings = settings(plan.shape(), plan.rules());
-        this.cluster = new SimCluster(
-                world, plan.shape().brokers(), plan.members().isEmpty() ? settings : settings.withUpkeep(CLEANING));
+        this.cluster = new SimCluster(world, plan.shape().brokers(), settings(plan));
         this.striker = new FaultStriker(world, cluster);
         ClientSite site = new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging);
         this.workload = workload(site, plan.clients());
         this.groups = new GroupWorkload(cluster, site, plan.members());
+        this.transactions = new TxnWorkload(cluster, site);
+    }
+
+    private static SimSettings settings(SimPlan plan) {
+        SimSettings settings = settings(plan.shape(), plan.rules());
+        if (!plan.transactions().isEmpty()) {
+            return settings.withUpkeep(TxnWorkload.UPKEEP);
+        }
+        return plan.members().isEmpty() ? settings : settings.withUpkeep(CLEANING);
     }
 
     /** What brokers of such a cluster are configured with. */
@@ -91,11 +99,17 @@ public final class SimRun {
                     plan.shape().minInsyncReplicas(),
                     configs(plan.shape().logs()));
             groups.prepare();
+            if (!plan.transactions().isEmpty()) {
+                transactions.prepare();
+                transactions.prepareOffsets();
+            }
             striker.begin(plan.faults());
             workload.start();
             groups.start();
+            plan.transactions().forEach(transactions::start);
             cluster.run(Duration.ofMillis(plan.lengthMs()));
             workload.stop();
+            transactions.stop();
             striker.end();
             cluster.healAndStart(LONGEST_DRAIN);
             drainAndJudge();
@@ -144,6 +158,7 @@ public final class SimRun {
             // Nobody gets past the damage until an operator acts.
             return;
         }
+        transactions.finish();
         groups.finish(checks::isAtRest);
         checks.compareReplicas();
         // What was excused is missing in the history, too; the invariants have seen to it that nothing else is.
@@ -190,6 +205,6 @@ public final class SimRun {
                 cluster.leaderChanges(),
                 cluster.checks().excused(),
                 isJudged ? 0 : 1,
-                groups.counts());
+                groups.counts(), transactions.counts());
     }
 }

@@ -52,6 +52,9 @@ public sealed interface Condition {
     /** Every replica runs, has all that the leader has, and knows that it is committed. */
     record CaughtUp() implements Condition {}
 
+    /** The state of a transactional producer, as {@link io.tidemark.sim.txn.ScriptedProducer#state} names it. */
+    record TxnState(int producer, String state) implements Condition {}
+
     /** The other one does not hold. */
     record Not(Condition other) implements Condition {}
 }

@@ -27,6 +27,7 @@ final class Conditions {
     private final ClusterLevers levers;
     private final Roles roles;
     private final Gates gates;
+    private final SortedMap<Integer, ScriptedProducer> producers = new TreeMap<>();
 
     Conditions(SimCluster cluster, ClusterLevers levers, Gates gates) {
         this.cluster = cluster;
@@ -38,6 +39,15 @@ final class Conditions {
     /** The host that is meant; throws {@link Failure} if nobody has the role. */
     int host(Target target) {
         return roles.resolve(target).orElseThrow(() -> new Failure("no broker is " + target.text()));
+    }
+
+    void add(int id, ScriptedProducer producer) {
+        producers.put(id, producer);
+    }
+
+    /** Throws {@link Failure} if none was started. */
+    ScriptedProducer producer(int id) {
+        return Optional.ofNullable(producers.get(id)).orElseThrow(() -> new Failure("no txn-producer " + id));
     }
 
     Gates.Place place(MessageKind kind, Link link) {
@@ -59,6 +69,9 @@ final class Conditions {
         }
         if (condition instanceof Condition.Waiting waiting) {
             return gates.waiting(place(waiting.kind(), waiting.link())) >= waiting.count();
+        }
+        if (condition instanceof Condition.TxnState txn) {
+            return producer(txn.producer()).state().equals(txn.state());
         }
         return holdsOfCluster(condition);
     }
@@ -98,6 +111,9 @@ final class Conditions {
         }
         if (condition instanceof Condition.Acknowledged) {
             return "acknowledged are " + cluster.acked().all();
+        }
+        if (condition instanceof Condition.TxnState txn) {
+            return "it is " + producer(txn.producer()).state();
         }
         return "it does not hold";
     }

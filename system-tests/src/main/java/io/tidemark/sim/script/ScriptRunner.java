@@ -29,6 +29,7 @@ public final class ScriptRunner {
     private final ClusterLevers levers;
     private final Gates gates;
     private final Conditions conditions;
+    private final TxnWorkload transactions;
 
     /** @param waived what brokers do not keep */
     public ScriptRunner(SimScript script, Waiver waived, Trace trace) {
@@ -49,6 +50,7 @@ public final class ScriptRunner {
         this.levers = new ClusterLevers(cluster);
         this.gates = new Gates(world, cluster.network());
         this.conditions = new Conditions(cluster, levers, gates);
+        this.transactions = new TxnWorkload(cluster, new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging));
     }
 
     /** Plays it to its end, or to the first thing that goes wrong. */
@@ -85,9 +87,44 @@ public final class ScriptRunner {
             await(await);
         } else if (statement instanceof Statement.Expect expect) {
             expect(expect.condition());
+        } else if (statement instanceof Statement.OfTransactions about) {
+            onTransactions(about);
         } else {
             onRequest(statement);
         }
+    }
+
+    private void onTransactions(Statement.OfTransactions statement) {
+        if (statement instanceof Statement.CreateTxnTopics) {
+            transactions.prepare();
+        } else if (statement instanceof Statement.Coordinate coordinate) {
+            int to = conditions.host(coordinate.broker());
+            world.note("transfer the transaction topic to " + to);
+            cluster.transferLeader(SimCluster.TRANSACTIONS, to);
+            if (!world.runUntil(() -> cluster.leader(SimCluster.TRANSACTIONS).equals(Optional.of(to)), Duration.ofMillis(StatementText.PATIENCE_MS))) {
+                throw new Failure("broker " + to + " does not become the coordinator");
+            }
+        } else if (statement instanceof Statement.StartClient start) {
+            startClient(start.plan());
+        } else if (statement instanceof Statement.TxnStep step) {
+            step.step().accept(conditions.producer(step.producer()));
+            step.outcome().ifPresent(outcome -> awaitTxn(step.producer(), outcome));
+        } else {
+            transactions.finish();
+        }
+    }
+
+    private void startClient(TxnClientPlan plan) {
+        if (plan instanceof TxnClientPlan.Writer writer) {
+            conditions.add(writer.id(), transactions.script(writer));
+            awaitTxn(writer.id(), "done");
+        } else {
+            transactions.start(plan);
+        }
+    }
+
+    private void awaitTxn(int producer, String state) {
+        await(new Statement.Await(new Condition.TxnState(producer, state), StatementText.PATIENCE_MS));
     }
 
     private void onHost(Statement.HostAction action, int host) {

@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * scenario growth needs the start of the leader epoch (I7)    # a title
  * rule JOIN_FROM_EPOCH_START violates InSyncHolds             # what is lost without the rule is found by this; several rules if
  *                                                             # one shields another
+ * known-limit violates FencedEnds                             # in place of a rule: this happens under all rules
  * seed 1                                                      # of delays and elections; 1 if it is not said
  * brokers 4 min.insync.replicas 2 lag 1s                      # as in plans
  * </pre>
  *
  * <p>A rule is one of {@link io.tidemark.model.SafetyRule}, or {@code replica.truncation}. Then follows what happens, one after the
- * other; time passes in {@code run}, {@code await} and {@code topic} alone. A broker is a number, or {@code leader}, {@code controller}, {@code
+ * other; time passes only in statements that run, wait or create topics. A broker is a number, or {@code leader}, {@code controller}, {@code
  * follower}; a link is {@code 1 -> 2}, number 0 being the producer's host.
  *
  * <pre>
@@ -44,6 +45,12 @@ import org.jspecify.annotations.Nullable;
  * run 20ms             time passes
  * await CONDITION      until it holds, at most 30 s; {@code within 2s} at the end says otherwise
  * expect CONDITION     it holds now
+ * transactions         creates the topics kept, compacted and expiring, led by 1, 2 and 3, and the transaction topic
+ * coordinate 4         moves the leadership of the transaction topic, and waits for that
+ * txn-consumer ...     as in plans
+ * txn-producer ...     as in plans, v1 or v2; it initializes, and then takes these steps:
+ * txn 300 send kept    also commit, abort, repeat-end; with a state at the end, it waits for that: {@code txn 300 commit done}
+ * settle               kills the producers, and makes the checks at the end of a run with transactions
  * </pre>
  *
  * <pre>
@@ -57,6 +64,7 @@ import org.jspecify.annotations.Nullable;
  * log 1 is m0 m1       its disk has these records and no others; {@code log 2 is empty}
  * high-watermark 1 is 2
  * caught-up            every replica runs, and has and commits what the leader has
+ * txn 300 done         the producer is busy, or its last step is done, failed or unknown
  * not CONDITION
  * </pre>
  */
@@ -76,7 +84,12 @@ public final class SimScript {
      * @param waiver what has to be waived for the loss
      * @param invariant that finds it
      */
-    public record Claim(Waiver waiver, String invariant) {}
+    public record Claim(Waiver waiver, String invariant) {
+        /** Whether the loss happens under all rules. */
+        public boolean isKnownLimit() {
+            return waiver.equals(Waiver.NOTHING);
+        }
+    }
 
     /** What came of reading a text. */
     public sealed interface Parsed {
@@ -154,6 +167,10 @@ public final class SimScript {
                 title = rest(words);
             } else if (words.take("rule")) {
                 readRule(words);
+            } else if (words.take("known-limit")) {
+                words.expect("violates");
+                waiver = Waiver.NOTHING;
+                invariant = words.next("an invariant");
             } else if (words.take("seed")) {
                 seed = words.wholeNumber();
             } else if (words.hasNext("brokers")) {

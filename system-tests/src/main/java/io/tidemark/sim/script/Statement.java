@@ -79,4 +79,22 @@ public sealed interface Statement {
 
     /** The condition holds now. */
     record Expect(Condition condition) implements Statement {}
+
+    /** A statement about transactions. */
+    sealed interface OfTransactions extends Statement {}
+
+    /** Their topics are created. */
+    record CreateTxnTopics() implements OfTransactions {}
+
+    /** The leadership of the transaction topic moves, and time passes until it has. */
+    record Coordinate(Target broker) implements OfTransactions {}
+
+    /** A consumer reads from now on; a producer initializes, and waits for its steps. */
+    record StartClient(TxnClientPlan plan) implements OfTransactions {}
+
+    /** A producer begins a step; time passes until the step has the outcome, if one is named. */
+    record TxnStep(int producer, Consumer<ScriptedProducer> step, Optional<String> outcome) implements OfTransactions {}
+
+    /** The end of a run with transactions, with its checks. */
+    record Settle() implements OfTransactions {}
 }

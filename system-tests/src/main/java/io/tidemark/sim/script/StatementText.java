@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /** Reads the statements and conditions of scenarios, up to their ends; throws {@link io.tidemark.sim.plan.BadStatement}. */
 final class StatementText {
-    private static final int PATIENCE_MS = 30_000;
+    static final int PATIENCE_MS = 30_000;
     private static final int MOST_BROKERS = 9;
     private static final int MOST_MESSAGES = 1_000;
     private static final int MOST_OFFSET = 1_000_000;
@@ -58,7 +58,32 @@ final class StatementText {
         readers.put("run", w -> new Statement.Run(positiveMs(w)));
         readers.put("await", StatementText::await);
         readers.put("expect", w -> new Statement.Expect(condition(w)));
+        readers.put("transactions", w -> new Statement.CreateTxnTopics());
+        readers.put("coordinate", w -> new Statement.Coordinate(w.target()));
+        readers.put("txn-producer", w -> new Statement.StartClient(TxnClientPlan.Writer.read(w)));
+        readers.put("txn-consumer", w -> new Statement.StartClient(TxnClientPlan.Reader.read(w)));
+        readers.put("txn", StatementText::txnStep);
+        readers.put("settle", w -> new Statement.Settle());
         return Collections.unmodifiableSortedMap(readers);
+    }
+
+    private static Statement txnStep(Words words) {
+        int producer = words.number(0, TxnClientPlan.MOST_ID);
+        String name = words.next("a step");
+        Consumer<ScriptedProducer> step = switch (name) {
+            case "send" -> {
+                TxnTopic topic = words.oneOf(TxnTopic.values(), TxnTopic::text);
+                yield each -> each.send(topic);
+            }
+            case "commit", "abort" -> each -> each.end(name.equals("commit"));
+            case "repeat-end" -> ScriptedProducer::repeatEnd;
+            default -> throw words.expected("send, commit, abort or repeat-end", name);
+        };
+        return new Statement.TxnStep(producer, step, words.isEmpty() ? Optional.empty() : Optional.of(txnState(words)));
+    }
+
+    private static String txnState(Words words) {
+        return words.oneOf(new String[] {"busy", "done", "failed", "unknown"}, state -> state);
     }
 
     private static Statement onGate(GateAction action, Words words) {
@@ -108,6 +133,7 @@ final class StatementText {
             return new Condition.HighWatermarkIs(broker, w.number("is", 0, MOST_OFFSET));
         });
         readers.put("caught-up", w -> new Condition.CaughtUp());
+        readers.put("txn", w -> new Condition.TxnState(w.number(0, TxnClientPlan.MOST_ID), txnState(w)));
         readers.put("not", w -> new Condition.Not(condition(w)));
         return Collections.unmodifiableSortedMap(readers);
     }

@@ -1,0 +1,61 @@
+package io.tidemark.sim.txn;
+
+/** A model of Kafka's consumer: it gets batches as they are stored, and drops markers and the transactions of the aborted list itself. */
+final class KafkaReader extends TxnReader {
+    private int fetches;
+
+    private record Fetched(List<BatchMark> batches, List<AbortedTxn> aborted) {}
+
+    KafkaReader(TxnClient client, TxnClientPlan.Reader plan, SortedMap<TxnTopic, TxnLog> logs) {
+        super(client, plan, logs);
+    }
+
+    @Override
+    void poll() {
+        TxnTopic topic = TxnTopic.values()[fetches++ % TxnTopic.values().length];
+        long from = position(topic);
+        List<ConsumerFetch.Entry> entries = List.of(new ConsumerFetch.Entry(topic.partition(), -1, from, -1, plan.maxBytes()));
+        int maxWaitMs = client.random.oneIn(4) ? MAX_WAIT_MS : 0;
+        TxnClient.Server<Fetched> server = (host, reply) -> {
+            ConsumerFetch.Request request = new ConsumerFetch.Request(maxWaitMs, 1, plan.maxBytes(), entries, true, host.readBuffers().lease(), Isolation.READ_COMMITTED);
+            Consumer<TxnClient.Result<Fetched>> later = host.afterChecks(reply);
+            var unused = host.running().replication().fetches().fetch(request, results -> later.accept(copy(results.get(0))));
+        };
+        client.once(new TxnClient.Call<>(MessageKind.KAFKA_FETCH, topic.partition(), server), null, result -> {
+            Fetched fetched = result.value();
+            if (result.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+                seek(topic, log(topic).startOffset());
+            } else if (fetched != null && !fetched.batches.isEmpty()) {
+                advance(topic, visible(fetched.batches, fetched.aborted, from), fetched.batches.get(fetched.batches.size() - 1).lastOffset() + 1);
+            }
+            next();
+        });
+    }
+
+    private static TxnClient.Result<Fetched> copy(ConsumerFetch.Result result) {
+        if (result.error() != ErrorCode.NONE) {
+            return TxnClient.Result.failed(result.error());
+        }
+        List<BatchMark> batches = new ArrayList<>();
+        RecordBatches.of(result.batches().duplicate()).forEach(batch -> batches.add(LogContents.mark(batch)));
+        return TxnClient.Result.of(new Fetched(batches, result.aborted()));
+    }
+
+    /** The records that the application gets. Kafka's protocol has no marker offsets, so only an abort marker ends an aborted transaction. */
+    static List<RecordMark> visible(List<BatchMark> batches, List<AbortedTxn> aborted, long from) {
+        List<AbortedTxn> ahead = new ArrayList<>(aborted);
+        Set<Long> aborting = new HashSet<>();
+        List<RecordMark> records = new ArrayList<>();
+        for (BatchMark batch : batches) {
+            ahead.stream().filter(each -> each.firstOffset() <= batch.lastOffset()).forEach(each -> aborting.add(each.producerId()));
+            ahead.removeIf(each -> each.firstOffset() <= batch.lastOffset());
+            TxnMark mark = batch.transaction();
+            if (mark == null || (!mark.isControl() && !aborting.contains(mark.producer().id()))) {
+                batch.records().stream().filter(record -> record.offset() >= from).forEach(records::add);
+            } else if (mark.marker() != null && !mark.marker().commit()) {
+                aborting.remove(mark.producer().id());
+            }
+        }
+        return records;
+    }
+}

@@ -1,0 +1,38 @@
+package io.tidemark.sim.txn;
+
+import io.tidemark.coordination.cluster.TopicSpec;
+
+/** The topics that transactions write to. Each has one partition on the brokers 1 to 3, and they are led in this order. */
+public enum TxnTopic {
+    KEPT(Map.of()),
+    COMPACTED(Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.01", "delete.retention.ms", "50", "segment.ms", "100")),
+    EXPIRING(Map.of("retention.bytes", "300", "segment.ms", "100"));
+
+    private static final int REPLICAS = 3;
+
+    @SuppressWarnings("ImmutableEnumChecker") // from Map.of
+    private final Map<String, String> configs;
+
+    TxnTopic(Map<String, String> configs) {
+        this.configs = configs;
+    }
+
+    /** The topic's name. */
+    public String text() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Its only partition. */
+    public TopicPartition partition() {
+        return new TopicPartition(text(), 0);
+    }
+
+    TopicSpec spec(int brokers) {
+        int count = Math.min(REPLICAS, brokers);
+        List<Integer> replicas = IntStream.rangeClosed(1, count).boxed().collect(Collectors.toCollection(ArrayList::new));
+        Collections.rotate(replicas, -List.of(values()).indexOf(this));
+        SortedMap<String, String> all = new TreeMap<>(configs);
+        all.put("segment.bytes", "1024");
+        return new TopicSpec(text(), 0, 0, all, List.of(replicas));
+    }
+}

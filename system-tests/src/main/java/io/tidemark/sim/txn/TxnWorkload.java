@@ -1,0 +1,230 @@
+package io.tidemark.sim.txn;
+
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** The transactions of a run: starts their clients, and checks T6 and all replicas at the end. Does nothing unless it was prepared. */
+public final class TxnWorkload {
+    /** Cleaning and retention within a run. */
+    public static final SimUpkeep UPKEEP = SimUpkeep.DEFAULTS.withCleanerBackoff(Duration.ofMillis(200)).withRetentionCheck(Duration.ofMillis(300));
+
+    /** It covers a transaction's timeout after the wall clock has jumped back twice. */
+    private static final Duration SETTLED_WITHIN = Duration.ofSeconds(30);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final int LONGEST_RESTART_MS = 150;
+    private static final int OPERATOR = 399;
+
+    private final SimCluster cluster;
+    private final SimWorld world;
+    private final ClientSite site;
+    private final Ledger ledger;
+    private final SortedMap<TxnTopic, TxnLog> logs = new TreeMap<>();
+    private final List<TxnClient> writers = new ArrayList<>();
+    private final List<TxnReader> readers = new ArrayList<>();
+    private final SortedSet<String> groups = new TreeSet<>();
+    private boolean isStopping;
+
+    public TxnWorkload(SimCluster cluster, ClientSite site) {
+        this.cluster = cluster;
+        this.world = cluster.world();
+        this.site = site;
+        this.ledger = new Ledger(world, cluster.checks());
+    }
+
+    /** Creates the topics, the internal ones by searches for coordinators; before any backup of ZooKeeper, like the run's own topic. */
+    public void prepare() {
+        ledger.count(TxnCoverage.RUNS, 1);
+        for (TxnTopic topic : TxnTopic.values()) {
+            cluster.createTopic(topic.spec(cluster.brokerIds().size()));
+            TxnLog log = new TxnLog(topic, cluster.checks(), ledger);
+            logs.put(topic, log);
+            world.afterEach(log::afterEvent);
+        }
+        create(SimCluster.TRANSACTIONS, broker -> broker.transactions().coordinator().find("t", response -> {}));
+    }
+
+    /** The same for the offsets topic. */
+    public void prepareOffsets() {
+        create(SimCluster.offsetsOf("t"), broker -> broker.groups().find("t", response -> {}));
+    }
+
+    private void create(TopicPartition partition, Consumer<BrokerAssembly> search) {
+        SimHost host = cluster.machine(1);
+        Cancellable searching = Objects.requireNonNull(host.threads()).scheduleEvery(Duration.ofMillis(20), () -> search.accept(host.running().broker()));
+        cluster.await(partition + " has a leader", () -> cluster.leader(partition).isPresent(), SETTLED_WITHIN);
+        searching.cancel();
+    }
+
+    /** The client runs until the end. */
+    public void start(TxnClientPlan plan) {
+        if (plan instanceof TxnClientPlan.Writer writer) {
+            if (writer.commitsOffsets()) {
+                groups.add(writer.transactionalId());
+            }
+            start(writer, 1);
+        } else if (plan instanceof TxnClientPlan.Reader reader) {
+            TxnClient client = new TxnClient(cluster, site, ledger, reader.id(), 1);
+            TxnReader started = reader.style() == TxnClientPlan.Style.KAFKA ? new KafkaReader(client, reader, logs) : new NativeReader(client, reader, logs);
+            readers.add(started);
+            started.next();
+        }
+    }
+
+    private void start(TxnClientPlan.Writer plan, int number) {
+        if (isStopping) {
+            return;
+        }
+        TxnClient client = writer(plan, number);
+        Application.Supervisor supervisor = new Application.Supervisor() {
+            private boolean isReplaced;
+
+            @Override
+            public void replace() {
+                if (!isReplaced) {
+                    isReplaced = true;
+                    var unused = world.scheduler().schedule(Duration.ofMillis(client.random.nextInt(LONGEST_RESTART_MS)), () -> start(plan, number + 1));
+                }
+            }
+
+            @Override
+            public boolean isStopping() {
+                return isStopping;
+            }
+        };
+        client.life.soon(new Application(client, ledger.open(plan), supervisor)::start);
+    }
+
+    /** Starts a producer that does only what a scenario says. */
+    public ScriptedProducer script(TxnClientPlan.Writer plan) {
+        return new ScriptedProducer(writer(plan, 1), ledger.open(plan));
+    }
+
+    private TxnClient writer(TxnClientPlan.Writer plan, int number) {
+        TxnClient client = new TxnClient(cluster, site, ledger, plan.id(), number);
+        writers.add(client);
+        return client;
+    }
+
+    /** No transaction and no producer begins any more. */
+    public void stop() {
+        isStopping = true;
+    }
+
+    /** Kills the producers, checks T6, and reads everything. To be called when the cluster is healed; lets time pass. */
+    public void finish() {
+        if (logs.isEmpty()) {
+            return;
+        }
+        stop();
+        writers.forEach(writer -> writer.life.die());
+        readers.forEach(TxnReader::drain);
+        ledger.count(TxnCoverage.EXCUSED, ledger.isIntact() ? 0 : 1);
+        TxnClient operator = new TxnClient(cluster, site, ledger, OPERATOR, 1);
+        awaitOk(operator, "the coordinator has open transactions", this::listOpen);
+        logs.forEach((topic, log) -> {
+            if (!ledger.isIntact() || !log.isIntact()) {
+                awaitOk(operator, "an operator cannot abort what hangs in " + topic.text(), (client, done) -> abortHanging(client, topic, done));
+            }
+        });
+        await("last stable offsets stay behind", () -> cluster.checks().isAtRest() && unstable().isEmpty(), this::unstable);
+        await("consumers stay behind", () -> behind().isEmpty(), this::behind);
+        readers.forEach(reader -> reader.client.life.die());
+        groups.stream().filter(ledger::areOffsetsIntact).forEach(group -> awaitOk(operator, "the offset of " + group + " stays unstable",
+                (client, done) -> client.fetchOffset(group, true, result -> done.accept(result.error()))));
+        operator.life.die();
+        cluster.await("all replicas are at rest", cluster.checks()::isAtRest, SETTLED_WITHIN);
+        logs.forEach((topic, log) -> replicas(topic).forEach(log::checkReplica));
+        if (ledger.isIntact()) {
+            ledger.committed().forEach(transaction -> transaction.writes.forEach(write -> Objects.requireNonNull(logs.get(write.topic())).checkHolds(write)));
+        }
+    }
+
+    private void await(String problem, BooleanSupplier condition, Supplier<Object> found) {
+        if (!world.runUntil(condition, SETTLED_WITHIN)) {
+            throw TxnRule.T6.violation(problem + ": " + found.get());
+        }
+    }
+
+    /** Repeats a request until it gives NONE. */
+    private void awaitOk(TxnClient client, String problem, BiConsumer<TxnClient, Consumer<ErrorCode>> request) {
+        AtomicReference<ErrorCode> last = new AtomicReference<>(ErrorCode.REQUEST_TIMED_OUT);
+        repeat(client, request, last);
+        await(problem, () -> last.get() == ErrorCode.NONE, last::toString);
+    }
+
+    private static void repeat(TxnClient client, BiConsumer<TxnClient, Consumer<ErrorCode>> request, AtomicReference<ErrorCode> last) {
+        request.accept(client, error -> {
+            last.set(error);
+            if (error != ErrorCode.NONE) {
+                client.after(POLL_INTERVAL, () -> repeat(client, request, last));
+            }
+        });
+    }
+
+    private void listOpen(TxnClient client, Consumer<ErrorCode> done) {
+        TxnClient.Server<TxnResponse> server = (host, reply) -> host.running().broker().transactions().coordinator().list(response -> reply.accept(
+                response instanceof TxnResponse.Listed listed && listed.transactions().stream().noneMatch(each -> each.state().isOpen()) && isLeader(host)
+                        ? TxnClient.Result.of(response)
+                        : TxnClient.Result.failed(ErrorCode.CONCURRENT_TRANSACTIONS)));
+        client.once(new TxnClient.Call<>(MessageKind.TXN, SimCluster.TRANSACTIONS, server), null, result -> done.accept(result.error()));
+    }
+
+    /** Any other broker lists nothing. */
+    private boolean isLeader(SimHost host) {
+        return cluster.leader(SimCluster.TRANSACTIONS).equals(Optional.of(host.id()));
+    }
+
+    /** What the runbook says after a disaster has taken a marker or a coordinator's record. Gives NONE once nothing is open. */
+    private void abortHanging(TxnClient client, TxnTopic topic, Consumer<ErrorCode> done) {
+        TxnClient.Server<Boolean> server = (host, reply) -> {
+            MarkerHandler markers = host.running().replication().markers();
+            MarkerHandler.Producers found = markers.producers(topic.partition());
+            OptionalLong first = found.producers().stream().mapToLong(ActiveProducer::openTxnFirstOffset).filter(offset -> offset >= 0).min();
+            if (first.isEmpty()) {
+                reply.accept(new TxnClient.Result<>(found.error(), true));
+                return;
+            }
+            markers.abortOpenAt(topic.partition(), first.getAsLong(), (int) TxnClient.TIMEOUT.toMillis(), error -> {
+                ledger.count(TxnCoverage.OPERATOR_ABORTS, error == ErrorCode.NONE ? 1 : 0);
+                reply.accept(TxnClient.Result.failed(error == ErrorCode.NONE ? ErrorCode.CONCURRENT_TRANSACTIONS : error));
+            });
+        };
+        client.once(new TxnClient.Call<>(MessageKind.TXN, topic.partition(), server), null, result -> done.accept(result.error()));
+    }
+
+    private List<String> unstable() {
+        List<String> found = new ArrayList<>();
+        logs.keySet().forEach(topic -> replicas(topic).forEach((id, replica) -> {
+            if (replica.view().lastStableOffset() != replica.log().end().offset()) {
+                found.add(topic.text() + " on broker " + id + " at " + replica.view().lastStableOffset() + " of " + replica.log().end().offset());
+            }
+        }));
+        return found;
+    }
+
+    private List<String> behind() {
+        List<String> found = new ArrayList<>();
+        for (TxnReader reader : readers) {
+            logs.forEach((topic, log) -> {
+                if (log.isIntact() && reader.position(topic) < cluster.checks().committedEnd(topic.partition())) {
+                    found.add(reader.plan.id() + " at " + reader.position(topic) + " of " + topic.text());
+                }
+            });
+        }
+        return found;
+    }
+
+    private SortedMap<Integer, Partition> replicas(TxnTopic topic) {
+        SortedMap<Integer, Partition> found = new TreeMap<>();
+        for (int id : Objects.requireNonNull(cluster.checks().recorded(topic.partition())).replicas()) {
+            cluster.partitionOf(id, topic.partition()).ifPresent(replica -> found.put(id, replica));
+        }
+        return found;
+    }
+
+    /** What has happened so far. */
+    public SortedMap<TxnCoverage, Long> counts() {
+        return ledger.counts();
+    }
+}
