@@ -16,7 +16,7 @@ public final class TopicNames {
 
     /** Whether only brokers may create and write the topic. Other names that start with {@code __} are ordinary. */
     public static boolean isInternal(String name) {
-        return name.equals(OFFSETS);
+        return name.equals(OFFSETS) || name.equals(TRANSACTIONS);
     }
 
     /** 1 to 249 characters of {@code [a-zA-Z0-9._-]}, and neither {@code .} nor {@code ..}. */

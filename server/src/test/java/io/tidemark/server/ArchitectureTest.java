@@ -21,6 +21,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.tidemark.replication..",
             "io.tidemark.coordination..",
             "io.tidemark.groups..",
+            "io.tidemark.txn..",
             "io.tidemark.server..",
             "io.tidemark.kafka.wire..",
             "io.tidemark.client.."

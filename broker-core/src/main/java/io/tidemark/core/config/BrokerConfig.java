@@ -155,6 +155,11 @@ public final class BrokerConfig {
         return GroupKeys.read(config);
     }
 
+    /** The transaction coordinator. */
+    public TransactionsConfig transactions() {
+        return TransactionKeys.read(config);
+    }
+
     public ZooKeeperConfig zooKeeper() {
         return new ZooKeeperConfig(
                 config.value(BrokerKeys.ZOOKEEPER_CONNECT),

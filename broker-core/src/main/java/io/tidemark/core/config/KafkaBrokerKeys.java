@@ -99,7 +99,7 @@ final class KafkaBrokerKeys {
                 socket.send.buffer.bytes socket.receive.buffer.bytes socket.listen.backlog.size replica.socket.receive.buffer.bytes
                 group.coordinator.threads offsets.load.buffer.size log.cleaner.io.buffer.load.factor zookeeper.max.in.flight.requests
                 fetch.purgatory.purge.interval.requests producer.purgatory.purge.interval.requests
-                delete.records.purgatory.purge.interval.requests""");
+                delete.records.purgatory.purge.interval.requests transaction.state.log.load.buffer.size""");
         ignored("the limits in docs/limits.md apply", """
                 socket.request.max.bytes max.connections max.connections.per.ip.overrides max.connection.creation.rate
                 max.incremental.fetch.session.cache.slots max.request.partition.size.limit sasl.server.max.receive.size""");
@@ -107,7 +107,8 @@ final class KafkaBrokerKeys {
                 zookeeper.connection.timeout.ms controller.socket.timeout.ms replica.socket.timeout.ms request.timeout.ms
                 socket.connection.setup.timeout.ms socket.connection.setup.timeout.max.ms connection.failed.authentication.delay.ms
                 log.dir.failure.timeout.ms log.flush.start.offset.checkpoint.interval.ms log.initial.task.delay.ms
-                producer.id.expiration.check.interval.ms unclean.leader.election.interval.ms group.coordinator.append.linger.ms""");
+                producer.id.expiration.check.interval.ms unclean.leader.election.interval.ms group.coordinator.append.linger.ms
+                transaction.abort.timed.out.transaction.cleanup.interval.ms transaction.remove.expired.transaction.cleanup.interval.ms""");
         ignored("Kafka 3.9 ignores it too; use listeners and advertised.listeners", """
                 port host.name advertised.port advertised.host.name""");
         ignored("broker.id is always required", "broker.id.generation.enable reserved.broker.max.id");
@@ -146,11 +147,7 @@ final class KafkaBrokerKeys {
     }
 
     static {
-        ignored("there are no transactions", """
-                transaction.state.log.replication.factor transaction.state.log.min.isr transaction.state.log.num.partitions
-                transaction.state.log.segment.bytes transaction.state.log.load.buffer.size transaction.max.timeout.ms
-                transaction.abort.timed.out.transaction.cleanup.interval.ms transaction.partition.verification.enable
-                transaction.remove.expired.transaction.cleanup.interval.ms transactional.id.expiration.ms""");
+        ignored("every partition of a transaction is verified", "transaction.partition.verification.enable");
         ignored("there are no quotas", """
                 quota.window.num quota.window.size.seconds controller.quota.window.num controller.quota.window.size.seconds
                 replication.quota.window.num replication.quota.window.size.seconds alter.log.dirs.replication.quota.window.num

@@ -63,7 +63,7 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.INVALID_TOPIC,
                     "the topic name is invalid or reserved for internal use",
-                    "Use at most 249 letters, digits, dots, underscores and hyphens. Only brokers write to __consumer_offsets."),
+                    "Use at most 249 letters, digits, dots, underscores and hyphens. Only brokers write to __consumer_offsets and __transaction_state."),
             entry(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
                     "fewer replicas are in sync than min.insync.replicas, so the acks=all write was rejected",

@@ -63,7 +63,7 @@ public final class TopicCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
-        @Option(names = "--internal", description = "include " + TopicNames.OFFSETS + "; default: omit it")
+        @Option(names = "--internal", description = "include " + TopicNames.OFFSETS + " and " + TopicNames.TRANSACTIONS + "; default: omit them")
         private boolean internal;
 
         @Override

@@ -10,4 +10,5 @@ public record BrokerApi(
         AclApi acls,
         UserApi users,
         GroupApi groups,
-        LagApi lag) {}
+        LagApi lag,
+        TransactionApi transactions) {}

@@ -3,6 +3,7 @@ package io.tidemark.server.api;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent.Commit;
+import io.tidemark.groups.GroupEvent.CommitInTransaction;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
 import io.tidemark.groups.GroupEvent.DeleteGroups;
@@ -34,7 +35,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,15 +80,21 @@ public final class GroupApi {
     public Cancellable call(Caller caller, GroupRequest request, Consumer<Response> callback) {
         if (!allows(caller, neededOnGroup(request), request.group(), callback)) {
             return NOTHING_TO_CANCEL;
+        } else if (subject(request) instanceof CommitInTransaction) {
+            // Only TransactionApi checks the transactional id and asks its coordinator.
+            callback.accept(new Failed(GroupError.INVALID_REQUEST, "offsets of a transaction need its transactional id"));
+            return NOTHING_TO_CANCEL;
         } else if (request instanceof ConsumerHeartbeat heartbeat) {
             heartbeat(caller, heartbeat, callback);
             return NOTHING_TO_CANCEL;
         } else if (!caller.isRestricted()) {
             return coordinator.submit(request, callback);
         } else if (subject(request) instanceof CommitOffsets commit) {
-            return commit(caller, commit, request instanceof Validation, callback);
+            commit(caller, commit, (allowed, done) -> submitAs(request, allowed, done), callback);
+            return NOTHING_TO_CANCEL;
         } else if (subject(request) instanceof DeleteOffsets delete) {
-            return deleteOffsets(caller, delete, request instanceof Validation, callback);
+            deleteOffsets(caller, delete, (allowed, done) -> submitAs(request, allowed, done), callback);
+            return NOTHING_TO_CANCEL;
         } else if (request instanceof FetchOffsets fetch) {
             return fetch(caller, fetch, callback);
         }
@@ -178,44 +187,54 @@ public final class GroupApi {
                 callback);
     }
 
-    private Cancellable commit(
-            Caller caller, CommitOffsets request, boolean validateOnly, Consumer<Response> callback) {
-        SortedMap<TopicPartition, Commit> allowed = new TreeMap<>(request.offsets());
-        SortedSet<TopicPartition> refused = removeRefused(caller, Operation.READ, allowed.keySet());
-        return change(
-                new CommitOffsets(request.token(), request.group(), request.member(), request.epoch(), allowed),
-                allowed.isEmpty(),
-                validateOnly,
-                refused,
-                callback);
+    /** Submits the allowed part of a request, as a validation if the request is one. */
+    private void submitAs(GroupRequest request, GroupRequest allowed, Consumer<Response> callback) {
+        coordinator.submit(request instanceof Validation ? new Validation(allowed.group(), allowed) : allowed, callback);
     }
 
-    private Cancellable deleteOffsets(
-            Caller caller, DeleteOffsets request, boolean validateOnly, Consumer<Response> callback) {
-        SortedSet<TopicPartition> allowed = new TreeSet<>(request.partitions());
-        SortedSet<TopicPartition> refused = removeRefused(caller, Operation.READ, allowed);
-        return change(
-                new DeleteOffsets(request.token(), request.group(), allowed),
-                allowed.isEmpty(),
-                validateOnly,
-                refused,
-                callback);
+    /** Checks the rights of a commit as {@link #call} does, and gives what is allowed to {@code submit}. */
+    static void authorizeCommit(
+            Caller caller,
+            CommitOffsets request,
+            BiConsumer<CommitOffsets, Consumer<Response>> submit,
+            Consumer<Response> callback) {
+        if (allows(caller, Operation.READ, request.group(), callback)) {
+            commit(caller, request, submit, callback);
+        }
     }
 
-    /** Submits the allowed part of a request, and adds the refused partitions to its results. */
-    private Cancellable change(
-            GroupRequest allowed,
-            boolean isEmpty,
-            boolean validateOnly,
-            SortedSet<TopicPartition> refused,
+    private static void commit(
+            Caller caller,
+            CommitOffsets request,
+            BiConsumer<CommitOffsets, Consumer<Response>> submit,
+            Consumer<Response> callback) {
+        SortedMap<TopicPartition, Commit> offsets = new TreeMap<>(request.offsets());
+        change(caller, offsets.keySet(), done -> submit.accept(new CommitOffsets(request.token(), request.group(), request.member(), request.epoch(), offsets), done), callback);
+    }
+
+    private static void deleteOffsets(
+            Caller caller,
+            DeleteOffsets request,
+            BiConsumer<DeleteOffsets, Consumer<Response>> submit,
+            Consumer<Response> callback) {
+        SortedSet<TopicPartition> partitions = new TreeSet<>(request.partitions());
+        change(caller, partitions, done -> submit.accept(new DeleteOffsets(request.token(), request.group(), partitions), done), callback);
+    }
+
+    /** Removes the refused ones from a request's partitions, submits the request, and adds them to its results. */
+    private static void change(
+            Caller caller,
+            Collection<TopicPartition> partitions,
+            Consumer<Consumer<Response>> submit,
             Consumer<Response> callback) {
         SortedMap<TopicPartition, GroupError> errors = new TreeMap<>();
-        refused.forEach(partition -> errors.put(partition, GroupError.TOPIC_AUTHORIZATION_FAILED));
-        if (isEmpty && !refused.isEmpty()) {
+        removeRefused(caller, Operation.READ, partitions)
+                .forEach(partition -> errors.put(partition, GroupError.TOPIC_AUTHORIZATION_FAILED));
+        if (partitions.isEmpty() && !errors.isEmpty()) {
             callback.accept(new Response.PartitionResults(errors));
-            return NOTHING_TO_CANCEL;
+            return;
         }
-        return coordinator.submit(validateOnly ? new Validation(allowed.group(), allowed) : allowed, response -> {
+        submit.accept(response -> {
             if (response instanceof Response.PartitionResults results) {
                 errors.putAll(results.errors());
                 callback.accept(new Response.PartitionResults(errors));
@@ -230,15 +249,18 @@ public final class GroupApi {
         SortedSet<TopicPartition> refused =
                 allowed == null ? new TreeSet<>() : removeRefused(caller, Operation.DESCRIBE, allowed);
         return coordinator.submit(
-                new FetchOffsets(request.token(), request.group(), request.member(), request.epoch(), allowed),
+                new FetchOffsets(request.token(), request.group(), request.member(), request.epoch(), allowed, request.requireStable()),
                 response -> {
                     if (response instanceof Response.Fetched fetched) {
                         SortedMap<TopicPartition, Offset> visible = new TreeMap<>(fetched.offsets());
+                        SortedSet<TopicPartition> unstable = new TreeSet<>(fetched.unstable());
                         if (allowed == null) {
                             Map<String, Boolean> sees = new HashMap<>();
-                            visible.keySet().removeIf(each -> !sees.computeIfAbsent(each.topic(), caller::sees));
+                            Predicate<TopicPartition> isHidden = each -> !sees.computeIfAbsent(each.topic(), caller::sees);
+                            visible.keySet().removeIf(isHidden);
+                            unstable.removeIf(isHidden);
                         }
-                        callback.accept(new Response.Fetched(visible, refused));
+                        callback.accept(new Response.Fetched(visible, refused, unstable));
                     } else {
                         callback.accept(response);
                     }

@@ -2,13 +2,16 @@ package io.tidemark.server.api;
 
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.model.Access;
+import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicNames;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.txn.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +28,7 @@ public final class ProduceApi {
     }
 
     /**
-     * Needs WRITE on each topic, which must not be internal. A refused part harms no other.
+     * Needs WRITE on each topic, which must not be internal, and on the transactional id if there is one. A refused part harms no other.
      *
      * @param callback given one result for each part, in order, exactly once, on any thread
      * @return for a caller that is gone: {@code callback} is then not called
@@ -33,8 +36,9 @@ public final class ProduceApi {
     public Cancellable produce(Caller caller, Produce.Request request, Consumer<List<Produce.Result>> callback) {
         PartOrder<Produce.Result> order = new PartOrder<>();
         List<Produce.Part> accepted = new ArrayList<>(request.parts().size());
+        PartError ofAll = checkTransaction(caller, request);
         for (Produce.Part part : request.parts()) {
-            PartError refusal = check(caller, request, part);
+            PartError refusal = ofAll != null ? ofAll : check(caller, request, part);
             if (refusal == null) {
                 order.accepted();
                 accepted.add(part);
@@ -49,7 +53,7 @@ public final class ProduceApi {
         }
         return handler.produce(
                 new Produce.Request(
-                        request.acks(), Math.min(MAX_TIMEOUT_MS, request.timeoutMs()), accepted, request.origin()),
+                        request.acks(), Math.min(MAX_TIMEOUT_MS, request.timeoutMs()), accepted, request.origin(), request.transaction()),
                 results -> callback.accept(order.merge(results)));
     }
 
@@ -64,16 +68,32 @@ public final class ProduceApi {
         producerIds.next(callback);
     }
 
-    private static @Nullable PartError check(Caller caller, Produce.Request request, Produce.Part part) {
-        PartError denied = PartError.unauthorized(
-                caller, Access.Operation.WRITE, part.partition().topic());
-        if (denied != null) {
-            return denied;
+    /** Null if the caller may write to the topic. */
+    static @Nullable PartError refusalToWrite(Caller caller, String topic) {
+        PartError denied = PartError.unauthorized(caller, Access.Operation.WRITE, topic);
+        return denied == null && TopicNames.isInternal(topic)
+                ? new PartError(ErrorCode.INVALID_TOPIC, "topic " + topic + " is internal: only brokers write to it")
+                : denied;
+    }
+
+    private static @Nullable PartError checkTransaction(Caller caller, Produce.Request request) {
+        Produce.Transaction transaction = request.transaction();
+        if (transaction == null) {
+            return null;
         }
-        if (TopicNames.isInternal(part.partition().topic())) {
-            return new PartError(
-                    ErrorCode.INVALID_TOPIC,
-                    "topic " + part.partition().topic() + " is internal: only brokers write to it");
+        Optional<TxnResponse.Failed> refusal = TransactionApi.refusal(caller, Access.Operation.WRITE, transaction.id());
+        if (refusal.isPresent()) {
+            return new PartError(refusal.get().error(), refusal.get().message());
+        }
+        return request.acks() == Acks.ALL
+                ? null
+                : new PartError(ErrorCode.INVALID_REQUIRED_ACKS, "a transactional produce needs acks=all");
+    }
+
+    private static @Nullable PartError check(Caller caller, Produce.Request request, Produce.Part part) {
+        PartError refusal = refusalToWrite(caller, part.partition().topic());
+        if (refusal != null) {
+            return refusal;
         }
         if (part.leaderEpoch() < -1) {
             return PartError.invalid("leader_epoch must not be below -1");

@@ -5,7 +5,7 @@ import io.tidemark.runtime.Cancellable;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Where produces go: {@code ProduceHandler::produce}, whose contract this is. Never blocks. */
+/** Where produces go: {@code TxnService::produce}, with the contract of {@code ProduceHandler::produce}. Never blocks. */
 @FunctionalInterface
 public interface ProducePort {
     /**

@@ -37,8 +37,10 @@ import io.tidemark.server.peer.GrpcLeaderChannels;
 import io.tidemark.server.peer.GrpcLeaderRoute;
 import io.tidemark.server.peer.GrpcPeerProbe;
 import io.tidemark.server.peer.GrpcPinger;
+import io.tidemark.server.peer.GrpcTxnPeers;
 import io.tidemark.server.peer.PeerConnections;
 import io.tidemark.server.peer.PeerSettings;
+import io.tidemark.server.txn.TxnPeers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -146,6 +148,7 @@ final class GrpcTransport implements Transport.Peers {
                 host.metadata(),
                 broker.producerIds(),
                 broker.groups(),
+                broker.transactions(),
                 channel,
                 new GrpcLeaderRoute(host.config().brokerId(), leader, host.metadata(), connections),
                 leader,
@@ -195,6 +198,11 @@ final class GrpcTransport implements Transport.Peers {
     @Override
     public Pinger pinger() {
         return pinger;
+    }
+
+    @Override
+    public TxnPeers transactions() {
+        return new GrpcTxnPeers(connections);
     }
 
     @Override

@@ -20,17 +20,18 @@ import io.tidemark.server.api.FetchApi;
 import io.tidemark.server.api.FileComparisons;
 import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.api.InFlightBytes;
+import io.tidemark.server.api.InternalTopicGuard;
 import io.tidemark.server.api.LeaderRoute;
 import io.tidemark.server.api.LocalController;
 import io.tidemark.server.api.LocalLeader;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.OffsetsApi;
 import io.tidemark.server.api.OffsetsPort;
-import io.tidemark.server.api.OffsetsTopicGuard;
 import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.RequestMeters;
 import io.tidemark.server.api.StrayCalls;
 import io.tidemark.server.api.TimeSearches;
+import io.tidemark.server.api.TransactionApi;
 import io.tidemark.server.grpc.ClientLimits;
 import io.tidemark.server.grpc.GrpcListeners;
 import io.tidemark.server.grpc.Health;
@@ -39,6 +40,7 @@ import io.tidemark.server.grpc.MessageLimits;
 import io.tidemark.server.grpc.NettyLoops;
 import io.tidemark.server.grpc.OpenStreams;
 import io.tidemark.server.grpc.StreamContext;
+import io.tidemark.server.grpc.UnaryService;
 import io.tidemark.server.grpc.control.AclService;
 import io.tidemark.server.grpc.control.AdminService;
 import io.tidemark.server.grpc.control.BrokerCommandService;
@@ -51,10 +53,10 @@ import io.tidemark.server.grpc.data.MetadataService;
 import io.tidemark.server.grpc.data.ProduceService;
 import io.tidemark.server.grpc.data.ReplicaFetchService;
 import io.tidemark.server.grpc.group.GroupMethods;
-import io.tidemark.server.grpc.group.GroupService;
 import io.tidemark.server.grpc.plain.LimitedSubscriptions;
 import io.tidemark.server.grpc.plain.PlainService;
 import io.tidemark.server.grpc.plain.StoppablePublishes;
+import io.tidemark.server.grpc.txn.TransactionMethods;
 import io.tidemark.server.http.HttpEndpoint;
 import io.tidemark.server.http.JvmMeters;
 import io.tidemark.server.http.PageSource;
@@ -64,6 +66,9 @@ import io.tidemark.server.metrics.LimitMeters;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.metrics.TopicMeters;
 import io.tidemark.server.plain.PlainAccess;
+import io.tidemark.server.txn.TxnService;
+import io.tidemark.wire.v1.GroupServiceGrpc;
+import io.tidemark.wire.v1.TransactionServiceGrpc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,6 +112,7 @@ final class Listeners {
             MetadataCache metadata,
             ProducerIds producerIds,
             GroupCoordinator groups,
+            TxnService transactions,
             AdminRoute route,
             LeaderRoute leaders,
             LocalLeader leader,
@@ -186,7 +192,7 @@ final class Listeners {
         LimitMeters.register(runtime.registry(), readBuffers);
         return new BrokerApi(
                 new ProduceApi(
-                        components.topics().produces(replicas.produces()::produce), components.producerIds()::allocate),
+                        components.topics().produces(components.transactions()::produce), components.producerIds()::allocate),
                 new FetchApi(
                         components.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
                         config.requests().fetchMaxBytes(),
@@ -199,7 +205,7 @@ final class Listeners {
                         config.texts(),
                         fileComparisons),
                 new AdminApi(
-                        new OffsetsTopicGuard(components.route(), components.metadata()::view),
+                        new InternalTopicGuard(components.route(), components.metadata()::view),
                         components.leaders(),
                         () -> replicas.inventory().take(runtime.files()),
                         describer,
@@ -208,7 +214,8 @@ final class Listeners {
                 new AclApi(components.acls()::alter, components.security()::policy),
                 components.users().api(components.security()::policy),
                 new GroupApi(components.groups(), components.metadata()::view, patternWorker, runtime.scheduler()),
-                components.lags().api());
+                components.lags().api(),
+                new TransactionApi(components.transactions(), components.metadata()::view));
     }
 
     private List<BindableService> dataPath(StreamContext clients) {
@@ -216,13 +223,17 @@ final class Listeners {
                 new ProduceService(api.produce(), clients),
                 new FetchService(api.fetch(), api.offsets(), clients),
                 new MetadataService(api.metadata(), clients),
-                new GroupService(groupMethods, clients));
+                new UnaryService(GroupServiceGrpc.getServiceDescriptor(), groupMethods, clients));
     }
 
     private GrpcListeners.Services forClients(BrokerRuntime runtime, Components components, StreamContext clients) {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(
                 new AdminService(api.admin(), clients),
+                new UnaryService(
+                        TransactionServiceGrpc.getServiceDescriptor(),
+                        new TransactionMethods(api.transactions(), api.groups(), api.metadata()),
+                        clients),
                 new LagService(api.lag(), clients),
                 new AclService(api.acls(), clients),
                 new UserService(api.users(), clients),
@@ -250,7 +261,7 @@ final class Listeners {
                 components.commands(),
                 controller,
                 controller.adminCalls(),
-                new LeaderService(components.leader(), components.lags().leader(), peers)));
+                new LeaderService(components.leader(), components.lags().leader(), components.transactions(), peers)));
         return new GrpcListeners.Services(services, peers, components.security().peerGuard());
     }
 

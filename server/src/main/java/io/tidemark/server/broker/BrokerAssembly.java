@@ -6,8 +6,11 @@ import io.tidemark.core.log.LogDirectories;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ClusterUpdate;
 import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.txn.TxnService;
 
 /**
  * The components of one broker, started in the order of this file and stopped in reverse: it listens before it registers, and hands
@@ -25,6 +28,7 @@ public final class BrokerAssembly {
     private final Transport.Peers peers;
     private final Replicas replicas;
     private final Groups groups;
+    private final Transactions transactions;
     private final ControllerCommands commands;
     private final DiskSpaceMonitor diskSpace;
     private final HealthWatchdog watchdog;
@@ -48,9 +52,13 @@ public final class BrokerAssembly {
                 "peer connections", () -> context.transport().connect(epoch, controller), Transport.Peers::close);
         replicas = steps.start("replicas", () -> new Replicas(context, logs, epoch, peers), Replicas::close);
         groups = steps.start("group coordinator", () -> new Groups(context, replicas, peers), Groups::close);
+        transactions = steps.start(
+                "transaction coordinator",
+                () -> new Transactions(context, replicas, groups, peers, this::producerIds),
+                Transactions::close);
         commands = steps.start(
                 "controller commands",
-                () -> new ControllerCommands(context, logs, replicas, groups, peers, epoch, readiness),
+                () -> new ControllerCommands(context, logs, replicas, this::updateCoordinators, peers, epoch, readiness),
                 ControllerCommands::close);
         steps.start("scrubber", () -> new Scrubber(context, logs, replicas), Scrubber::close);
         diskSpace = steps.start(
@@ -66,6 +74,11 @@ public final class BrokerAssembly {
         peerFailures = new PeerFailureListener(
                 peers.probe(), environment.scheduler(), environment.clock(), context.metadata());
         watchdog = new HealthWatchdog(context, readiness);
+    }
+
+    private void updateCoordinators(ClusterView before, ClusterUpdate update) {
+        groups.onApplied(before, update);
+        transactions.onApplied(before);
     }
 
     /** Listens, and joins the cluster. */
@@ -157,6 +170,10 @@ public final class BrokerAssembly {
 
     public GroupCoordinator groups() {
         return groups.coordinator();
+    }
+
+    public TxnService transactions() {
+        return transactions;
     }
 
     public ControllerCommands commands() {

@@ -10,6 +10,7 @@ import io.tidemark.server.metadata.MetadataCache;
 import io.tidemark.server.metadata.PushApplication;
 import io.tidemark.server.metadata.RefusedLeaderships;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** Carries out what the controller sends to this broker. Confined to its {@link #loop}. */
 public final class ControllerCommands {
@@ -25,7 +26,7 @@ public final class ControllerCommands {
             BrokerContext context,
             Logs logs,
             Replicas local,
-            Groups groups,
+            BiConsumer<ClusterView, ClusterUpdate> coordinators,
             Transport.Peers peers,
             BrokerEpoch epoch,
             BrokerReadiness readiness) {
@@ -48,7 +49,7 @@ public final class ControllerCommands {
                 readiness.refusesToLead(refusals.observe(update));
                 context.observer().applied(before, update);
                 readiness.stateReceived(inSync.observe(update));
-                groups.onApplied(before, update);
+                coordinators.accept(before, update);
             }
         };
         this.pushes = new PushApplication(

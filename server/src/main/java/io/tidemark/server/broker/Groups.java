@@ -2,26 +2,22 @@ package io.tidemark.server.broker;
 
 import io.tidemark.core.config.GroupsConfig;
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupSettings;
-import io.tidemark.groups.shell.GroupLog;
+import io.tidemark.groups.Response;
 import io.tidemark.groups.shell.ShardLoop;
 import io.tidemark.model.ClusterUpdate;
-import io.tidemark.model.PartitionState;
-import io.tidemark.model.TopicState;
-import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.model.TopicNames;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
-import io.tidemark.server.metadata.TopicSettings;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** The group coordinator, bound to this broker's configuration, metadata and replicas. */
 final class Groups {
+    private static final int MIN_ISR = 2;
+
     private final MetadataCache metadata;
-    private final ReplicationAssembly replication;
-    private final TopicSettings settings;
-    private final OffsetsTopic offsetsTopic;
+    private final CoordinatorTopic topic;
     private final ShardLoop coordinator;
     private final GroupTopics topics = new GroupTopics();
 
@@ -29,21 +25,23 @@ final class Groups {
         BrokerEnvironment environment = context.environment();
         GroupsConfig config = context.config().groups();
         metadata = context.metadata();
-        replication = replicas.replication();
-        settings =
-                new TopicSettings(context.config().brokerId(), context.config().log(), metadata);
-        offsetsTopic = new OffsetsTopic(config, metadata, settings, environment.clock(), peers::createTopic);
+        topic = new CoordinatorTopic(spec(config), context, replicas, peers);
         coordinator = new ShardLoop(
-                new ShardLoop.Host(
-                        environment.clock(),
-                        environment.loops(),
-                        environment.randomness("groups"),
-                        environment.taskFailures(),
-                        environment.registry(),
-                        environment.rules()),
+                CoordinatorTopic.host(environment, "groups"),
                 settings(config, environment.budget().heapBytes()),
                 config.commitTimeout(),
-                (group, callback) -> callback.accept(offsetsTopic.find(group)));
+                this::find);
+    }
+
+    private static CoordinatorTopic.Spec spec(GroupsConfig config) {
+        return new CoordinatorTopic.Spec(
+                TopicNames.OFFSETS,
+                "consumer groups",
+                "offsets.topic.replication.factor",
+                config.topicPartitions(),
+                config.topicReplicationFactor(),
+                MIN_ISR,
+                config.topicSegmentBytes());
     }
 
     private static GroupSettings settings(GroupsConfig config, long heapBytes) {
@@ -65,27 +63,20 @@ final class Groups {
 
     /** Called after each push, once the replicas have their roles. Does nothing in a cluster that uses no groups. */
     void onApplied(ClusterView before, ClusterUpdate update) {
-        ClusterView view = metadata.view();
-        TopicState topic = view.topics().get(GroupCoordinator.OFFSETS_TOPIC);
-        if (topic == null && !before.topics().containsKey(GroupCoordinator.OFFSETS_TOPIC)) {
-            return;
-        }
-        SortedMap<Integer, GroupLog> led = new TreeMap<>();
-        int partitions = 0;
-        if (topic != null && offsetsTopic.isUsable(topic)) {
-            partitions = topic.partitions().size();
-            topic.partitions().forEach((index, state) -> leadership(state).ifPresent(log -> led.put(index, log)));
-        }
-        coordinator.update(topics.after(view, update.topics()), partitions, led);
+        topic.leaderships(before)
+                .ifPresent(now -> coordinator.update(
+                        topics.after(metadata.view(), update.topics()), now.partitions(), now.led()));
     }
 
-    private Optional<GroupLog> leadership(PartitionState state) {
-        return replication
-                .local()
-                .partition(state.partition())
-                .filter(replica -> replica.topicId().equals(state.topicId())
-                        && replica.view().leadsIn(state.leaderEpoch()))
-                .map(replica -> new ReplicatedGroupLog(replication, settings, replica, state.leaderEpoch()));
+    private void find(String group, Consumer<Response> callback) {
+        topic.find(
+                group,
+                state -> callback.accept(new Response.Located(state.leader())),
+                reason -> callback.accept(new Response.Failed(GroupError.COORDINATOR_NOT_AVAILABLE, reason)));
+    }
+
+    CoordinatorTopic topic() {
+        return topic;
     }
 
     GroupCoordinator coordinator() {

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A replica of the offsets topic in one leader epoch. Every append and read names that epoch, so none succeeds in another. */
+/** A replica of a {@link CoordinatorTopic} in one leader epoch. Every append and read names that epoch, so none succeeds in another. */
 record ReplicatedGroupLog(ReplicationAssembly replication, TopicSettings settings, Partition replica, int leaderEpoch)
         implements GroupLog {
     @Override

@@ -12,6 +12,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.DamageChannel;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.LeaderChannels;
+import io.tidemark.server.txn.TxnPeers;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -38,6 +39,8 @@ public interface Transport {
         PeerProbe probe();
 
         Pinger pinger();
+
+        TxnPeers transactions();
 
         /** Asks the controller once, in this broker's own name. The callback gets the error and its message, once, on any thread. */
         void createTopic(TopicSpec topic, BiConsumer<ErrorCode, String> callback);

@@ -26,6 +26,7 @@ import io.tidemark.wire.v1.LagServiceGrpc;
 import io.tidemark.wire.v1.MetadataServiceGrpc;
 import io.tidemark.wire.v1.PlainServiceGrpc;
 import io.tidemark.wire.v1.ProduceServiceGrpc;
+import io.tidemark.wire.v1.TransactionServiceGrpc;
 import io.tidemark.wire.v1.UserServiceGrpc;
 import java.util.Collection;
 import java.util.HashMap;
@@ -71,6 +72,7 @@ final class AccessRules implements ServerInterceptor {
                 PlainServiceGrpc.getSubscribeGroupMethod(),
                 PlainServiceGrpc.getSubscribeMethod()));
         all.open(GroupServiceGrpc.getServiceDescriptor().getMethods());
+        all.open(TransactionServiceGrpc.getServiceDescriptor().getMethods());
         // The service does not start unless each of these is an AdminRequest.
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
         return all;
@@ -91,7 +93,9 @@ final class AccessRules implements ServerInterceptor {
                 BrokerCommandServiceGrpc.getDescribeLogEndsMethod(),
                 LeaderServiceGrpc.getDeleteRecordsMethod(),
                 LeaderServiceGrpc.getValidateDeleteRecordsMethod(),
-                LeaderServiceGrpc.getMeasureLagMethod()));
+                LeaderServiceGrpc.getMeasureLagMethod(),
+                LeaderServiceGrpc.getWriteMarkersMethod(),
+                LeaderServiceGrpc.getConfirmPartitionsMethod()));
         all.open(AdminServiceGrpc.getServiceDescriptor().getMethods());
         // For the plain API behind NAT. A broker may do all of this at the client listener too.
         all.open(ProduceServiceGrpc.getServiceDescriptor().getMethods());

@@ -11,17 +11,27 @@ import io.tidemark.server.api.mapping.DeleteRecordsMapper;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.LagMapper;
 import io.tidemark.server.api.mapping.Responses;
+import io.tidemark.server.api.mapping.TxnMapper;
 import io.tidemark.server.grpc.StreamContext;
 import io.tidemark.server.grpc.UnaryResponder;
 import io.tidemark.server.lag.LeaderLags;
 import io.tidemark.server.lag.Position;
+import io.tidemark.server.txn.TxnPeers.MarkerWrite;
+import io.tidemark.server.txn.TxnService;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.wire.internal.v1.ConfirmPartitionsRequest;
+import io.tidemark.wire.internal.v1.ConfirmPartitionsResponse;
 import io.tidemark.wire.internal.v1.LeaderServiceGrpc;
 import io.tidemark.wire.internal.v1.MeasureLagRequest;
 import io.tidemark.wire.internal.v1.MeasureLagResponse;
+import io.tidemark.wire.internal.v1.WriteMarkersRequest;
+import io.tidemark.wire.internal.v1.WriteMarkersResponse;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import io.tidemark.wire.v1.DeleteRecordsResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What other brokers ask of this one as a partition's leader. On the peers' listener only. */
 public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase {
@@ -29,12 +39,14 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
 
     private final LocalLeader leader;
     private final LeaderLags lags;
+    private final TxnService transactions;
     private final RequestMeter meter;
     private final RequestMeters meters;
 
-    public LeaderService(LocalLeader leader, LeaderLags lags, StreamContext context) {
+    public LeaderService(LocalLeader leader, LeaderLags lags, TxnService transactions, StreamContext context) {
         this.leader = leader;
         this.lags = lags;
+        this.transactions = transactions;
         this.meters = context.meters();
         this.meter = context.meters().of("LeaderDeleteRecords");
     }
@@ -68,15 +80,8 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
     @Override
     public void measureLag(MeasureLagRequest request, StreamObserver<MeasureLagResponse> observer) {
         UnaryResponder<MeasureLagResponse> responder = new UnaryResponder<>(observer, meters.of("MeasureLag"));
-        List<Position> positions;
-        try {
-            positions = LagMapper.positions(request);
-        } catch (IllegalArgumentException e) {
-            responder.fail(
-                    Status.INVALID_ARGUMENT
-                            .withDescription(Responses.brief(String.valueOf(e.getMessage())))
-                            .asRuntimeException(),
-                    ErrorCode.INVALID_REQUEST);
+        List<Position> positions = parse(() -> LagMapper.positions(request), responder);
+        if (positions == null) {
             return;
         }
         lags.measure(positions, Duration.ofMillis(request.getReadTimeMs()), found -> {
@@ -86,5 +91,45 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
             }
             responder.respond(response.build(), ErrorCode.NONE);
         });
+    }
+
+    @Override
+    public void writeMarkers(WriteMarkersRequest request, StreamObserver<WriteMarkersResponse> observer) {
+        UnaryResponder<WriteMarkersResponse> responder = new UnaryResponder<>(observer, meters.of("WriteMarkers"));
+        List<MarkerWrite> writes = parse(() -> TxnMapper.fromWire(request), responder);
+        if (writes != null) {
+            transactions.writeMarkers(writes, errors -> responder.respond(
+                    WriteMarkersResponse.newBuilder()
+                            .addAllErrors(errors.stream().map(ErrorCodes::toWire).toList())
+                            .build(),
+                    errors.stream().filter(error -> error != ErrorCode.NONE).findFirst().orElse(ErrorCode.NONE)));
+        }
+    }
+
+    @Override
+    public void confirmPartitions(ConfirmPartitionsRequest request, StreamObserver<ConfirmPartitionsResponse> observer) {
+        UnaryResponder<ConfirmPartitionsResponse> responder =
+                new UnaryResponder<>(observer, meters.of("ConfirmPartitions"));
+        TxnRequest parsed = parse(() -> TxnMapper.fromWire(request), responder);
+        if (parsed != null) {
+            transactions.coordinator().submit(parsed, result -> {
+                ConfirmPartitionsResponse response = TxnMapper.toWire(result);
+                responder.respond(response, ErrorCodes.fromWire(response.getError()));
+            });
+        }
+    }
+
+    /** Null after it has refused a malformed request. */
+    private static <T> @Nullable T parse(Supplier<T> parser, UnaryResponder<?> responder) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            responder.fail(
+                    Status.INVALID_ARGUMENT
+                            .withDescription(Responses.brief(String.valueOf(e.getMessage())))
+                            .asRuntimeException(),
+                    ErrorCode.INVALID_REQUEST);
+            return null;
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.tidemark.mapping.Received;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.PartError;
@@ -50,7 +51,15 @@ final class ProduceMapper {
                         TopicIdField.parse(part.getTopicId())));
             }
         }
-        return new Parsed(new Produce.Request(acks == null ? Acks.NONE : acks, wire.getTimeoutMs(), parts), order);
+        String id = wire.getTransactionalId();
+        return new Parsed(
+                new Produce.Request(
+                        acks == null ? Acks.NONE : acks,
+                        wire.getTimeoutMs(),
+                        parts,
+                        Produce.Origin.NATIVE,
+                        id.isEmpty() ? null : new Produce.Transaction(id, TxnProtocol.V2)),
+                order);
     }
 
     static ProduceResponse toWire(

@@ -6,17 +6,15 @@ import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.Response;
 import io.tidemark.mapping.AdminMapper;
-import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
-import io.tidemark.server.api.ClusterMetadata;
 import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.TopicSelection;
 import io.tidemark.server.api.mapping.Responses;
-import io.tidemark.server.grpc.data.MetadataMapper;
+import io.tidemark.server.grpc.UnaryService;
 import io.tidemark.wire.v1.CommitOffsetsRequest;
 import io.tidemark.wire.v1.CommitOffsetsResponse;
 import io.tidemark.wire.v1.DeleteGroupRequest;
@@ -26,7 +24,6 @@ import io.tidemark.wire.v1.DeleteOffsetsResponse;
 import io.tidemark.wire.v1.DescribeGroupRequest;
 import io.tidemark.wire.v1.FetchOffsetsRequest;
 import io.tidemark.wire.v1.FindCoordinatorRequest;
-import io.tidemark.wire.v1.FindCoordinatorResponse;
 import io.tidemark.wire.v1.GroupHeartbeatRequest;
 import io.tidemark.wire.v1.GroupServiceGrpc;
 import io.tidemark.wire.v1.ListGroupsRequest;
@@ -38,7 +35,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The methods of GroupService over {@link GroupApi}, without a transport, so that the simulator runs them too. Thread-safe. */
-public final class GroupMethods {
+public final class GroupMethods implements UnaryService.Methods {
     private static final Set<String> VALIDATIONS = Set.of(
             GroupServiceGrpc.getValidateCommitOffsetsMethod().getFullMethodName(),
             GroupServiceGrpc.getValidateDeleteOffsetsMethod().getFullMethodName(),
@@ -55,11 +52,7 @@ public final class GroupMethods {
         this.sessionTimeoutMs = sessionTimeoutMs;
     }
 
-    /**
-     * Runs one call. The callback runs exactly once, on any thread; every refusal is a response with an error.
-     *
-     * @return to cancel when the caller no longer waits
-     */
+    @Override
     @SuppressWarnings("unchecked") // each request type belongs to one method, and is mapped to that method's response
     public <Q, A extends Message> Cancellable call(
             Caller caller, String host, MethodDescriptor<Q, A> method, Q request, Consumer<A> callback) {
@@ -122,7 +115,7 @@ public final class GroupMethods {
                 .get(0)
                 .name();
         if (response instanceof Response.Located located) {
-            return coordinator(caller, located.brokerId());
+            return GroupResponseMapper.located(metadata, caller, located.brokerId());
         } else if (response instanceof Response.Assigned assigned) {
             return GroupResponseMapper.assigned(assigned, sessionTimeoutMs, names);
         } else if (response instanceof Response.PartitionResults results) {
@@ -143,18 +136,5 @@ public final class GroupMethods {
             return GroupResponseMapper.described(group, caller::sees);
         }
         return DeleteGroupResponse.getDefaultInstance();
-    }
-
-    private FindCoordinatorResponse coordinator(Caller caller, int brokerId) {
-        ClusterMetadata cluster = metadata.lookUp(caller, new TopicSelection.ByName(List.of()));
-        BrokerRegistration broker = cluster.brokers().get(brokerId);
-        return broker == null
-                ? Responses.withError(
-                        FindCoordinatorResponse.getDefaultInstance(),
-                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                        "the coordinator, broker " + brokerId + ", is not up")
-                : FindCoordinatorResponse.newBuilder()
-                        .setCoordinator(MetadataMapper.toWire(broker, cluster.drained()))
-                        .build();
     }
 }

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the requests of GroupService. Each method throws {@link IllegalArgumentException} for a malformed one. */
-final class GroupRequestMapper {
+public final class GroupRequestMapper {
     /** A packed list counts as one entry in the listener's limit, so its length is bounded here. */
     static final int MAX_OWNED_PARTITIONS = 100_000;
 
@@ -48,7 +48,7 @@ final class GroupRequestMapper {
                 request.hasOwned() ? owned(request.getOwned()) : null);
     }
 
-    static GroupEvent.CommitOffsets commit(long token, CommitOffsetsRequest request) {
+    public static GroupEvent.CommitOffsets commit(long token, CommitOffsetsRequest request) {
         SortedMap<TopicPartition, Commit> offsets = new TreeMap<>();
         for (GroupOffset each : request.getOffsetsList()) {
             require(each.getOffset() >= 0, "an offset must not be negative");
@@ -76,7 +76,8 @@ final class GroupRequestMapper {
                 request.getGroup(),
                 Identity.NONE,
                 -1,
-                request.getPartitionsCount() == 0 ? null : partitions(request.getPartitionsList()));
+                request.getPartitionsCount() == 0 ? null : partitions(request.getPartitionsList()),
+                request.getRequireStable());
     }
 
     static GroupEvent.DeleteOffsets delete(long token, DeleteOffsetsRequest request) {

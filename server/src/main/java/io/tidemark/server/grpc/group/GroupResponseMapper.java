@@ -6,13 +6,20 @@ import io.tidemark.groups.PartitionId;
 import io.tidemark.groups.Response;
 import io.tidemark.kafka.wire.ConsumerAssignment;
 import io.tidemark.kafka.wire.ConsumerSubscription;
+import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.ClusterMetadata;
+import io.tidemark.server.api.MetadataApi;
+import io.tidemark.server.api.TopicSelection;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.Responses;
+import io.tidemark.server.grpc.data.MetadataMapper;
 import io.tidemark.wire.v1.DescribeGroupResponse;
 import io.tidemark.wire.v1.FetchOffsetsResponse;
+import io.tidemark.wire.v1.FindCoordinatorResponse;
 import io.tidemark.wire.v1.GroupAssignment;
 import io.tidemark.wire.v1.GroupHeartbeatResponse;
 import io.tidemark.wire.v1.GroupOffset;
@@ -31,10 +38,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the responses of GroupService. */
-final class GroupResponseMapper {
+public final class GroupResponseMapper {
     private GroupResponseMapper() {}
 
-    static ErrorCode error(GroupError error) {
+    public static ErrorCode error(GroupError error) {
         return switch (error) {
             case GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED -> ErrorCode.AUTHORIZATION_FAILED;
             case UNKNOWN_TOPIC_ID -> ErrorCode.INCONSISTENT_TOPIC_ID;
@@ -44,6 +51,19 @@ final class GroupResponseMapper {
                 ErrorCode.INVALID_REQUEST;
             default -> ErrorCode.valueOf(error.name());
         };
+    }
+
+    public static FindCoordinatorResponse located(MetadataApi metadata, Caller caller, int brokerId) {
+        ClusterMetadata cluster = metadata.lookUp(caller, new TopicSelection.ByName(List.of()));
+        BrokerRegistration broker = cluster.brokers().get(brokerId);
+        return broker == null
+                ? Responses.withError(
+                        FindCoordinatorResponse.getDefaultInstance(),
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "the coordinator, broker " + brokerId + ", is not up")
+                : FindCoordinatorResponse.newBuilder()
+                        .setCoordinator(MetadataMapper.toWire(broker, cluster.drained()))
+                        .build();
     }
 
     static GroupHeartbeatResponse assigned(
@@ -58,7 +78,7 @@ final class GroupResponseMapper {
         return wire.build();
     }
 
-    static List<GroupPartitionResult> results(Response.PartitionResults results) {
+    public static List<GroupPartitionResult> results(Response.PartitionResults results) {
         return results.errors().entrySet().stream()
                 .map(each -> GroupPartitionResult.newBuilder()
                         .setPartition(partition(each.getKey()))
@@ -67,7 +87,7 @@ final class GroupResponseMapper {
                 .toList();
     }
 
-    /** A partition that was left out would look as if it had no offset, so one refusal fails the request. */
+    /** A partition that was left out would look as if it had no offset, so one that is refused or unstable fails the request. */
     static FetchOffsetsResponse fetched(Response.Fetched fetched) {
         if (!fetched.refused().isEmpty()) {
             return Responses.withError(
@@ -75,6 +95,11 @@ final class GroupResponseMapper {
                     ErrorCode.AUTHORIZATION_FAILED,
                     "the ACLs do not allow DESCRIBE on topic "
                             + fetched.refused().first().topic());
+        } else if (!fetched.unstable().isEmpty()) {
+            return Responses.withError(
+                    FetchOffsetsResponse.getDefaultInstance(),
+                    ErrorCode.UNSTABLE_OFFSET_COMMIT,
+                    "an open transaction has an offset for " + fetched.unstable().first());
         }
         FetchOffsetsResponse.Builder wire = FetchOffsetsResponse.newBuilder();
         fetched.offsets().forEach((partition, offset) -> {

@@ -23,10 +23,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class OffsetsTopicGuardTest {
+final class InternalTopicGuardTest {
     private final List<ErrorCode> outcomes = new ArrayList<>();
     private final SortedMap<String, TopicState> topics = new TreeMap<>();
-    private final AdminRoute guard = new OffsetsTopicGuard(
+    private final AdminRoute guard = new InternalTopicGuard(
             new AdminRoute() {
                 @Override
                 public <Q, A extends Message> void forward(

@@ -1,25 +1,38 @@
-package io.tidemark.server.grpc.group;
+package io.tidemark.server.grpc;
 
 import com.google.protobuf.Message;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
 import io.tidemark.mapping.AdminMapper;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.api.RequestMeters;
-import io.tidemark.server.grpc.CallerContext;
-import io.tidemark.server.grpc.StreamContext;
-import io.tidemark.server.grpc.UnaryResponder;
-import io.tidemark.wire.v1.GroupServiceGrpc;
 import java.util.Objects;
+import java.util.function.Consumer;
 
-/** {@link GroupMethods} on a gRPC listener. */
-public final class GroupService implements BindableService {
-    private final GroupMethods methods;
+/** A service of unary calls whose responses carry their errors, on a gRPC listener. */
+public final class UnaryService implements BindableService {
+    private final ServiceDescriptor descriptor;
+    private final Methods methods;
     private final RequestMeters meters;
 
-    public GroupService(GroupMethods methods, StreamContext context) {
+    /** All methods of a service, without a transport. */
+    public interface Methods {
+        /**
+         * Runs one call. The callback runs exactly once, on any thread; every refusal is a response with an error.
+         *
+         * @return to cancel when the caller no longer waits
+         */
+        <Q, A extends Message> Cancellable call(
+                Caller caller, String host, MethodDescriptor<Q, A> method, Q request, Consumer<A> callback);
+    }
+
+    public UnaryService(ServiceDescriptor descriptor, Methods methods, StreamContext context) {
+        this.descriptor = descriptor;
         this.methods = methods;
         this.meters = context.meters();
     }
@@ -27,11 +40,8 @@ public final class GroupService implements BindableService {
     @Override
     @SuppressWarnings("unchecked") // every response is a message
     public ServerServiceDefinition bindService() {
-        ServerServiceDefinition.Builder service =
-                ServerServiceDefinition.builder(GroupServiceGrpc.getServiceDescriptor());
-        GroupServiceGrpc.getServiceDescriptor()
-                .getMethods()
-                .forEach(method -> bind(service, (MethodDescriptor<?, ? extends Message>) method));
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor);
+        descriptor.getMethods().forEach(method -> bind(service, (MethodDescriptor<?, ? extends Message>) method));
         return service.build();
     }
 

@@ -1,0 +1,12 @@
+package io.tidemark.core.config;
+
+import java.time.Duration;
+
+/** The transaction coordinator and its topic; docs/configuration.md describes each value. */
+public record TransactionsConfig(
+        int topicPartitions,
+        int topicReplicationFactor,
+        int topicMinIsr,
+        int topicSegmentBytes,
+        int maxTimeoutMs,
+        Duration idExpiration) {}

@@ -1,0 +1,211 @@
+package io.tidemark.server.broker;
+
+import io.tidemark.coordination.broker.ProducerIds;
+import io.tidemark.core.config.TransactionsConfig;
+import io.tidemark.groups.GroupEvent.CommitOffsets;
+import io.tidemark.groups.Response;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TopicNames;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
+import io.tidemark.replication.ReplicationAssembly;
+import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.replication.produce.MarkerHandler;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.runtime.Clock;
+import io.tidemark.runtime.EventLoops;
+import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.metrics.LimitMeters;
+import io.tidemark.server.txn.CoordinatorRoute;
+import io.tidemark.server.txn.MarkerRoute;
+import io.tidemark.server.txn.TxnFormat;
+import io.tidemark.server.txn.TxnOffsets;
+import io.tidemark.server.txn.TxnPeers.MarkerWrite;
+import io.tidemark.server.txn.TxnProduces;
+import io.tidemark.server.txn.TxnService;
+import io.tidemark.txn.TxnCoordinator;
+import io.tidemark.txn.TxnResponse;
+import io.tidemark.txn.TxnResponse.Failed;
+import io.tidemark.txn.TxnSettings;
+import io.tidemark.txn.shell.TxnLoop;
+import io.tidemark.txn.shell.TxnPorts;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The transaction coordinator and the leaders' side of transactions, bound to this broker's configuration, metadata and replicas. */
+final class Transactions implements TxnService {
+    private final MetadataCache metadata;
+    private final MarkerHandler markers;
+    private final CoordinatorTopic topic;
+    private final TxnLoop coordinator;
+    private final EventLoops.Loop appends;
+    private final MarkerRoute markerRoute;
+    private final TxnProduces produces;
+    private final TxnOffsets offsets;
+
+    /** @param producerIds not used before the first push */
+    Transactions(
+            BrokerContext context,
+            Replicas replicas,
+            Groups groups,
+            Transport.Peers peers,
+            Supplier<ProducerIds> producerIds) {
+        BrokerEnvironment environment = context.environment();
+        TransactionsConfig config = context.config().transactions();
+        int brokerId = context.config().brokerId();
+        long memoryBytes = environment.budget().heapBytes() / 16;
+        metadata = context.metadata();
+        markers = replicas.replication().markers();
+        topic = new CoordinatorTopic(spec(config), context, replicas, peers);
+        markerRoute = new MarkerRoute(
+                brokerId, metadata::view, markers::write, groups.coordinator()::endTransaction, peers.transactions());
+        coordinator = new TxnLoop(
+                CoordinatorTopic.host(environment, "transactions"),
+                new TxnSettings(config.maxTimeoutMs(), config.idExpiration().toMillis(), memoryBytes),
+                context.config().groups().commitTimeout(),
+                new Ports(producerIds));
+        CoordinatorRoute route = new CoordinatorRoute(brokerId, metadata::view, coordinator, peers.transactions());
+        appends = environment.loops().open("tidemark-txn-appends");
+        produces = new TxnProduces(
+                new Leader(replicas.replication(), environment.clock()), route, appends, memoryBytes);
+        offsets = new TxnOffsets(brokerId, groups.topic()::find, groups.coordinator(), coordinator, route);
+        LimitMeters.register(
+                environment.registry(),
+                "txn_produce_bytes",
+                memoryBytes,
+                produces,
+                TxnProduces::heldBytes,
+                TxnProduces::refusals);
+    }
+
+    private static CoordinatorTopic.Spec spec(TransactionsConfig config) {
+        return new CoordinatorTopic.Spec(
+                TopicNames.TRANSACTIONS,
+                "transactions",
+                "transaction.state.log.replication.factor",
+                config.topicPartitions(),
+                config.topicReplicationFactor(),
+                config.topicMinIsr(),
+                config.topicSegmentBytes());
+    }
+
+    /** Called after each push, once the replicas have their roles. It ignores the format: a transaction that has begun must end. */
+    void onApplied(ClusterView before) {
+        topic.leaderships(before).ifPresent(now -> coordinator.update(now.partitions(), now.led()));
+    }
+
+    @Override
+    public TxnCoordinator coordinator() {
+        return coordinator;
+    }
+
+    @Override
+    public void writeMarkers(List<MarkerWrite> writes, Consumer<List<ErrorCode>> callback) {
+        markerRoute.writeHere(writes, callback);
+    }
+
+    @Override
+    public Cancellable produce(Produce.Request request, Consumer<List<Produce.Result>> callback) {
+        return produces.produce(request, callback);
+    }
+
+    @Override
+    public void addGroup(String id, ProducerIdAndEpoch producer, String group, Consumer<TxnResponse> callback) {
+        offsets.addGroup(id, producer, group, callback);
+    }
+
+    @Override
+    public void commitOffsets(
+            Produce.Transaction transaction,
+            ProducerIdAndEpoch producer,
+            CommitOffsets commit,
+            Consumer<Failed> refused,
+            Consumer<Response> callback) {
+        offsets.commit(transaction, producer, commit, refused, callback);
+    }
+
+    @Override
+    public MarkerHandler.Producers producers(TopicPartition partition) {
+        return markers.producers(partition);
+    }
+
+    @Override
+    public void abortOpenAt(TopicPartition partition, long firstOffset, Consumer<ErrorCode> callback) {
+        markers.abortOpenAt(partition, firstOffset, MarkerRoute.TIMEOUT_MS, callback);
+    }
+
+    void close() {
+        coordinator.close();
+        appends.close();
+    }
+
+    private final class Ports implements TxnPorts {
+        private final Supplier<ProducerIds> producerIds;
+
+        Ports(Supplier<ProducerIds> producerIds) {
+            this.producerIds = producerIds;
+        }
+
+        @Override
+        public void find(String transactionalId, Consumer<TxnResponse> callback) {
+            ClusterView view = metadata.view();
+            Optional<Failed> refusal = topic.isUsableIn(view) ? Optional.empty() : TxnFormat.refusal(view);
+            refusal.ifPresentOrElse(
+                    callback,
+                    () -> topic.find(
+                            transactionalId,
+                            state -> callback.accept(new TxnResponse.Located(state.leader())),
+                            reason -> callback.accept(new Failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, reason))));
+        }
+
+        @Override
+        public void newProducerId(Consumer<OptionalLong> callback) {
+            producerIds
+                    .get()
+                    .allocate(result -> callback.accept(
+                            result.error() == ErrorCode.NONE
+                                    ? OptionalLong.of(result.producerId())
+                                    : OptionalLong.empty()));
+        }
+
+        @Override
+        public boolean exists(TopicPartition partition) {
+            return metadata.view().partition(partition).isPresent();
+        }
+
+        @Override
+        public void writeMarker(
+                TxnMarker marker, SortedSet<TopicPartition> partitions, Consumer<SortedSet<TopicPartition>> callback) {
+            markerRoute.send(marker, partitions, callback);
+        }
+    }
+
+    private record Leader(ReplicationAssembly replication, Clock clock) implements TxnProduces.Leader {
+        @Override
+        public Cancellable produce(Produce.Request request, Consumer<List<Produce.Result>> callback) {
+            return replication.produces().produce(request, callback);
+        }
+
+        @Override
+        public boolean needsNumber(TopicPartition partition, ProducerIdAndEpoch producer) {
+            return replication
+                    .local()
+                    .partition(partition)
+                    .filter(replica ->
+                            replica.view().role() == PartitionView.Role.LEADER && !replica.hasOpenTransaction(producer))
+                    .isPresent();
+        }
+
+        @Override
+        public void expectRetries(TopicPartition partition) {
+            replication.local().partition(partition).ifPresent(replica -> replica.expectRetries(clock.monotonicNs()));
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.tidemark.server.txn;
+
+import io.tidemark.groups.Response;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicNames;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
+import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.txn.TxnPeers.MarkerWrite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Takes markers from a coordinator to the leaders of partitions, and writes those that this broker leads. Thread-safe; never blocks. */
+public final class MarkerRoute {
+    /** How long a leader waits for a marker to be committed. */
+    public static final int TIMEOUT_MS = 5_000;
+
+    private final int localBrokerId;
+    private final Supplier<ClusterView> view;
+    private final Logs logs;
+    private final Groups groups;
+    private final TxnPeers peers;
+
+    /** As {@link io.tidemark.replication.produce.MarkerHandler#write}. */
+    @FunctionalInterface
+    public interface Logs {
+        void write(TopicPartition partition, TxnMarker marker, int timeoutMs, Consumer<ErrorCode> callback);
+    }
+
+    /** As {@link io.tidemark.groups.GroupCoordinator#endTransaction}. */
+    @FunctionalInterface
+    public interface Groups {
+        void endTransaction(int partition, TxnMarker marker, Consumer<Response> callback);
+    }
+
+    public MarkerRoute(int localBrokerId, Supplier<ClusterView> view, Logs logs, Groups groups, TxnPeers peers) {
+        this.localBrokerId = localBrokerId;
+        this.view = view;
+        this.logs = logs;
+        this.groups = groups;
+        this.peers = peers;
+    }
+
+    /** Implements {@link io.tidemark.txn.shell.TxnPorts#writeMarker}, with one call for each leader. */
+    public void send(
+            TxnMarker marker, SortedSet<TopicPartition> partitions, Consumer<SortedSet<TopicPartition>> callback) {
+        ClusterView cluster = view.get();
+        SortedSet<TopicPartition> done = new TreeSet<>();
+        SortedMap<Integer, List<MarkerWrite>> byLeader = new TreeMap<>();
+        for (TopicPartition partition : partitions) {
+            // A partition existed when it was added, so one that is absent was deleted.
+            cluster.partition(partition)
+                    .ifPresentOrElse(
+                            state -> byLeader.computeIfAbsent(state.leader(), leader -> new ArrayList<>())
+                                    .add(new MarkerWrite(partition, marker)),
+                            () -> done.add(partition));
+        }
+        MarkerRoute.<Integer, List<TopicPartition>>gather(
+                List.copyOf(byLeader.keySet()),
+                (leader, committed) -> send(cluster, leader, Objects.requireNonNull(byLeader.get(leader)), committed),
+                all -> {
+                    all.forEach(done::addAll);
+                    callback.accept(done);
+                });
+    }
+
+    private void send(
+            ClusterView cluster, int leader, List<MarkerWrite> writes, Consumer<List<TopicPartition>> committed) {
+        Consumer<List<ErrorCode>> onResults = errors -> committed.accept(IntStream.range(0, writes.size())
+                .filter(i -> errors.get(i) == ErrorCode.NONE)
+                .mapToObj(i -> writes.get(i).partition())
+                .toList());
+        BrokerRegistration broker = cluster.brokers().get(leader);
+        if (leader == localBrokerId) {
+            writeHere(writes, onResults);
+        } else if (broker != null) {
+            peers.writeMarkers(broker, writes, onResults);
+        } else {
+            committed.accept(List.of());
+        }
+    }
+
+    /** Implements {@link TxnService#writeMarkers}. */
+    public void writeHere(List<MarkerWrite> writes, Consumer<List<ErrorCode>> callback) {
+        gather(writes, this::write, callback);
+    }
+
+    private void write(MarkerWrite write, Consumer<ErrorCode> callback) {
+        if (write.partition().topic().equals(TopicNames.OFFSETS)) {
+            groups.endTransaction(
+                    write.partition().partition(),
+                    write.marker(),
+                    response -> callback.accept(
+                            response instanceof Response.Done ? ErrorCode.NONE : ErrorCode.COORDINATOR_NOT_AVAILABLE));
+        } else {
+            logs.write(write.partition(), write.marker(), TIMEOUT_MS, callback);
+        }
+    }
+
+    /** Starts all calls at once. The callback gets their results in order, on the thread of the last. */
+    private static <Q, R> void gather(List<Q> requests, BiConsumer<Q, Consumer<R>> call, Consumer<List<R>> callback) {
+        AtomicReferenceArray<R> results = new AtomicReferenceArray<>(requests.size());
+        AtomicInteger open = new AtomicInteger(requests.size());
+        if (requests.isEmpty()) {
+            callback.accept(List.of());
+        }
+        IntStream.range(0, requests.size()).forEach(i -> call.accept(requests.get(i), result -> {
+            results.set(i, result);
+            if (open.decrementAndGet() == 0) {
+                callback.accept(IntStream.range(0, requests.size()).mapToObj(results::get).toList());
+            }
+        }));
+    }
+}

@@ -1,0 +1,219 @@
+package io.tidemark.server.txn;
+
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.record.InvalidBatchException;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.txn.TxnResponse;
+import io.tidemark.txn.TxnResponse.Failed;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a transaction's first write to a partition until the coordinator has confirmed the partition. Later requests of the transactional id
+ * wait behind it, so that they keep their order. All other requests go straight to the leader. Thread-safe; never blocks.
+ */
+public final class TxnProduces {
+    /** The heap that a waiting part takes besides its batches. It also bounds the number of waiting requests. */
+    static final int PART_OVERHEAD_BYTES = 1 << 10;
+
+    private final Leader leader;
+    private final Confirmations confirmations;
+    private final Executor loop;
+    private final long maxBytes;
+    private final AtomicLong heldBytes = new AtomicLong();
+    private final AtomicLong refusals = new AtomicLong();
+
+    /** By transactional id; no queue is empty. A request leaves only after its append. Guarded by this. */
+    private final Map<String, Queue<HeldProduce>> queues = new HashMap<>();
+
+    /** The partitions of this broker. */
+    public interface Leader {
+        /** As {@link io.tidemark.replication.produce.ProduceHandler#produce}. */
+        Cancellable produce(Produce.Request request, Consumer<List<Produce.Result>> callback);
+
+        /** Whether this broker leads the partition, and the producer has no transaction open there in its epoch. */
+        boolean needsNumber(TopicPartition partition, ProducerIdAndEpoch producer);
+
+        /** As {@link io.tidemark.replication.partition.Partition#expectRetries}. */
+        void expectRetries(TopicPartition partition);
+    }
+
+    /** The partitions in which a request opens the producer's transaction. */
+    private record Opening(ProducerIdAndEpoch producer, SortedSet<TopicPartition> partitions) {
+        boolean includes(Produce.Part part) {
+            return partitions.contains(part.partition()) && producer.equals(producerOf(part));
+        }
+    }
+
+    /**
+     * @param loop appends what has waited: confirmations arrive on threads that must not validate or write batches
+     * @param maxBytes of all waiting parts
+     */
+    public TxnProduces(Leader leader, Confirmations confirmations, Executor loop, long maxBytes) {
+        this.leader = leader;
+        this.confirmations = confirmations;
+        this.loop = loop;
+        this.maxBytes = maxBytes;
+    }
+
+    /** Implements {@link TxnService#produce}. */
+    public Cancellable produce(Produce.Request request, Consumer<List<Produce.Result>> callback) {
+        Produce.Transaction transaction = request.transaction();
+        if (transaction == null || (!isWaiting(transaction.id()) && opening(request.parts()) == null)) {
+            return leader.produce(request, callback);
+        }
+        HeldProduce held = new HeldProduce(leader, request, transaction, callback);
+        request.parts().forEach(part -> hold(held, part));
+        if (held.parts().isEmpty()) {
+            held.append();
+        } else if (enqueue(held)) {
+            start(held);
+        }
+        return held;
+    }
+
+    /** Parts are admitted one by one, so that a request above the limit makes progress with each retry. */
+    private void hold(HeldProduce held, Produce.Part part) {
+        long bytes = (long) part.batches().remaining() + PART_OVERHEAD_BYTES;
+        if (heldBytes.addAndGet(bytes) <= maxBytes) {
+            held.add(part, bytes);
+            return;
+        }
+        heldBytes.addAndGet(-bytes);
+        refusals.incrementAndGet();
+        held.addRefused(
+                part,
+                bytes > maxBytes && opening(List.of(part)) != null
+                        ? new Failed(
+                                ErrorCode.MESSAGE_TOO_LARGE,
+                                "a transaction's first write to a partition may have at most "
+                                        + (maxBytes - PART_OVERHEAD_BYTES) + " bytes on this broker")
+                        : new Failed(
+                                ErrorCode.THROTTLED,
+                                "the broker is at its limit of txn_produce_bytes (" + maxBytes + ")"));
+    }
+
+    /** For the first request of a queue. */
+    private void start(HeldProduce held) {
+        Opening opening = held.isCancelled() ? null : opening(held.parts());
+        if (opening == null) {
+            loop.execute(() -> finish(held, null));
+        } else {
+            confirmations.confirm(
+                    held.transaction(),
+                    opening.producer(),
+                    opening.partitions(),
+                    response -> loop.execute(() -> onConfirmation(held, opening, response)));
+        }
+    }
+
+    private void onConfirmation(HeldProduce held, Opening opening, TxnResponse response) {
+        if (response instanceof TxnResponse.Added added) {
+            held.number(opening::includes, added.number());
+            finish(held, null);
+        } else {
+            Failed refusal = refusal((Failed) response);
+            held.refuse(opening::includes, refusal);
+            finish(held, refusal.error().isRetriable() ? refusal : null);
+        }
+    }
+
+    /** @param forLater refuses the requests that wait behind: their batches must not overtake one that the producer will send again */
+    private void finish(HeldProduce first, @Nullable Failed forLater) {
+        HeldProduce next = appendAndRemove(first);
+        while (next != null && forLater != null) {
+            next.refuse(part -> true, forLater);
+            next = appendAndRemove(next);
+        }
+        if (next != null) {
+            start(next);
+        }
+    }
+
+    /** Returns the next request of the queue. */
+    private @Nullable HeldProduce appendAndRemove(HeldProduce first) {
+        first.append();
+        heldBytes.addAndGet(-first.bytes());
+        String id = first.transaction().id();
+        synchronized (this) {
+            Queue<HeldProduce> queue = Objects.requireNonNull(queues.get(id));
+            queue.remove();
+            if (queue.isEmpty()) {
+                queues.remove(id);
+            }
+            return queue.peek();
+        }
+    }
+
+    private synchronized boolean isWaiting(String id) {
+        return queues.containsKey(id);
+    }
+
+    /** Returns whether the request is the first of its queue. */
+    private synchronized boolean enqueue(HeldProduce held) {
+        Queue<HeldProduce> queue = queues.computeIfAbsent(held.transaction().id(), id -> new ArrayDeque<>());
+        queue.add(held);
+        return queue.size() == 1;
+    }
+
+    /** Null if no part needs a number. Of several producers only the first gets one; the log refuses to open a transaction for the others. */
+    private @Nullable Opening opening(List<Produce.Part> parts) {
+        Opening opening = null;
+        for (Produce.Part part : parts) {
+            ProducerIdAndEpoch producer = producerOf(part);
+            if (producer != null && leader.needsNumber(part.partition(), producer)) {
+                opening = opening == null ? new Opening(producer, new TreeSet<>()) : opening;
+                if (opening.producer().equals(producer)) {
+                    opening.partitions().add(part.partition());
+                }
+            }
+        }
+        return opening;
+    }
+
+    /** Null unless the part begins with a transactional batch; the leader's validation then refuses it. */
+    private static @Nullable ProducerIdAndEpoch producerOf(Produce.Part part) {
+        try {
+            RecordBatch first = RecordBatch.at(part.batches(), part.batches().position());
+            return first.isTransactional() && first.hasProducerId() && first.producerEpoch() >= 0
+                    ? new ProducerIdAndEpoch(first.producerId(), first.producerEpoch())
+                    : null;
+        } catch (InvalidBatchException e) {
+            return null;
+        }
+    }
+
+    /** A coordinator's error as that of a produce, which must say that the records were not written. The codes are Kafka's. */
+    private static Failed refusal(Failed failed) {
+        ErrorCode error = switch (failed.error()) {
+            case PRODUCER_FENCED -> ErrorCode.INVALID_PRODUCER_EPOCH;
+            case CONCURRENT_TRANSACTIONS -> ErrorCode.CONCURRENT_TRANSACTIONS;
+            default -> failed.error().isRetriable() ? ErrorCode.NOT_ENOUGH_REPLICAS : failed.error();
+        };
+        return new Failed(error, "the transaction coordinator did not confirm the partition: " + failed.message());
+    }
+
+    /** What the waiting parts count against the limit. */
+    public long heldBytes() {
+        return heldBytes.get();
+    }
+
+    /** How many parts were refused at the limit. */
+    public long refusals() {
+        return refusals.get();
+    }
+}
