@@ -9,6 +9,7 @@ import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.core.purgatory.Purgatory;
 import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.core.runtime.TaskFailureHandler;
+import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.deletion.DeleteRecordsHandler;
 import io.tidemark.replication.fetch.ColdReads;
@@ -26,6 +27,7 @@ import io.tidemark.replication.follower.ReplicationLagMetrics;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.replication.partition.ReplicaSettings;
+import io.tidemark.replication.produce.MarkerHandler;
 import io.tidemark.replication.produce.ProduceHandler;
 import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.replication.throttle.PushedThrottle;
@@ -50,6 +52,7 @@ public final class ReplicationAssembly {
     private final ReplicaManager replicas;
     private final LocalReplicas local;
     private final ProduceHandler produces;
+    private final MarkerHandler markers;
     private final FetchHandler fetches;
     private final FetcherPool fetchers;
     private final IsrProposals proposals;
@@ -117,13 +120,9 @@ public final class ReplicationAssembly {
         proposals = new IsrProposals(self.controller(), table, signals, world.scheduler(), world.clock());
         late.target = proposals;
         local = new LocalReplicas(table::find, signals, world.storageFailures());
-        produces = new ProduceHandler(
-                local,
-                data.topics(),
-                waitingProduces,
-                world.clock(),
-                settings.replica().rules(),
-                disks);
+        SafetyRules rules = settings.replica().rules();
+        produces = new ProduceHandler(local, data.topics(), waitingProduces, world.clock(), rules, disks);
+        markers = new MarkerHandler(local, waitingProduces, world.clock(), rules);
         inventory = new ReplicaInventory(self.brokerId(), data.logs(), table, throttle, disks, world.clock());
         LiveBrokers live = liveBrokers(table, waitingDeletions);
         deletions = new DeleteRecordsHandler(
@@ -221,6 +220,10 @@ public final class ReplicationAssembly {
 
     public ProduceHandler produces() {
         return produces;
+    }
+
+    public MarkerHandler markers() {
+        return markers;
     }
 
     public FetchHandler fetches() {

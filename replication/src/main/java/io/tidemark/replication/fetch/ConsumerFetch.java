@@ -2,7 +2,9 @@ package io.tidemark.replication.fetch;
 
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.model.AbortedTxn;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.nio.ByteBuffer;
@@ -14,22 +16,39 @@ public final class ConsumerFetch {
     private ConsumerFetch() {}
 
     /**
-     * @param minBytes sum over the entries of high watermark position - fetch position
+     * @param minBytes sum over the entries of the bytes between the fetch offset and the end that {@code isolation} allows
      * @param maxBytes limit of the whole answer; the first partition with data gives one whole batch whatever it is
      * @param skipEmptyBatches for Kafka clients: a partition's batches begin with one that holds a record at or above the fetch offset. If
-     *     none is left below the high watermark, the last empty batch is returned, and does not count towards {@code minBytes}.
-     *     The entries are read in their order
+     *     none is left below that end, the last empty batch is returned, and does not count towards {@code minBytes}.
+     *     The entries are read in their order. Other clients get placeholders in place of markers and, with READ_COMMITTED, of aborted batches
      * @param lease for this request alone. The batches are read into it, and the handler releases it when the callback returns; a callback
      *     that needs them longer calls {@link ReadLease#transfer}
      */
     public record Request(
-            int maxWaitMs, int minBytes, int maxBytes, List<Entry> entries, boolean skipEmptyBatches, ReadLease lease) {
+            int maxWaitMs,
+            int minBytes,
+            int maxBytes,
+            List<Entry> entries,
+            boolean skipEmptyBatches,
+            ReadLease lease,
+            Isolation isolation) {
+        /** With READ_UNCOMMITTED. */
+        public Request(
+                int maxWaitMs,
+                int minBytes,
+                int maxBytes,
+                List<Entry> entries,
+                boolean skipEmptyBatches,
+                ReadLease lease) {
+            this(maxWaitMs, minBytes, maxBytes, entries, skipEmptyBatches, lease, Isolation.READ_UNCOMMITTED);
+        }
+
         /** For batches that the caller owns. */
         public Request(int maxWaitMs, int minBytes, int maxBytes, List<Entry> entries, boolean skipEmptyBatches) {
             this(maxWaitMs, minBytes, maxBytes, entries, skipEmptyBatches, ReadLease.NONE);
         }
 
-        /** For batches as they are stored. */
+        /** For a native client. */
         public Request(int maxWaitMs, int minBytes, int maxBytes, List<Entry> entries) {
             this(maxWaitMs, minBytes, maxBytes, entries, false);
         }
@@ -62,6 +81,7 @@ public final class ConsumerFetch {
      * @param batches whole batches below the high watermark
      * @param diverging set when the log was truncated below what the client has read
      * @param leader better known leader, or -1
+     * @param aborted the aborted transactions that overlap {@code batches}, by first offset; only for a Kafka client with READ_COMMITTED
      */
     public record Result(
             TopicPartition partition,
@@ -72,5 +92,21 @@ public final class ConsumerFetch {
             ByteBuffer batches,
             @Nullable EpochEnd diverging,
             int leader,
-            int leaderEpoch) {}
+            int leaderEpoch,
+            long lastStableOffset,
+            List<AbortedTxn> aborted) {
+        /** Without transactions. */
+        public Result(
+                TopicPartition partition,
+                ErrorCode error,
+                String message,
+                long highWatermark,
+                long logStartOffset,
+                ByteBuffer batches,
+                @Nullable EpochEnd diverging,
+                int leader,
+                int leaderEpoch) {
+            this(partition, error, message, highWatermark, logStartOffset, batches, diverging, leader, leaderEpoch, highWatermark, List.of());
+        }
+    }
 }

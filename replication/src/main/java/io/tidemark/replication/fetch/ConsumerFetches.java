@@ -6,6 +6,7 @@ import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.core.purgatory.Purgatory;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.TopicIdCheck;
@@ -57,6 +58,7 @@ final class ConsumerFetches {
         private final ReadScope reach;
         private final ConsumerFetch.Result[] results;
         private final ReadLease lease;
+        private final Isolation isolation;
         private final int minBytes;
         private final boolean mayWait;
         private final List<DelayedFetch.Wait> waits = new ArrayList<>();
@@ -74,6 +76,7 @@ final class ConsumerFetches {
             this.skipper = request.skipEmptyBatches() ? new EmptyBatchSkipper() : null;
             this.leftBytes = limitBytes;
             this.lease = request.lease();
+            this.isolation = request.isolation();
             this.minBytes = request.minBytes();
             this.mayWait = mayWait;
         }
@@ -114,6 +117,7 @@ final class ConsumerFetches {
         request.entries().forEach(entry -> keys.add(entry.partition()));
         DelayedFetch operation = new DelayedFetch(
                 pass.waits,
+                request.isolation(),
                 request.minBytes(),
                 Duration.ofMillis(request.maxWaitMs()),
                 () -> lastPass(request, answer));
@@ -182,7 +186,7 @@ final class ConsumerFetches {
         ConsumerRead outcome;
         try {
             outcome = partition.readForConsumer(
-                    entry, limitBytes, pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH, pass.skipper, pass.lease);
+                    entry, limitBytes, pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH, pass.skipper, pass.lease, pass.isolation);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             pass.mustTell = true;
@@ -202,7 +206,9 @@ final class ConsumerFetches {
                     ByteBuffer.allocate(0),
                     diverging.end(),
                     -1,
-                    -1);
+                    -1,
+                    before.lastStableOffset(),
+                    List.of());
         }
         ConsumerRead.Refused refused = (ConsumerRead.Refused) outcome;
         return refused(
@@ -216,10 +222,11 @@ final class ConsumerFetches {
 
     private static ConsumerFetch.Result found(
             Pass pass, ConsumerFetch.Entry entry, Partition partition, PartitionView before, ConsumerRead.Data data) {
-        pass.leftBytes -= data.batches().remaining();
-        int sizeBytes = data.onlyEmpty() ? 0 : data.batches().remaining();
+        // Batches that placeholders have replaced count, so that the limit bounds what one fetch reads.
+        pass.leftBytes -= data.readBytes();
+        int sizeBytes = data.onlyEmpty() ? 0 : data.readBytes();
         pass.foundData |= sizeBytes > 0;
-        long committedBytes = before.highWatermarkPosition() - data.fetchPosition();
+        long committedBytes = before.endPosition(pass.isolation) - data.fetchPosition();
         pass.availableBytes += Math.max(sizeBytes, committedBytes);
         if (pass.foundData && sizeBytes == 0 && committedBytes > 0 && pass.leftBytes < entry.maxBytes()) {
             pass.readsWithoutRoom++;
@@ -242,7 +249,9 @@ final class ConsumerFetches {
                 data.batches(),
                 null,
                 -1,
-                -1);
+                -1,
+                data.lastStableOffset(),
+                data.aborted());
     }
 
     private static ConsumerFetch.Result refused(

@@ -3,6 +3,7 @@ package io.tidemark.replication.fetch;
 import io.tidemark.core.purgatory.Completion;
 import io.tidemark.core.purgatory.Completion.Ending;
 import io.tidemark.core.purgatory.DelayedOperation;
+import io.tidemark.model.Isolation;
 import io.tidemark.replication.partition.PartitionView;
 import java.time.Duration;
 import java.util.List;
@@ -10,11 +11,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A consumer's fetch that waits until enough is readable: the sum of high watermark position - fetch position reaches the
- * minimum. It ends at once when a partition's role ends, its log is truncated, or the offset is deleted. Holds numbers and compares them with what is published; never counts by itself.
+ * A consumer's fetch that waits until enough is readable: the sum of end position - fetch position reaches the
+ * minimum; the end is the high watermark or the last stable offset. It ends at once when a partition's role ends, its log is truncated, or the offset is deleted. Holds numbers and compares them with what is published; never counts by itself.
  */
 final class DelayedFetch extends DelayedOperation {
     private final List<Wait> waits;
+    private final Isolation isolation;
     private final long minBytes;
     private final Runnable done;
 
@@ -42,9 +44,10 @@ final class DelayedFetch extends DelayedOperation {
     }
 
     /** @param done reads again and answers; called once, never after a cancellation */
-    DelayedFetch(List<Wait> waits, long minBytes, Duration timeout, Runnable done) {
+    DelayedFetch(List<Wait> waits, Isolation isolation, long minBytes, Duration timeout, Runnable done) {
         super(timeout);
         this.waits = List.copyOf(waits);
+        this.isolation = isolation;
         this.minBytes = minBytes;
         this.done = done;
     }
@@ -58,7 +61,7 @@ final class DelayedFetch extends DelayedOperation {
                 return true;
             }
             // Beyond the high watermark of a new leader there is nothing to read yet (I16).
-            availableBytes += Math.max(0, now.highWatermarkPosition() - wait.fetchPosition);
+            availableBytes += Math.max(0, now.endPosition(isolation) - wait.fetchPosition);
         }
         return availableBytes >= minBytes;
     }

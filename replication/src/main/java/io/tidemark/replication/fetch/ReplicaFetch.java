@@ -67,6 +67,7 @@ public final class ReplicaFetch {
     /**
      * @param batches possibly empty; owned by the receiver, unless they are in the request's lease or the receiver runs on a transport's
      *     loop ({@code LeaderChannels.openLoop})
+     * @param replicatedBound every replica has the committed log on disk below this offset. A change of this alone causes no result
      */
     public record Result(
             TopicPartition partition,
@@ -74,5 +75,17 @@ public final class ReplicaFetch {
             long highWatermark,
             long logStartOffset,
             ByteBuffer batches,
-            @Nullable EpochEnd diverging) {}
+            @Nullable EpochEnd diverging,
+            long replicatedBound) {
+        /** Without a replicated bound. */
+        public Result(
+                TopicPartition partition,
+                ErrorCode error,
+                long highWatermark,
+                long logStartOffset,
+                ByteBuffer batches,
+                @Nullable EpochEnd diverging) {
+            this(partition, error, highWatermark, logStartOffset, batches, diverging, 0);
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.tidemark.replication.fetch;
 
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.core.log.Log;
 import io.tidemark.core.log.ReadRequest.Minimum;
 import io.tidemark.core.purgatory.Completion;
 import io.tidemark.core.purgatory.Completion.Ending;
@@ -252,7 +253,7 @@ final class ReplicaFetches {
                 pass.availableBytes += Math.max(data.batches().remaining(), endPosition - data.fetchPosition());
             }
             session.readAt(at, data.fetchPosition(), allowance);
-            found(session, pass, at, data);
+            found(session, pass, at, data, partition.log());
             return;
         }
         pass.mustTell = true;
@@ -278,7 +279,7 @@ final class ReplicaFetches {
         return pass.foundData || allowance == ThrottleAllowance.HELD ? Minimum.NONE : Minimum.ONE_BATCH;
     }
 
-    private static void found(FetchSession session, Pass pass, Tracked at, FollowerRead.Data data) {
+    private static void found(FetchSession session, Pass pass, Tracked at, FollowerRead.Data data, Log log) {
         int sizeBytes = data.batches().remaining();
         pass.leftBytes -= sizeBytes;
         pass.foundData |= sizeBytes > 0;
@@ -287,13 +288,16 @@ final class ReplicaFetches {
             pass.untold.add(at);
         } else if (sizeBytes > 0 || session.isNews(at, data.highWatermark(), data.logStartOffset())) {
             pass.told.add(at);
+            // The log's own bound covers the followers only, and the leader can lose an unflushed tail too.
+            long replicatedBound = Math.min(log.transactions().replicatedBound(), log.forcedEnd().offset());
             pass.results.add(new ReplicaFetch.Result(
                     at.entry().partition(),
                     ErrorCode.NONE,
                     data.highWatermark(),
                     data.logStartOffset(),
                     data.batches(),
-                    null));
+                    null,
+                    replicatedBound));
         }
     }
 

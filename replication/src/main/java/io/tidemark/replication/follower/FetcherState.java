@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,7 @@ final class FetcherState {
     private final FetcherConfig config;
     private final Backoff backoff;
     private final TargetThrottle throttle;
+    private final ToLongFunction<TopicPartition> flushedOffsets;
     private final Map<TopicPartition, Entry> entries = new HashMap<>();
 
     /** What the leader's session holds once it has processed what was sent. */
@@ -110,7 +112,9 @@ final class FetcherState {
         }
     }
 
-    FetcherState(FetcherConfig config, Randomness randomness, TargetThrottle throttle) {
+    /** @param flushedOffsets below which a partition's log is on disk; reads volatiles only */
+    FetcherState(FetcherConfig config, Randomness randomness, TargetThrottle throttle, ToLongFunction<TopicPartition> flushedOffsets) {
+        this.flushedOffsets = flushedOffsets;
         this.config = config;
         this.throttle = throttle;
         this.backoff = new Backoff(config.minBackoff(), config.maxBackoff(), randomness);
@@ -280,7 +284,7 @@ final class FetcherState {
             if (wanted == null && had != null) {
                 forgotten.add(partition);
             } else if (wanted != null && (failed.contains(partition) || !wanted.equals(had))) {
-                changed.add(wanted);
+                changed.add(wanted.withFlushedOffset(flushedOffsets.applyAsLong(partition)));
             }
             failed.remove(partition);
         }

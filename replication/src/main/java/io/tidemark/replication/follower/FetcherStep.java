@@ -27,7 +27,8 @@ sealed interface FetcherStep {
                             result.highWatermark(),
                             result.logStartOffset(),
                             ByteBuffer.allocate(0),
-                            null));
+                            null,
+                            result.replicatedBound()));
         }
 
         @Override

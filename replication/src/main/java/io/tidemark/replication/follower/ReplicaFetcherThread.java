@@ -75,7 +75,7 @@ final class ReplicaFetcherThread implements AutoCloseable {
         this.leaderId = leaderId;
         this.leader = leader;
         TargetThrottle throttle = new TargetThrottle(environment.throttle(), this::isMember);
-        this.state = new FetcherState(config, environment.randomness(), throttle);
+        this.state = new FetcherState(config, environment.randomness(), throttle, this::flushedOffset);
         this.loop = environment.channels().openLoop(name, environment.loops());
     }
 
@@ -215,6 +215,11 @@ final class ReplicaFetcherThread implements AutoCloseable {
         int self = environment.self().get().brokerId();
         return partition != null
                 && partition.state().filter(state -> state.inIsr(self)).isPresent();
+    }
+
+    private long flushedOffset(TopicPartition name) {
+        Partition partition = partitions.get(name);
+        return partition == null ? 0 : partition.log().forcedEnd().offset();
     }
 
     private boolean hasRoom(TopicPartition name) {

@@ -23,10 +23,25 @@ public final class EmptyBatchSkipper {
     /** The least that a further read asks for, and that a read in vain is charged. */
     static final int STEP_BYTES = 64 << 10;
 
+    private final boolean skipsMarkers;
     private long leftBytes = BUDGET_BYTES;
 
     /** @param onlyEmpty no record is left below the request's limit */
     record Read(ReadResult result, boolean onlyEmpty) {}
+
+    /** For a Kafka client, which needs the markers. */
+    public EmptyBatchSkipper() {
+        this(false);
+    }
+
+    private EmptyBatchSkipper(boolean skipsMarkers) {
+        this.skipsMarkers = skipsMarkers;
+    }
+
+    /** One for which a transaction's marker is an empty batch too. */
+    public static EmptyBatchSkipper skippingMarkers() {
+        return new EmptyBatchSkipper(true);
+    }
 
     Read read(Log log, ReadRequest request) {
         boolean hasWholeBudget = leftBytes == BUDGET_BYTES;
@@ -47,7 +62,7 @@ public final class EmptyBatchSkipper {
             int skippedBytes = 0;
             for (RecordBatch batch : RecordBatches.of(batches)) {
                 int at = batches.position() + skippedBytes;
-                if (hasRecordFrom(batch, offset)) {
+                if (!(skipsMarkers && batch.isControl()) && hasRecordFrom(batch, offset)) {
                     return new Read(
                             within(request, data, batches.slice(at, batches.limit() - at), skippedBytes), false);
                 }

@@ -28,6 +28,7 @@ final class FollowerProgress {
     private long brokerEpoch = UNSEEN_EPOCH;
     private @Nullable LogOffset proved;
     private long logStart = UNTOLD_START;
+    private long flushed;
 
     private boolean clockRuns;
     private long caughtUpNs;
@@ -61,6 +62,15 @@ final class FollowerProgress {
 
     void logStart(long told) {
         logStart = told;
+    }
+
+    /** It has this leader's log on disk below this offset, as its last fetch said; 0 before its first. */
+    long flushed() {
+        return flushed;
+    }
+
+    void flushed(long offset) {
+        flushed = offset;
     }
 
     /** Takes over what it proved in an earlier epoch: what PROGRESS_OF_THIS_EPOCH forbids. */

@@ -55,6 +55,7 @@ final class LeaderRole {
     /** Where the logs of replicas other than this one start; replaced, never changed. */
     private SortedMap<Integer, Long> logStarts = new TreeMap<>();
 
+    private long flushedByFollowers;
     private PartitionState confirmed;
     private boolean localConfirmed;
     private @Nullable IsrProposal proposal;
@@ -204,6 +205,30 @@ final class LeaderRole {
         logStarts = Collections.unmodifiableSortedMap(gathered);
     }
 
+    /** An admitted follower whose fetch was counted has this log on disk below the offset. */
+    void onFlushed(Follower follower, long offset) {
+        FollowerProgress progress = admitted(follower);
+        if (progress.flushed() != offset) {
+            progress.flushed(offset);
+            gatherFlushed();
+        }
+    }
+
+    /**
+     * Every other replica, in sync or not, has this log on disk below this offset. What a follower has only fetched does not count: a power
+     * loss could leave it with a transaction's records but not the marker. Falls when a replica is added or comes back with a shorter log.
+     */
+    long flushedByFollowers() {
+        return flushedByFollowers;
+    }
+
+    private void gatherFlushed() {
+        flushedByFollowers = Long.MAX_VALUE;
+        for (FollowerProgress follower : followers.values()) {
+            flushedByFollowers = Math.min(flushedByFollowers, follower.flushed());
+        }
+    }
+
     /** The follower's session made a round in which its entry stayed what it was: it is alive, and where it was. */
     Advance onSessionRound(Follower follower, LeaderNow now) {
         FollowerProgress progress = followers.get(follower.brokerId());
@@ -307,6 +332,7 @@ final class LeaderRole {
                             nowNs);
         }
         gatherLogStarts();
+        gatherFlushed();
     }
 
     /** Proposes whoever may join, if nothing is under way; then moves the high watermark, which waits for them. */

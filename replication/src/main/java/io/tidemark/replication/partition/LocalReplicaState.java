@@ -38,6 +38,7 @@ final class LocalReplicaState {
     private final TruncationRule truncation;
     private final FollowerFence fence;
     private final HighWatermark highWatermark;
+    private final StableOffset stable;
 
     /** What the seeds' truncation rule goes by; as old as the last checkpoint. */
     private long checkpointedHighWatermark;
@@ -82,6 +83,7 @@ final class LocalReplicaState {
         this.fence = new FollowerFence(settings.rules());
         this.highWatermark = HighWatermark.loaded(
                 initialHighWatermark, log.startOffset(), log.end().offset());
+        this.stable = new StableOffset(log, settings.rules());
         this.checkpointedHighWatermark = highWatermark.offset();
         log.committedBound(highWatermark.offset());
         this.published = new Published(view(), idleError, known, NO_STARTS);
@@ -160,6 +162,7 @@ final class LocalReplicaState {
         }
         Advance advance = entry.wantsRecords() ? role.onFetch(from, located(offset, now.end()), now) : unmoved();
         role.onLogStart(from, entry.followerLogStart());
+        role.onFlushed(from, Math.min(entry.flushedOffset(), offset));
         return new FollowerCount.Counted(advance);
     }
 
@@ -209,6 +212,7 @@ final class LocalReplicaState {
         long logEnd = log.end().offset();
         highWatermark.followTo(FollowerRole.highWatermark(highWatermark.offset(), result.highWatermark(), logEnd));
         publish();
+        log.transactions().replicatedBound(Math.min(result.replicatedBound(), highWatermark.offset()));
         log.advanceStartOffset(result.logStartOffset());
         return done();
     }
@@ -282,8 +286,11 @@ final class LocalReplicaState {
             return new OffsetLookup.Found(start, epoch, -1, log.epochs().epochAt(start));
         }
         boolean known = leader != null && highWatermark.offset() >= leader.epochStartOffset();
+        long end = which == OffsetLookup.Which.LAST_STABLE
+                ? published.view().lastStableOffsetFrom(log.startOffset())
+                : highWatermark.offset();
         return known
-                ? new OffsetLookup.Found(highWatermark.offset(), epoch, -1, epoch)
+                ? new OffsetLookup.Found(end, epoch, -1, epoch)
                 : new OffsetLookup.Refused(ErrorCode.OFFSET_NOT_AVAILABLE, PartitionState.NO_LEADER, epoch);
     }
 
@@ -339,6 +346,9 @@ final class LocalReplicaState {
         if (log.committedBound() != view.highWatermark()) {
             log.committedBound(view.highWatermark());
         }
+        if (leader != null) {
+            log.transactions().replicatedBound(Math.min(leader.flushedByFollowers(), view.highWatermark()));
+        }
         Published now = new Published(view, idleError, known, leader == null ? NO_STARTS : leader.logStarts());
         if (!now.equals(before)) {
             published = now;
@@ -386,6 +396,10 @@ final class LocalReplicaState {
     }
 
     private Advance update(PartitionState state, LeaderNow now) {
+        if (known != null && !known.replicas().equals(state.replicas())) {
+            // The bound does not cover a new replica, and the leader of an idle partition sends no other.
+            log.transactions().replicatedBound(0);
+        }
         known = state;
         return leader == null ? unmoved() : leader.adopt(state, now);
     }
@@ -398,6 +412,7 @@ final class LocalReplicaState {
         follower = null;
         idleError = error;
         highWatermark.forgetPosition();
+        log.transactions().replicatedBound(0);
         publish();
     }
 
@@ -450,6 +465,7 @@ final class LocalReplicaState {
 
     private PartitionView view() {
         Role role = leader != null ? Role.LEADER : follower != null ? Role.FOLLOWER : Role.NONE;
+        stable.update(highWatermark);
         return new PartitionView(
                 role,
                 role == Role.NONE || known == null ? NO_EPOCH : known.leaderEpoch(),
@@ -457,6 +473,8 @@ final class LocalReplicaState {
                 highWatermark.offset(),
                 highWatermark.position(),
                 leader != null && leader.gateOpen(),
-                log.truncations());
+                log.truncations(),
+                stable.offset(),
+                stable.position());
     }
 }

@@ -8,15 +8,17 @@ import io.tidemark.core.log.LogEnd;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.ReadResult;
 import io.tidemark.core.log.TimeSearch;
+import io.tidemark.model.AbortedTxn;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.fetch.ColdReads;
-import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchEntry;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -35,10 +37,12 @@ final class LogReads {
     private static final ByteBuffer NO_BATCHES = ByteBuffer.allocate(0);
 
     private final Log log;
+    private final SafetyRules rules;
     private final FollowerFence fence;
 
     LogReads(Log log, SafetyRules rules) {
         this.log = log;
+        this.rules = rules;
         this.fence = new FollowerFence(rules);
     }
 
@@ -60,16 +64,15 @@ final class LogReads {
         return new FollowerRead.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, log.startOffset());
     }
 
-    /** Whole batches below the high watermark, for a consumer that passed the fences (I15). */
+    /** Whole batches below the request's limit, which is the view's end for that isolation, for a consumer that passed the fences (I15). */
     ConsumerRead forConsumer(
-            ConsumerFetch.Entry entry,
+            ReadRequest request,
+            int lastFetchedEpoch,
             PartitionView view,
-            int maxBytes,
-            ReadRequest.Minimum minimum,
-            @Nullable EmptyBatchSkipper skipper,
-            ReadLease lease) {
-        long offset = entry.fetchOffset();
-        Optional<EpochEnd> diverging = Fencing.divergence(log.epochs(), entry.lastFetchedEpoch(), offset);
+            Isolation isolation,
+            @Nullable EmptyBatchSkipper skipper) {
+        long offset = request.offset();
+        Optional<EpochEnd> diverging = Fencing.divergence(log.epochs(), lastFetchedEpoch, offset);
         if (diverging.isPresent()) {
             return new ConsumerRead.Diverging(diverging.get());
         }
@@ -77,38 +80,69 @@ final class LogReads {
         if (offset < log.startOffset() || offset > end.offset()) {
             return outOfRange(offset, view, end);
         }
-        if (offset >= view.highWatermark()) {
-            return data(NO_BATCHES, view, positionOf(offset, view, end));
+        if (offset >= request.limitOffset()) {
+            return nothing(view, offset == request.limitOffset() ? view.endPosition(isolation) : positionOf(offset, end));
         }
-        if (maxBytes == Partition.SKIP_READ) {
-            return data(NO_BATCHES, view, view.highWatermarkPosition());
+        if (request.maxBytes() == Partition.SKIP_READ) {
+            return nothing(view, view.endPosition(isolation));
         }
-        ReadRequest request = new ReadRequest(offset, maxBytes, view.highWatermark(), minimum, lease);
-        EmptyBatchSkipper.Read read =
-                skipper == null ? new EmptyBatchSkipper.Read(log.read(request), false) : skipper.read(log, request);
-        ReadResult result = read.result();
-        if (result instanceof ReadResult.Data found) {
-            long position = read.onlyEmpty() ? view.highWatermarkPosition() : found.position();
-            return new ConsumerRead.Data(
-                    found.batches(),
-                    view.highWatermark(),
-                    log.startOffset(),
-                    position,
-                    view.leaderEpoch(),
-                    read.onlyEmpty());
-        }
-        if (result instanceof ReadResult.Corrupt corrupt) {
-            return new ConsumerRead.Refused(
-                    ErrorCode.CORRUPT_MESSAGE,
-                    log.partition() + " is " + corrupt.damage().message(),
-                    PartitionState.NO_LEADER,
-                    view.leaderEpoch(),
-                    log.startOffset());
-        }
-        return outOfRange(offset, view, log.end());
+        ConsumerRead read;
+        do {
+            read = tryRead(request, view, isolation, skipper);
+        } while (read == null);
+        return read;
     }
 
-    /** The record that a search below the high watermark {@code latest} finds; the high watermark if it finds none. */
+    /** Null if compaction or retention came between the read and the lookup of aborted transactions, so that the two may not match. */
+    private @Nullable ConsumerRead tryRead(
+            ReadRequest request, PartitionView view, Isolation isolation, @Nullable EmptyBatchSkipper skipper) {
+        long rewrites = log.transactions().rewrites();
+        EmptyBatchSkipper.Read read =
+                skipper == null ? new EmptyBatchSkipper.Read(log.read(request), false) : skipper.read(log, request);
+        if (!(read.result() instanceof ReadResult.Data found)) {
+            return read.result() instanceof ReadResult.Corrupt corrupt
+                    ? corrupt(corrupt, view)
+                    : outOfRange(request.offset(), view, log.end());
+        }
+        ByteBuffer batches = found.batches();
+        int readBytes = batches.remaining();
+        List<AbortedTxn> aborted = List.of();
+        boolean isCommittedOnly = isolation == Isolation.READ_COMMITTED;
+        if ((isCommittedOnly || skipper == null) && TransactionalBatches.anyIn(batches)) {
+            if (isCommittedOnly) {
+                aborted = abortedIn(batches, request.offset());
+                if (log.transactions().rewrites() != rewrites || log.startOffset() > request.offset()) {
+                    return null;
+                }
+            }
+            if (skipper == null) {
+                batches = TransactionalBatches.hide(batches, aborted, request.limitOffset(), rules);
+                aborted = List.of();
+            }
+        }
+        long start = log.startOffset();
+        return new ConsumerRead.Data(
+                batches,
+                view.highWatermark(),
+                start,
+                read.onlyEmpty() ? view.endPosition(isolation) : found.position(),
+                view.leaderEpoch(),
+                read.onlyEmpty(),
+                view.lastStableOffsetFrom(start),
+                aborted,
+                readBytes);
+    }
+
+    /**
+     * A Kafka client drops a listed producer's batches until it sees an abort marker. So a transaction whose marker was skipped must not be
+     * listed: the client would drop the committed one after it.
+     */
+    private List<AbortedTxn> abortedIn(ByteBuffer batches, long fetchOffset) {
+        long from = Math.max(fetchOffset, RecordBatch.at(batches, batches.position()).baseOffset());
+        return log.transactions().aborted(from, TransactionalBatches.nextOffset(batches));
+    }
+
+    /** The record that a search below {@code latest} finds; {@code latest} if it finds none. */
     OffsetLookup forTime(LongFunction<TimeSearch.Result> below, OffsetLookup.Found latest) {
         TimeSearch.Result result;
         try {
@@ -175,15 +209,23 @@ final class LogReads {
                 : -1;
     }
 
-    private long positionOf(long offset, PartitionView view, LogEnd end) {
-        if (offset == view.highWatermark()) {
-            return view.highWatermarkPosition();
-        }
+    private long positionOf(long offset, LogEnd end) {
         return offset == end.offset() ? end.position() : log.positionOf(offset);
     }
 
-    private ConsumerRead data(ByteBuffer batches, PartitionView view, long position) {
-        return new ConsumerRead.Data(batches, view.highWatermark(), log.startOffset(), position, view.leaderEpoch());
+    private ConsumerRead nothing(PartitionView view, long position) {
+        long start = log.startOffset();
+        return new ConsumerRead.Data(
+                NO_BATCHES, view.highWatermark(), start, position, view.leaderEpoch(), false, view.lastStableOffsetFrom(start), List.of(), 0);
+    }
+
+    private ConsumerRead corrupt(ReadResult.Corrupt corrupt, PartitionView view) {
+        return new ConsumerRead.Refused(
+                ErrorCode.CORRUPT_MESSAGE,
+                log.partition() + " is " + corrupt.damage().message(),
+                PartitionState.NO_LEADER,
+                view.leaderEpoch(),
+                log.startOffset());
     }
 
     private ConsumerRead outOfRange(long offset, PartitionView view, LogEnd end) {

@@ -1,6 +1,7 @@
 package io.tidemark.replication.partition;
 
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 
 /** What a leader answers to "where does the partition start or end, or reach a time?". */
 public sealed interface OffsetLookup {
@@ -9,7 +10,14 @@ public sealed interface OffsetLookup {
         /** The log start offset. */
         EARLIEST,
         /** The high watermark: what a consumer that starts at the end fetches first. */
-        LATEST
+        LATEST,
+        /** The last stable offset: the same for a consumer with READ_COMMITTED. */
+        LAST_STABLE;
+
+        /** The end of the partition for a consumer. */
+        public static Which endFor(Isolation isolation) {
+            return isolation == Isolation.READ_COMMITTED ? LAST_STABLE : LATEST;
+        }
     }
 
     /**
@@ -24,7 +32,7 @@ public sealed interface OffsetLookup {
             this(offset, leaderEpoch, -1, -1);
         }
 
-        /** Whether a search by time found a record. If it did not, the offset is the high watermark. */
+        /** Whether a search by time found a record. If it did not, the offset is the end of the search. */
         public boolean hasRecord() {
             return timestampMs >= 0;
         }

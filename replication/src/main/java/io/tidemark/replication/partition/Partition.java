@@ -1,27 +1,30 @@
 package io.tidemark.replication.partition;
 
 import io.tidemark.core.buffer.ReadLease;
-import io.tidemark.core.log.AppendResult;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogClosedException;
 import io.tidemark.core.log.LogEnd;
+import io.tidemark.core.log.LogTransactions;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.TimeSearch;
-import io.tidemark.core.log.UnknownProducers;
 import io.tidemark.core.runtime.Invariant;
+import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.Acks;
 import io.tidemark.model.BrokerReplicas.FollowerLag;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Became.Change;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * of a leader and all reads run outside the lock: the log itself refuses appends of an ended role, and a read is checked
  * against the published {@link #view()} before and after the bytes are copied. Thread-safe.
  *
- * <p>Every method that writes or reads the log may throw {@link io.tidemark.core.runtime.KafkaStorageException}; nothing
+ * <p>Every method that writes or reads the log may throw {@link KafkaStorageException}; nothing
  * may be acknowledged then. A damaged batch is no such failure: whoever asks for it is told CORRUPT_MESSAGE, and everything
  * else is served (KAFKA-6834).
  */
@@ -51,11 +54,9 @@ public final class Partition {
     /** As a consumer's byte limit: the entry is checked but the log is not read, and the result counts as nothing to wait for. */
     public static final int SKIP_READ = Integer.MIN_VALUE;
 
-    /** For how long a batch that was refused is expected to come again. */
-    private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
-
     private final Log log;
     private final LogReads reads;
+    private final LeaderAppends appends;
     private final int localBrokerId;
     private final LongSupplier localBrokerEpoch;
     private final boolean countsForcedEnds;
@@ -64,9 +65,6 @@ public final class Partition {
 
     /** Guarded by the lock, but for what it has published. */
     private final LocalReplicaState replica;
-
-    /** The end of the last {@link #RETRY_WINDOW}, by the monotonic clock; set before a leadership is published. */
-    private volatile long retriesUntilNs;
 
     /** A replica whose high watermark is recorded nowhere. */
     public Partition(
@@ -95,6 +93,7 @@ public final class Partition {
         this.localBrokerEpoch = localBrokerEpoch;
         this.countsForcedEnds = settings.countsForcedEnds();
         this.replica = new LocalReplicaState(log, localBrokerId, settings, initialHighWatermark);
+        this.appends = new LeaderAppends(log, reads, localBrokerId, replica::published, this::onAppended);
     }
 
     public TopicPartition partition() {
@@ -163,7 +162,7 @@ public final class Partition {
      * @param clientLeaderEpoch that the client knows, or -1
      */
     public LeaderAppend appendAsLeader(ByteBuffer validatedBatches, int clientLeaderEpoch, Acks acks) {
-        return append(replica.published(), validatedBatches, clientLeaderEpoch, acks, UnknownProducers.NEW_ONLY);
+        return appends.fromNative(validatedBatches, clientLeaderEpoch, acks);
     }
 
     /**
@@ -172,55 +171,42 @@ public final class Partition {
      * its batch could overtake an earlier one that was refused.
      */
     public LeaderAppend appendFromKafka(ByteBuffer validatedBatches, int clientLeaderEpoch, Acks acks, long nowNs) {
-        LocalReplicaState.Published now = replica.published();
-        UnknownProducers unknown =
-                nowNs - retriesUntilNs < 0 ? UnknownProducers.FROM_SEQUENCE_ZERO : UnknownProducers.ANY_SEQUENCE;
-        LeaderAppend outcome = append(now, validatedBatches, clientLeaderEpoch, acks, unknown);
-        if (outcome instanceof LeaderAppend.Refused refused && refused.error() == ErrorCode.NOT_ENOUGH_REPLICAS) {
-            expectRetries(nowNs);
-        }
-        return outcome;
+        return appends.fromKafka(validatedBatches, clientLeaderEpoch, acks, LeaderAppends.NOT_TRANSACTIONAL, nowNs);
     }
 
     /** A Kafka client's batch was refused with an error that the client retries; see {@link #appendFromKafka}. */
     public void expectRetries(long nowNs) {
-        retriesUntilNs = nowNs + RETRY_WINDOW.toNanos();
+        appends.expectRetries(nowNs);
     }
 
-    private LeaderAppend append(
-            LocalReplicaState.Published now,
-            ByteBuffer validatedBatches,
-            int clientLeaderEpoch,
-            Acks acks,
-            UnknownProducers unknown) {
-        ErrorCode error = Fencing.client(now.view(), now.idleError(), clientLeaderEpoch);
-        if (error == ErrorCode.NONE && acks == Acks.ALL && !now.view().gateOpen()) {
-            error = ErrorCode.NOT_ENOUGH_REPLICAS;
-        }
-        if (error != ErrorCode.NONE) {
-            return refusedAppend(error, Fencing.message(error, partition()), now.view());
-        }
-        int leaderEpoch = now.view().leaderEpoch();
-        AppendResult result;
+    /**
+     * {@link #appendAsLeader} with acks=all, for transactional batches of one producer. With V2 each transaction starts at sequence 0, so an
+     * unknown producer must too (KAFKA-18202); V1 has the rule of {@link #appendFromKafka}.
+     *
+     * @param number as in {@link LogTransactions#append}
+     */
+    public LeaderAppend appendTransactional(
+            ByteBuffer validatedBatches, int clientLeaderEpoch, TxnProtocol protocol, long number, long nowNs) {
+        return appends.transactional(validatedBatches, clientLeaderEpoch, protocol, number, nowNs);
+    }
+
+    /** {@link LogTransactions#appendMarker}, if this replica leads and the min-ISR gate is open. */
+    public LeaderAppend appendMarker(TxnMarker marker, long wallMs) {
+        return appends.marker(epoch -> log.transactions().appendMarker(marker, wallMs, epoch));
+    }
+
+    /** {@link LogTransactions#abortOpenAt}, under the same conditions. */
+    public LeaderAppend abortOpenAt(long firstOffset, long wallMs) {
+        return appends.marker(epoch -> log.transactions().abortOpenAt(firstOffset, wallMs, epoch));
+    }
+
+    /** Whether the producer's next batch needs no transaction number. False if the log is closed or has failed: the append reports that. */
+    public boolean hasOpenTransaction(ProducerIdAndEpoch producer) {
         try {
-            result = log.appendAsLeader(validatedBatches, leaderEpoch, unknown);
-        } catch (LogClosedException e) {
-            return refusedAppend(goneError(), e.toString(), view());
+            return log.transactions().isOpen(producer);
+        } catch (LogClosedException | KafkaStorageException e) {
+            return false;
         }
-        if (result instanceof AppendResult.Appended appended) {
-            return appended(appended, leaderEpoch, LogReads.appendTimeMs(validatedBatches));
-        }
-        if (result instanceof AppendResult.Duplicate same) {
-            AppendResult.Appended original =
-                    new AppendResult.Appended(same.firstOffset(), same.lastOffset(), same.end());
-            return appended(original, leaderEpoch, reads.originalAppendTimeMs(validatedBatches, same.firstOffset()));
-        }
-        AppendResult.Refused refused = (AppendResult.Refused) result;
-        if (refused.error() == ErrorCode.FENCED_LEADER_EPOCH) {
-            // The role ended between the check and the write.
-            return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, refused.message(), view());
-        }
-        return refusedAppend(refused.error(), refused.message(), now.view());
     }
 
     /**
@@ -264,30 +250,43 @@ public final class Partition {
         return readForConsumer(entry, maxBytes, minimum, null);
     }
 
-    /** @param skipper of this fetch; null to return the batches as they are stored */
+    /** @param skipper of this fetch; null for a native reader, which gets placeholders in place of markers */
     public ConsumerRead readForConsumer(
             ConsumerFetch.Entry entry, int maxBytes, ReadRequest.Minimum minimum, @Nullable EmptyBatchSkipper skipper) {
         return readForConsumer(entry, maxBytes, minimum, skipper, ReadLease.NONE);
     }
 
-    /**
-     * @param maxBytes or {@link #SKIP_READ}
-     * @param lease holds the batches if it has room
-     */
+    /** @param lease holds the batches if it has room */
     public ConsumerRead readForConsumer(
             ConsumerFetch.Entry entry,
             int maxBytes,
             ReadRequest.Minimum minimum,
             @Nullable EmptyBatchSkipper skipper,
             ReadLease lease) {
+        return readForConsumer(entry, maxBytes, minimum, skipper, lease, Isolation.READ_UNCOMMITTED);
+    }
+
+    /**
+     * @param maxBytes or {@link #SKIP_READ}
+     * @param isolation with READ_COMMITTED the last stable offset takes the place of the high watermark
+     */
+    public ConsumerRead readForConsumer(
+            ConsumerFetch.Entry entry,
+            int maxBytes,
+            ReadRequest.Minimum minimum,
+            @Nullable EmptyBatchSkipper skipper,
+            ReadLease lease,
+            Isolation isolation) {
         LocalReplicaState.Published now = replica.published();
         ErrorCode error = Fencing.client(now.view(), now.idleError(), entry.currentLeaderEpoch());
         if (error != ErrorCode.NONE) {
             return refusedRead(error, now.view());
         }
+        long end = now.view().endOffset(isolation);
+        ReadRequest request = new ReadRequest(entry.fetchOffset(), maxBytes, end, minimum, lease);
         ConsumerRead read;
         try {
-            read = reads.forConsumer(entry, now.view(), maxBytes, minimum, skipper, lease);
+            read = reads.forConsumer(request, entry.lastFetchedEpoch(), now.view(), isolation, skipper);
         } catch (LogClosedException e) {
             return refusedRead(goneError(), view());
         }
@@ -474,17 +473,26 @@ public final class Partition {
      * @param clientLeaderEpoch that the client knows, or -1
      */
     public OffsetLookup lookupTime(long timestampMs, int clientLeaderEpoch, BooleanSupplier isWanted) {
-        return search(clientLeaderEpoch, bound -> log.search(new TimeSearch(timestampMs, bound, isWanted)));
+        return lookupTime(timestampMs, clientLeaderEpoch, Isolation.READ_UNCOMMITTED, isWanted);
+    }
+
+    /** @param isolation with READ_COMMITTED the last stable offset takes the place of the high watermark */
+    public OffsetLookup lookupTime(long timestampMs, int clientLeaderEpoch, Isolation isolation, BooleanSupplier isWanted) {
+        return search(clientLeaderEpoch, isolation, bound -> log.search(new TimeSearch(timestampMs, bound, isWanted)));
     }
 
     /** As {@link #lookupTime}, for the first of the committed records that have the largest timestamp. */
     public OffsetLookup lookupLargestTimestamp(int clientLeaderEpoch, BooleanSupplier isWanted) {
-        return search(clientLeaderEpoch, bound -> reads.largestTimestamp(bound, isWanted));
+        return lookupLargestTimestamp(clientLeaderEpoch, Isolation.READ_UNCOMMITTED, isWanted);
     }
 
-    private OffsetLookup search(int clientLeaderEpoch, LongFunction<TimeSearch.Result> below) {
+    public OffsetLookup lookupLargestTimestamp(int clientLeaderEpoch, Isolation isolation, BooleanSupplier isWanted) {
+        return search(clientLeaderEpoch, isolation, bound -> reads.largestTimestamp(bound, isWanted));
+    }
+
+    private OffsetLookup search(int clientLeaderEpoch, Isolation isolation, LongFunction<TimeSearch.Result> below) {
         PartitionView before = view();
-        OffsetLookup end = lookup(OffsetLookup.Which.LATEST, clientLeaderEpoch);
+        OffsetLookup end = lookup(OffsetLookup.Which.endFor(isolation), clientLeaderEpoch);
         if (!(end instanceof OffsetLookup.Found latest)) {
             return end;
         }
@@ -512,21 +520,8 @@ public final class Partition {
         inLock(() -> replica.stop(error));
     }
 
-    private LeaderAppend appended(AppendResult.Appended result, int leaderEpoch, long appendTimeMs) {
-        Advance advance = locked(
-                () -> replica.published().view().leadsIn(leaderEpoch) ? replica.onLocalEnd() : replica.unmoved());
-        return new LeaderAppend.Appended(
-                result.firstOffset(),
-                result.lastOffset(),
-                leaderEpoch,
-                result.end(),
-                log.startOffset(),
-                advance,
-                appendTimeMs);
-    }
-
-    private LeaderAppend refusedAppend(ErrorCode error, String message, PartitionView view) {
-        return new LeaderAppend.Refused(error, message, otherLeader(view), view.leaderEpoch());
+    private Advance onAppended(int leaderEpoch) {
+        return locked(() -> view().leadsIn(leaderEpoch) ? replica.onLocalEnd() : replica.unmoved());
     }
 
     private ConsumerRead refusedRead(ErrorCode error, PartitionView view) {

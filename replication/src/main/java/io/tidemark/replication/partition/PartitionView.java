@@ -1,5 +1,6 @@
 package io.tidemark.replication.partition;
 
+import io.tidemark.model.Isolation;
 import io.tidemark.model.PartitionState;
 
 /**
@@ -13,6 +14,9 @@ import io.tidemark.model.PartitionState;
  * @param gateOpen whether |members confirmed and not proposed for removal| is at least the effective min ISR; false unless
  *     this is the leader
  * @param truncations of the log when this was published
+ * @param lastStableOffset first offset that READ_COMMITTED may not read: the start of the oldest transaction without a marker below the high
+ *     watermark, else the high watermark. Not below the log start offset at the time when this was published
+ * @param lastStablePosition its position, or a lower one if the start of that transaction is deleted; -1 unless this is the leader
  */
 public record PartitionView(
         Role role,
@@ -21,13 +25,42 @@ public record PartitionView(
         long highWatermark,
         long highWatermarkPosition,
         boolean gateOpen,
-        long truncations) {
+        long truncations,
+        long lastStableOffset,
+        long lastStablePosition) {
     /** What a replica does. */
     public enum Role {
         LEADER,
         FOLLOWER,
         /** Stopped, or not told what to do yet. */
         NONE
+    }
+
+    /** Without an open transaction. */
+    public PartitionView(
+            Role role,
+            int leaderEpoch,
+            int leader,
+            long highWatermark,
+            long highWatermarkPosition,
+            boolean gateOpen,
+            long truncations) {
+        this(role, leaderEpoch, leader, highWatermark, highWatermarkPosition, gateOpen, truncations, highWatermark, highWatermarkPosition);
+    }
+
+    /** The first offset that a consumer may not read. */
+    public long endOffset(Isolation isolation) {
+        return isolation == Isolation.READ_COMMITTED ? lastStableOffset : highWatermark;
+    }
+
+    /** The position of {@link #endOffset}. */
+    public long endPosition(Isolation isolation) {
+        return isolation == Isolation.READ_COMMITTED ? lastStablePosition : highWatermarkPosition;
+    }
+
+    /** The last stable offset for a later log start offset: retention moves that without publishing a view. */
+    public long lastStableOffsetFrom(long logStartOffset) {
+        return Math.min(highWatermark, Math.max(lastStableOffset, logStartOffset));
     }
 
     /** Whether this is the leader in {@code epoch}. */

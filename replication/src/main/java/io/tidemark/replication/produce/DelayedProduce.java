@@ -6,6 +6,8 @@ import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.replication.partition.LeaderAppend;
+import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +51,12 @@ final class DelayedProduce extends DelayedOperation {
         /** With every safety rule. */
         Wait(Supplier<PartitionView> view, long lastOffset, int leaderEpoch, long truncations) {
             this(view, lastOffset, leaderEpoch, truncations, SafetyRules.ALL);
+        }
+
+        static Wait of(Partition partition, LeaderAppend.Appended appended, SafetyRules rules) {
+            // A truncation before this read is not missed: it comes with another role or epoch.
+            long truncations = partition.view().truncations();
+            return new Wait(partition::view, appended.lastOffset(), appended.leaderEpoch(), truncations, rules);
         }
 
         /** The outcome by the view of this moment, or null while it is open. */

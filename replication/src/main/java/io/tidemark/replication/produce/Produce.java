@@ -4,6 +4,8 @@ import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
+import io.tidemark.model.TxnProtocol;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +24,25 @@ public final class Produce {
         KAFKA
     }
 
+    /** The transaction that a request's batches belong to. */
+    public record Transaction(String id, TxnProtocol protocol) {}
+
     /**
      * @param timeoutMs how long to wait for replicas
      * @param parts at most one for each partition
+     * @param transaction set if, and only if, the batches are transactional; {@code acks} must then be ALL
      */
-    public record Request(Acks acks, int timeoutMs, List<Part> parts, Origin origin) {
+    public record Request(
+            Acks acks,
+            int timeoutMs,
+            List<Part> parts,
+            Origin origin,
+            @Nullable Transaction transaction) {
+        /** Outside a transaction. */
+        public Request(Acks acks, int timeoutMs, List<Part> parts, Origin origin) {
+            this(acks, timeoutMs, parts, origin, null);
+        }
+
         /** A native request. */
         public Request(Acks acks, int timeoutMs, List<Part> parts) {
             this(acks, timeoutMs, parts, Origin.NATIVE);
@@ -37,12 +53,19 @@ public final class Produce {
      * @param leaderEpoch that the client knows, or -1
      * @param batches position to limit; writable. Changed in place, and not used after {@link ProduceHandler#produce} returns
      * @param topicId null to go by name alone
+     * @param transactionNumber from the coordinator, for batches that may open a transaction; else {@link TxnMarker#NO_NUMBER}
      */
     public record Part(
             TopicPartition partition,
             int leaderEpoch,
             ByteBuffer batches,
-            @Nullable TopicId topicId) {
+            @Nullable TopicId topicId,
+            long transactionNumber) {
+        /** Without a transaction number. */
+        public Part(TopicPartition partition, int leaderEpoch, ByteBuffer batches, @Nullable TopicId topicId) {
+            this(partition, leaderEpoch, batches, topicId, TxnMarker.NO_NUMBER);
+        }
+
         /** By name alone. */
         public Part(TopicPartition partition, int leaderEpoch, ByteBuffer batches) {
             this(partition, leaderEpoch, batches, null);

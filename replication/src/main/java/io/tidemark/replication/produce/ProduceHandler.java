@@ -6,12 +6,15 @@ import io.tidemark.core.purgatory.Purgatory;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.BatchValidation;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.DecompressionWork;
 import io.tidemark.record.ProducedLimits;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.LeaderAppend;
@@ -21,6 +24,7 @@ import io.tidemark.replication.space.DiskLevel;
 import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Clock;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -110,6 +114,8 @@ public final class ProduceHandler {
         for (Produce.Part part : request.parts()) {
             if (replicas.storageFailures().isTripped()) {
                 written.add(refused(part, ErrorCode.KAFKA_STORAGE_ERROR, "this broker's storage has failed"));
+            } else if (request.transaction() != null && request.acks() != Acks.ALL) {
+                written.add(refused(part, ErrorCode.INVALID_REQUIRED_ACKS, "a transactional produce needs acks=all"));
             } else if (repeated.contains(part.partition())) {
                 written.add(refused(part, ErrorCode.INVALID_REQUEST, "the request names the partition twice"));
             } else if (work.isAtLimit()) {
@@ -154,6 +160,9 @@ public final class ProduceHandler {
         // Counted apart, so that a part is never refused for good because of the parts before it.
         DecompressionWork work = new DecompressionWork();
         ProducedLimits limits = timestamps.limits(keys(topic));
+        if (request.transaction() != null) {
+            limits = limits.transactional();
+        }
         BatchValidation validation = request.origin() == Produce.Origin.KAFKA
                 ? BatchValidator.validateAndRepair(part.batches(), limits, work)
                 : BatchValidator.validateProduced(part.batches(), limits, work);
@@ -161,17 +170,27 @@ public final class ProduceHandler {
         if (!validation.isValid()) {
             return refused(part, validation.error(), "topic " + part.partition().topic() + ": " + validation.message());
         }
+        if (request.transaction() != null && !hasOneProducer(part.batches())) {
+            return refused(part, ErrorCode.INVALID_RECORD, "transactional batches for one partition must have one producer id and epoch");
+        }
         timestamps.stamp(part.batches());
         return write(found.get(), part, request);
     }
 
+    private static boolean hasOneProducer(ByteBuffer batches) {
+        RecordBatch first = RecordBatch.at(batches, batches.position());
+        for (RecordBatch batch : RecordBatches.of(batches)) {
+            if (batch.producerId() != first.producerId() || batch.producerEpoch() != first.producerEpoch()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private Written write(Partition partition, Produce.Part part, Produce.Request request) {
-        boolean isKafka = request.origin() == Produce.Origin.KAFKA;
         LeaderAppend outcome;
         try {
-            outcome = isKafka
-                    ? partition.appendFromKafka(part.batches(), part.leaderEpoch(), request.acks(), clock.monotonicNs())
-                    : partition.appendAsLeader(part.batches(), part.leaderEpoch(), request.acks());
+            outcome = appendTo(partition, part, request);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             // The bytes may have reached the file, and recovery would keep them.
@@ -181,8 +200,19 @@ public final class ProduceHandler {
             return appended(partition, appended, request.acks());
         }
         LeaderAppend.Refused refused = (LeaderAppend.Refused) outcome;
-        boolean needsStart = isKafka && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID;
+        boolean needsStart = request.origin() == Produce.Origin.KAFKA && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID;
         return refused(part, refused, needsStart ? partition.log().startOffset() : -1);
+    }
+
+    private LeaderAppend appendTo(Partition partition, Produce.Part part, Produce.Request request) {
+        Produce.Transaction transaction = request.transaction();
+        if (transaction != null) {
+            return partition.appendTransactional(
+                    part.batches(), part.leaderEpoch(), transaction.protocol(), part.transactionNumber(), clock.monotonicNs());
+        }
+        return request.origin() == Produce.Origin.KAFKA
+                ? partition.appendFromKafka(part.batches(), part.leaderEpoch(), request.acks(), clock.monotonicNs())
+                : partition.appendAsLeader(part.batches(), part.leaderEpoch(), request.acks());
     }
 
     /** Refuses a part that its producer will send again, perhaps after a later batch that is in flight already. */
@@ -206,13 +236,7 @@ public final class ProduceHandler {
 
     private Written appended(Partition partition, LeaderAppend.Appended appended, Acks acks) {
         TopicPartition name = partition.partition();
-        DelayedProduce.Wait wait = null;
-        if (acks == Acks.ALL) {
-            // A truncation before this read is not missed: it comes with another role or epoch.
-            PartitionView view = partition.view();
-            wait = new DelayedProduce.Wait(
-                    partition::view, appended.lastOffset(), appended.leaderEpoch(), view.truncations(), rules);
-        }
+        DelayedProduce.Wait wait = acks == Acks.ALL ? DelayedProduce.Wait.of(partition, appended, rules) : null;
         replicas.signals().appended(name);
         replicas.signals().advanced(name, appended.advance());
         Produce.Result result = new Produce.Result(
@@ -228,17 +252,17 @@ public final class ProduceHandler {
         return new Written(result, wait);
     }
 
-    private static Written refused(Produce.Part part, ErrorCode error, String message) {
+    private Written refused(Produce.Part part, ErrorCode error, String message) {
         return refused(part, new LeaderAppend.Refused(error, message, -1, -1), -1);
     }
 
     /** Nothing was written. */
-    private static Written refused(Produce.Part part, LeaderAppend.Refused why, long logStartOffset) {
+    private Written refused(Produce.Part part, LeaderAppend.Refused why, long logStartOffset) {
         Produce.Result result = new Produce.Result(
                 part.partition(),
                 why.error(),
                 why.message(),
-                -1,
+                noOffset(),
                 logStartOffset,
                 why.leader(),
                 why.leaderEpoch(),
@@ -281,6 +305,10 @@ public final class ProduceHandler {
             leader = known.leader();
             leaderEpoch = known.leaderEpoch();
         }
-        return new Produce.Result(name, error, message, -1, logStartOffset, leader, leaderEpoch, true, -1);
+        return new Produce.Result(name, error, message, noOffset(), logStartOffset, leader, leaderEpoch, true, -1);
+    }
+
+    private long noOffset() {
+        return rules.keeps(SafetyRule.NO_OFFSET_BESIDE_ERROR) ? -1 : 0;
     }
 }

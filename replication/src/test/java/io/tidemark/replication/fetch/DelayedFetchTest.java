@@ -8,6 +8,7 @@ import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.core.purgatory.Purgatory;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.model.Isolation;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.replication.partition.PartitionView.Role;
 import java.time.Duration;
@@ -179,7 +180,7 @@ final class DelayedFetchTest {
 
     private DelayedFetch watch(long minBytes) {
         List<DelayedFetch.Wait> waits = List.of(waitOn(0), waitOn(1), waitOn(2));
-        DelayedFetch operation = new DelayedFetch(waits, minBytes, Duration.ofMillis(500), () -> completions++);
+        DelayedFetch operation = new DelayedFetch(waits, Isolation.READ_UNCOMMITTED, minBytes, Duration.ofMillis(500), () -> completions++);
         purgatory.checkAndMaybeWatch(operation, List.of("p"));
         return operation;
     }

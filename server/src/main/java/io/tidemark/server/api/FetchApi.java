@@ -67,7 +67,8 @@ public final class FetchApi {
                 Math.min(maxBytes, request.maxBytes()),
                 accepted,
                 request.skipEmptyBatches(),
-                request.lease());
+                request.lease(),
+                request.isolation());
         return handler.fetch(
                 capped,
                 results -> callback.accept(

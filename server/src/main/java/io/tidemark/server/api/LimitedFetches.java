@@ -36,7 +36,8 @@ final class LimitedFetches implements FetchPort {
                         (int) allowedBytes,
                         request.entries(),
                         request.skipEmptyBatches(),
-                        request.lease());
+                        request.lease(),
+                        request.isolation());
         return port.fetch(
                 fitting, results -> answer.accept(responseBytes.isFull() ? withoutRecords(results) : results));
     }

@@ -1,5 +1,6 @@
 package io.tidemark.server.api;
 
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Optional;
@@ -11,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param topicId null to go by name alone
  * @param leaderEpoch that the client knows, or -1
  * @param timestampMs read only with {@link Position#TIMESTAMP}
+ * @param isolation with READ_COMMITTED the last stable offset takes the place of the high watermark
  */
 public record OffsetQuery(
-        TopicPartition partition, @Nullable TopicId topicId, int leaderEpoch, Position position, long timestampMs) {
+        TopicPartition partition, @Nullable TopicId topicId, int leaderEpoch, Position position, long timestampMs, Isolation isolation) {
     /** Which offset is wanted. */
     public enum Position {
         EARLIEST,
@@ -22,6 +24,11 @@ public record OffsetQuery(
         TIMESTAMP,
         /** The first of the committed records with the largest timestamp. */
         MAX_TIMESTAMP
+    }
+
+    /** With READ_UNCOMMITTED. */
+    public OffsetQuery(TopicPartition partition, @Nullable TopicId topicId, int leaderEpoch, Position position, long timestampMs) {
+        this(partition, topicId, leaderEpoch, position, timestampMs, Isolation.READ_UNCOMMITTED);
     }
 
     /** Which value is out of range, if one is. */

@@ -43,7 +43,7 @@ public final class OffsetsApi {
                         ? query.timestampMs()
                         : TimeOffsetsPort.Question.LARGEST;
                 searches.add(new TimeOffsetsPort.Question(
-                        query.partition(), timestampMs, query.leaderEpoch(), query.topicId()));
+                        query.partition(), timestampMs, query.leaderEpoch(), query.topicId(), query.isolation()));
             } else {
                 order.completed(known);
             }
@@ -93,7 +93,7 @@ public final class OffsetsApi {
             case EARLIEST ->
                 ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
             case LATEST ->
-                ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.LATEST, query.leaderEpoch());
+                ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.endFor(query.isolation()), query.leaderEpoch());
             case TIMESTAMP, MAX_TIMESTAMP -> null;
         };
     }

@@ -1,5 +1,6 @@
 package io.tidemark.server.api;
 
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.OffsetLookup;
@@ -21,7 +22,8 @@ public interface TimeOffsetsPort {
             TopicPartition partition,
             long timestampMs,
             int clientLeaderEpoch,
-            @Nullable TopicId topicId) {
+            @Nullable TopicId topicId,
+            Isolation isolation) {
         /** In place of a time: asks for the record with the largest timestamp. */
         public static final long LARGEST = -1;
     }

@@ -6,8 +6,9 @@ import io.tidemark.model.ErrorCode;
  * How far a {@link Position} is behind the high watermark.
  *
  * @param error why the leader gave no figures; all are then {@link #UNKNOWN}
- * @param records offsets from the position, or from the log start if that is later, to the high watermark
- * @param ageMs of the first unread record, by the leader's clock; 0 if there is none or if its timestamp is in the future, {@link #UNKNOWN}
+ * @param records offsets from the position, or from the log start if that is later, to the high watermark. As in Kafka, markers and aborted
+ *     records count
+ * @param ageMs of the first unread record that is no marker, by the leader's clock; 0 if there is none or if its timestamp is in the future, {@link #UNKNOWN}
  *     if it has no timestamp or could not be read in time
  */
 public record Lag(ErrorCode error, long logStartOffset, long highWatermark, long records, long ageMs) {

@@ -120,19 +120,19 @@ public final class LeaderLags {
         return new Lag(ErrorCode.NONE, start, end.offset(), records, records == 0 ? 0 : Lag.UNKNOWN);
     }
 
-    /** The age of the first record at or after the offset. The skipper passes, within its budget, what compaction has emptied. */
+    /** The age of the first record at or after the offset. The skipper passes, within its budget, markers and what compaction has emptied. */
     private long ageMs(Partition replica, long offset) {
         ConsumerRead read = replica.readForConsumer(
                 new ConsumerFetch.Entry(replica.partition(), -1, offset, -1, 1),
                 1,
                 ReadRequest.Minimum.ONE_BATCH,
-                new EmptyBatchSkipper());
+                EmptyBatchSkipper.skippingMarkers());
         if (!(read instanceof ConsumerRead.Data data)) {
             return Lag.UNKNOWN;
         }
         for (RecordBatch batch : RecordBatches.of(data.batches())) {
             for (LogRecord record : batch.records()) {
-                if (record.offset() >= offset) {
+                if (record.offset() >= offset && !batch.isControl()) {
                     return record.timestampMs() < 0 ? Lag.UNKNOWN : Math.max(0, clock.wallMs() - record.timestampMs());
                 }
             }

@@ -95,6 +95,10 @@ public final class BrokerMeters {
                 "tidemark.replica.at.min.isr.partitions",
                 "led partitions whose ISR size equals the effective min ISR",
                 c -> c.atMinIsr);
+        counted(
+                "tidemark.replica.stable.offset.lag.max",
+                "largest distance of a led partition's last stable offset behind its high watermark, in offsets",
+                c -> (double) c.maxStableOffsetLag);
         counted("tidemark.log.corrupt.partitions", "replicas whose log is known to be corrupt", c -> c.corrupt);
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.server.metrics;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.TopicState;
 import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.server.metadata.ClusterView;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +25,7 @@ final class Census {
     int underMinIsr;
     int atMinIsr;
     int corrupt;
+    long maxStableOffsetLag;
     final Map<Path, Long> bytesByDirectory = new TreeMap<>();
 
     /** Over all partitions of the cluster. */
@@ -55,6 +57,9 @@ final class Census {
         }
         PartitionState state = known.get();
         leaders++;
+        PartitionView view = replica.view();
+        long stableOffset = view.lastStableOffsetFrom(replica.log().startOffset());
+        maxStableOffsetLag = Math.max(maxStableOffsetLag, view.highWatermark() - stableOffset);
         int inSync = state.isr().size();
         underReplicated += inSync < state.replicationFactor() ? 1 : 0;
         reassigning += state.movement().isUnderWay() ? 1 : 0;

@@ -6,6 +6,7 @@ import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.partition.OffsetLookup;
@@ -40,7 +41,7 @@ final class TimeSearchesTest {
     private static List<Question> questions(String topic, int count) {
         List<Question> questions = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            questions.add(new Question(new TopicPartition(topic, i), 5, -1, null));
+            questions.add(new Question(new TopicPartition(topic, i), 5, -1, null, Isolation.READ_UNCOMMITTED));
         }
         return questions;
     }

@@ -10,6 +10,7 @@ import io.tidemark.server.api.PartOrder;
 import io.tidemark.server.api.mapping.ErrorCodes;
 import io.tidemark.server.api.mapping.Responses;
 import io.tidemark.server.api.mapping.TopicIdField;
+import io.tidemark.wire.v1.Isolation;
 import io.tidemark.wire.v1.ListOffsetsPartition;
 import io.tidemark.wire.v1.ListOffsetsRequest;
 import io.tidemark.wire.v1.ListOffsetsResponse;
@@ -24,7 +25,7 @@ final class OffsetsMapper {
     private final List<OffsetQuery> queries = new ArrayList<>();
 
     OffsetsMapper(ListOffsetsRequest request) {
-        request.getPartitionsList().forEach(this::read);
+        request.getPartitionsList().forEach(part -> read(part, request.getIsolation()));
     }
 
     /** The parts that are well-formed. */
@@ -52,8 +53,8 @@ final class OffsetsMapper {
                 .orElse(ErrorCode.NONE);
     }
 
-    private void read(ListOffsetsPartition part) {
-        PartError malformed = PartitionFields.malformed(part.getTopic(), part.getPartition(), part.getTopicId());
+    private void read(ListOffsetsPartition part, Isolation isolation) {
+        PartError malformed = PartitionFields.malformed(part.getTopic(), part.getPartition(), part.getTopicId(), isolation);
         OffsetQuery.Position position = position(part);
         if (malformed != null || position == null) {
             order.completed(result(part.getTopic(), part.getPartition())
@@ -69,7 +70,8 @@ final class OffsetsMapper {
                 TopicIdField.parse(part.getTopicId()),
                 part.getCurrentLeaderEpoch(),
                 position,
-                part.getTimestampMs()));
+                part.getTimestampMs(),
+                PartitionFields.isolation(isolation)));
     }
 
     private static OffsetQuery.@Nullable Position position(ListOffsetsPartition part) {

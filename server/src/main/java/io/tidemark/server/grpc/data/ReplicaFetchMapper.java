@@ -110,6 +110,7 @@ public final class ReplicaFetchMapper {
                 .setLastFetchedEpoch(entry.lastFetchedEpoch())
                 .setFollowerLogStart(entry.followerLogStart())
                 .setMaxBytes(entry.maxBytes())
+                .setFlushedOffset(entry.flushedOffset())
                 .build();
     }
 
@@ -121,7 +122,8 @@ public final class ReplicaFetchMapper {
                 wire.getFetchOffset(),
                 wire.getLastFetchedEpoch(),
                 wire.getFollowerLogStart(),
-                wire.getMaxBytes());
+                wire.getMaxBytes(),
+                wire.getFlushedOffset());
     }
 
     private static ReplicaFetchResult toWire(ReplicaFetch.Result result) {
@@ -130,7 +132,8 @@ public final class ReplicaFetchMapper {
                 .setPartition(result.partition().partition())
                 .setError(ErrorCodes.toWire(result.error()))
                 .setHighWatermark(result.highWatermark())
-                .setLogStartOffset(result.logStartOffset());
+                .setLogStartOffset(result.logStartOffset())
+                .setReplicatedBound(result.replicatedBound());
         EpochEnd diverging = result.diverging();
         if (diverging != null) {
             wire.setDiverging(
@@ -150,7 +153,8 @@ public final class ReplicaFetchMapper {
                 wire.getHighWatermark(),
                 wire.getLogStartOffset(),
                 batches,
-                diverging);
+                diverging,
+                wire.getReplicatedBound());
     }
 
     private static io.tidemark.wire.v1.TopicPartition toWire(TopicPartition partition) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.ConsumerFetch;
@@ -196,8 +197,8 @@ final class FetchMapperTest {
         assertThat(ErrorCodes.fromWire(response.getResults(4).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(searched)
                 .containsExactly(
-                        new TimeOffsetsPort.Question(new TopicPartition("a", 0), 1_234, 7, null),
-                        new TimeOffsetsPort.Question(new TopicPartition("a", 2), 0, 7, null));
+                        new TimeOffsetsPort.Question(new TopicPartition("a", 0), 1_234, 7, null, Isolation.READ_UNCOMMITTED),
+                        new TimeOffsetsPort.Question(new TopicPartition("a", 2), 0, 7, null, Isolation.READ_UNCOMMITTED));
         assertThat(response.getResults(5).getOffset()).isEqualTo(31);
         assertThat(ErrorCodes.fromWire(response.getResults(6).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCodes.fromWire(response.getResults(7).getError())).isEqualTo(ErrorCode.THROTTLED);

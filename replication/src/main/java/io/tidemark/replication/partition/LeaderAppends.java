@@ -1,0 +1,158 @@
+package io.tidemark.replication.partition;
+
+import io.tidemark.core.log.AppendResult;
+import io.tidemark.core.log.Log;
+import io.tidemark.core.log.LogClosedException;
+import io.tidemark.core.log.UnknownProducers;
+import io.tidemark.model.Acks;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.TxnProtocol;
+import io.tidemark.replication.partition.LocalReplicaState.Published;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The write side of a leader: checks role, epoch and min-ISR gate against what is published, then appends. Takes no lock; the log refuses
+ * the appends of a role that has ended.
+ */
+final class LeaderAppends {
+    /** In place of a transaction number. */
+    static final long NOT_TRANSACTIONAL = -1;
+
+    /** For how long a batch that was refused is expected to come again. */
+    private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
+
+    private final Log log;
+    private final LogReads reads;
+    private final int localBrokerId;
+    private final Supplier<Published> published;
+    private final IntFunction<Advance> onAppended;
+
+    /** The end of the last {@link #RETRY_WINDOW}, by the monotonic clock; set before a leadership is published. */
+    private volatile long retriesUntilNs;
+
+    /** @param onAppended moves the high watermark after an append in that leader epoch */
+    LeaderAppends(Log log, LogReads reads, int localBrokerId, Supplier<Published> published, IntFunction<Advance> onAppended) {
+        this.log = log;
+        this.reads = reads;
+        this.localBrokerId = localBrokerId;
+        this.published = published;
+        this.onAppended = onAppended;
+    }
+
+    void expectRetries(long nowNs) {
+        retriesUntilNs = nowNs + RETRY_WINDOW.toNanos();
+    }
+
+    /** See {@link Partition#appendAsLeader}. */
+    LeaderAppend fromNative(ByteBuffer batches, int clientLeaderEpoch, Acks acks) {
+        return append(published.get(), batches, clientLeaderEpoch, acks, UnknownProducers.NEW_ONLY, NOT_TRANSACTIONAL);
+    }
+
+    /** See {@link Partition#appendFromKafka}. */
+    LeaderAppend fromKafka(ByteBuffer batches, int clientLeaderEpoch, Acks acks, long number, long nowNs) {
+        Published now = published.get();
+        UnknownProducers unknown =
+                nowNs - retriesUntilNs < 0 ? UnknownProducers.FROM_SEQUENCE_ZERO : UnknownProducers.ANY_SEQUENCE;
+        LeaderAppend outcome = append(now, batches, clientLeaderEpoch, acks, unknown, number);
+        if (outcome instanceof LeaderAppend.Refused refused
+                && (refused.error() == ErrorCode.NOT_ENOUGH_REPLICAS || refused.error() == ErrorCode.CONCURRENT_TRANSACTIONS)) {
+            expectRetries(nowNs);
+        }
+        return outcome;
+    }
+
+    /** See {@link Partition#appendTransactional}. */
+    LeaderAppend transactional(ByteBuffer batches, int clientLeaderEpoch, TxnProtocol protocol, long number, long nowNs) {
+        if (protocol == TxnProtocol.V1) {
+            return fromKafka(batches, clientLeaderEpoch, Acks.ALL, number, nowNs);
+        }
+        LeaderAppend outcome =
+                append(published.get(), batches, clientLeaderEpoch, Acks.ALL, UnknownProducers.FROM_SEQUENCE_ZERO, number);
+        // The batch has overtaken the first one of its transaction, and the client must send both again.
+        return outcome instanceof LeaderAppend.Refused refused && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID
+                ? refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, refused.message(), published.get())
+                : outcome;
+    }
+
+    /** @param write appends a marker in that leader epoch */
+    LeaderAppend marker(IntFunction<AppendResult> write) {
+        Published now = published.get();
+        LeaderAppend refusal = refusal(now, Fencing.ANY_EPOCH, Acks.ALL);
+        if (refusal != null) {
+            return refusal;
+        }
+        try {
+            return outcome(write.apply(now.view().leaderEpoch()), now, -1);
+        } catch (LogClosedException e) {
+            return closed(e);
+        }
+    }
+
+    private LeaderAppend append(
+            Published now, ByteBuffer batches, int clientLeaderEpoch, Acks acks, UnknownProducers unknown, long number) {
+        LeaderAppend refusal = refusal(now, clientLeaderEpoch, acks);
+        if (refusal != null) {
+            return refusal;
+        }
+        int leaderEpoch = now.view().leaderEpoch();
+        AppendResult result;
+        try {
+            result = number == NOT_TRANSACTIONAL
+                    ? log.appendAsLeader(batches, leaderEpoch, unknown)
+                    : log.transactions().append(batches, leaderEpoch, unknown, number);
+        } catch (LogClosedException e) {
+            return closed(e);
+        }
+        long appendTimeMs = result instanceof AppendResult.Duplicate same
+                ? reads.originalAppendTimeMs(batches, same.firstOffset())
+                : LogReads.appendTimeMs(batches);
+        return outcome(result, now, appendTimeMs);
+    }
+
+    private @Nullable LeaderAppend refusal(Published now, int clientLeaderEpoch, Acks acks) {
+        ErrorCode error = Fencing.client(now.view(), now.idleError(), clientLeaderEpoch);
+        if (error == ErrorCode.NONE && acks == Acks.ALL && !now.view().gateOpen()) {
+            error = ErrorCode.NOT_ENOUGH_REPLICAS;
+        }
+        return error == ErrorCode.NONE ? null : refused(error, Fencing.message(error, log.partition()), now);
+    }
+
+    private LeaderAppend outcome(AppendResult result, Published before, long appendTimeMs) {
+        int leaderEpoch = before.view().leaderEpoch();
+        if (result instanceof AppendResult.Refused refused) {
+            // A fenced append means that the role ended between the check and the write.
+            return refused.error() == ErrorCode.FENCED_LEADER_EPOCH
+                    ? refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, refused.message(), published.get())
+                    : refused(refused.error(), refused.message(), before);
+        }
+        AppendResult.Appended appended = result instanceof AppendResult.Duplicate same
+                ? new AppendResult.Appended(same.firstOffset(), same.lastOffset(), same.end())
+                : (AppendResult.Appended) result;
+        Advance advance = onAppended.apply(leaderEpoch);
+        return new LeaderAppend.Appended(
+                appended.firstOffset(),
+                appended.lastOffset(),
+                leaderEpoch,
+                appended.end(),
+                log.startOffset(),
+                advance,
+                appendTimeMs);
+    }
+
+    /** A log is closed only after its replica was stopped, and the stop has set the error. */
+    private LeaderAppend closed(LogClosedException e) {
+        Published now = published.get();
+        return refused(now.idleError(), e.toString(), now);
+    }
+
+    private LeaderAppend refused(ErrorCode error, String message, Published state) {
+        PartitionView view = state.view();
+        int otherLeader = view.leader() == localBrokerId ? PartitionState.NO_LEADER : view.leader();
+        return new LeaderAppend.Refused(error, message, otherLeader, view.leaderEpoch());
+    }
+}
