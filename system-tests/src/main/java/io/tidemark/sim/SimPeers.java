@@ -182,7 +182,8 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
                     sent.highWatermark(),
                     sent.logStartOffset(),
                     ByteBuffer.wrap(batches),
-                    sent.diverging());
+                    sent.diverging(),
+                    sent.replicatedBound());
         }
 
         /** As a real wire does: the leader uses its buffers again. */
@@ -196,7 +197,8 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
                             ByteBuffer.allocate(result.batches().remaining())
                                     .put(result.batches().duplicate())
                                     .flip(),
-                            result.diverging()))
+                            result.diverging(),
+                            result.replicatedBound()))
                     .toList();
             return new ReplicaFetch.Answer(sent.error(), sent.sessionId(), results);
         }
