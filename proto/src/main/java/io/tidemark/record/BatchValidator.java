@@ -155,6 +155,9 @@ public final class BatchValidator {
         }
         String problem = attributesProblem(batch);
         if (problem == null) {
+            problem = transactionProblem(batch, limits);
+        }
+        if (problem == null) {
             problem = countProblem(batch);
         }
         if (problem == null) {
@@ -205,13 +208,23 @@ public final class BatchValidator {
         if (!Codec.isKnown(attributes & RecordBatch.CODEC_MASK)) {
             return "unknown compression codec " + (attributes & RecordBatch.CODEC_MASK);
         }
-        if (batch.isTransactional() || batch.isControl()) {
-            return "transactional and control batches are not supported";
+        if (batch.isControl()) {
+            return "a client must not send control batches";
         }
         if (batch.hasAppendTime()) {
             return "a client must not set the append time attribute";
         }
         return (attributes & RecordBatch.RESERVED_BITS) == 0 ? null : "reserved attribute bits are set: " + attributes;
+    }
+
+    private static @Nullable String transactionProblem(RecordBatch batch, ProducedLimits limits) {
+        if (!limits.inTransaction()) {
+            return batch.isTransactional() ? "a transactional batch needs a request with a transactional id" : null;
+        }
+        if (!batch.isTransactional()) {
+            return "a request with a transactional id must have only transactional batches";
+        }
+        return batch.hasProducerId() ? null : "a transactional batch needs a producer id";
     }
 
     private static @Nullable String countProblem(RecordBatch batch) {

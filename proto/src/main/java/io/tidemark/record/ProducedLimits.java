@@ -8,9 +8,15 @@ package io.tidemark.record;
  * @param keys whether records must have one
  * @param decode bounds what is decompressed, none of which is kept
  * @param minTimestampMs no record that has a timestamp may be earlier
+ * @param inTransaction whether every batch must be transactional; otherwise none may be
  */
 public record ProducedLimits(
-        int maxBatchBytes, long maxTimestampMs, Keys keys, DecodeLimits decode, long minTimestampMs) {
+        int maxBatchBytes,
+        long maxTimestampMs,
+        Keys keys,
+        DecodeLimits decode,
+        long minTimestampMs,
+        boolean inTransaction) {
     /**
      * The largest batch that is accepted, whatever {@code max.message.bytes} says. With the rest of a fetch response it fits the 64
      * MiB that the first clients accept.
@@ -27,6 +33,11 @@ public record ProducedLimits(
         REQUIRED
     }
 
+    /** Outside a transaction. */
+    public ProducedLimits(int maxBatchBytes, long maxTimestampMs, Keys keys, DecodeLimits decode, long minTimestampMs) {
+        this(maxBatchBytes, maxTimestampMs, keys, decode, minTimestampMs, false);
+    }
+
     /** Without a limit for timestamps of the past. */
     public ProducedLimits(int maxBatchBytes, long maxTimestampMs, Keys keys, DecodeLimits decode) {
         this(maxBatchBytes, maxTimestampMs, keys, decode, 0);
@@ -35,5 +46,10 @@ public record ProducedLimits(
     /** Limits of size alone. */
     public static ProducedLimits ofBytes(int maxBatchBytes) {
         return new ProducedLimits(maxBatchBytes, ANY_TIMESTAMP, Keys.OPTIONAL, DecodeLimits.DEFAULT);
+    }
+
+    /** The same limits for a request with a transactional id. */
+    public ProducedLimits transactional() {
+        return new ProducedLimits(maxBatchBytes, maxTimestampMs, keys, decode, minTimestampMs, true);
     }
 }

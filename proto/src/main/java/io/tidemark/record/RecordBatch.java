@@ -176,8 +176,8 @@ public final class RecordBatch {
 
     /** Whether this version could have written its attributes. */
     public boolean hasOnlyKnownAttributes() {
-        return (attributes() & ~(CODEC_MASK | APPEND_TIME_BIT | DELETE_HORIZON_BIT)) == 0
-                && Codec.isKnown(attributes() & CODEC_MASK);
+        int known = CODEC_MASK | APPEND_TIME_BIT | TRANSACTIONAL_BIT | CONTROL_BIT | DELETE_HORIZON_BIT;
+        return (attributes() & ~known) == 0 && Codec.isKnown(attributes() & CODEC_MASK);
     }
 
     /** From when on compaction may drop the batch's tombstones; empty until a pass first kept one (KAFKA-8522). */
@@ -275,6 +275,19 @@ public final class RecordBatch {
         buffer.putShort(start + PRODUCER_EPOCH_AT, producer.producerEpoch());
         buffer.putInt(start + BASE_SEQUENCE_AT, producer.baseSequence());
         updateCrc();
+    }
+
+    /**
+     * As {@link #stamp}, and makes the batch part of the producer's transaction.
+     *
+     * @throws IllegalArgumentException if the stamp has no producer id
+     */
+    public void stampTransactional(ProducerStamp producer) {
+        if (producer.producerId() == NO_PRODUCER_ID) {
+            throw new IllegalArgumentException("a transactional batch needs a producer id");
+        }
+        buffer.putShort(start + ATTRIBUTES_AT, (short) (attributes() | TRANSACTIONAL_BIT));
+        stamp(producer);
     }
 
     /**

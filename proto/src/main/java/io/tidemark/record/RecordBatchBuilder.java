@@ -159,6 +159,19 @@ public final class RecordBatchBuilder {
      *     one another stamp
      */
     public ByteBuffer build(ProducerStamp producer) {
+        ByteBuffer batch = buildUnstamped();
+        RecordBatch.at(batch, 0).stamp(producer);
+        return batch;
+    }
+
+    /** As {@link #build}, with {@link RecordBatch#stampTransactional}. */
+    public ByteBuffer buildTransactional(ProducerStamp producer) {
+        ByteBuffer batch = buildUnstamped();
+        RecordBatch.at(batch, 0).stampTransactional(producer);
+        return batch;
+    }
+
+    private ByteBuffer buildUnstamped() {
         requireNotBuilt();
         if (count == 0) {
             throw new IllegalStateException("a batch needs a record");
@@ -167,7 +180,7 @@ public final class RecordBatchBuilder {
         GrowingBuffer compressed = codec == Codec.NONE ? records : compress();
         boolean fits = compressed.sizeBytes() <= maxBytes;
         ByteBuffer batch = fits ? compressed.buffer() : records.buffer();
-        return finish(batch.flip(), fits ? codec : Codec.NONE, producer);
+        return finish(batch.flip(), fits ? codec : Codec.NONE);
     }
 
     private GrowingBuffer compress() {
@@ -181,7 +194,7 @@ public final class RecordBatchBuilder {
         return target;
     }
 
-    private ByteBuffer finish(ByteBuffer batch, Codec used, ProducerStamp producer) {
+    private ByteBuffer finish(ByteBuffer batch, Codec used) {
         batch.putLong(0, 0L);
         batch.putInt(RecordBatch.LENGTH_AT, batch.limit() - RecordBatch.ENTRY_OVERHEAD_BYTES);
         batch.putInt(RecordBatch.EPOCH_AT, RecordBatch.NO_EPOCH);
@@ -191,7 +204,6 @@ public final class RecordBatchBuilder {
         batch.putLong(RecordBatch.BASE_TIMESTAMP_AT, baseTimestampMs);
         batch.putLong(RecordBatch.MAX_TIMESTAMP_AT, maxTimestampMs);
         batch.putInt(RecordBatch.RECORD_COUNT_AT, count);
-        RecordBatch.at(batch, 0).stamp(producer);
         return batch;
     }
 

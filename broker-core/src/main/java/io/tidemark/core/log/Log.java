@@ -129,6 +129,11 @@ public interface Log {
     /** The history of leader epochs: answers come from memory. Thread-safe. */
     LeaderEpochs epochs();
 
+    /** Its transactions. The default has none, and refuses to append any. */
+    default LogTransactions transactions() {
+        return NoTransactions.INSTANCE;
+    }
+
     /**
      * Removes every record at or above {@code offset}. A batch that straddles it goes whole, and the log ends at that
      * batch's base; otherwise it ends at {@code offset}, also in a gap. Lowers the committed bound to the new end; an offset at

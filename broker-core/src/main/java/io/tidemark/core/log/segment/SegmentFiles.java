@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of a segment's files: its base offset in 20 digits, then {@code .log}, {@code .index} and {@code
- * .timeindex}.
+ * The names of a segment's files: its base offset in 20 digits, then {@code .log}, {@code .index}, {@code
+ * .timeindex} and perhaps {@code .aborts}.
  *
  * <p>A file to be deleted is renamed to {@code *.deleted} first and unlinked later; {@code *.tmp} is a file that was not
  * finished. A start sweeps both. Files of a segment that is being put together have a further ending of their own.
@@ -28,6 +28,9 @@ public final class SegmentFiles {
 
     /** Time index. */
     public static final String TIME_INDEX_SUFFIX = ".timeindex";
+
+    /** {@link AbortIndex}; only in a log that has held an abort marker. */
+    public static final String ABORTS_SUFFIX = ".aborts";
 
     /** Renamed, not yet unlinked. */
     public static final String DELETED_SUFFIX = ".deleted";
@@ -104,7 +107,11 @@ public final class SegmentFiles {
         return path(TIME_INDEX_SUFFIX);
     }
 
-    /** All files that the segment may have. */
+    public Path aborts() {
+        return path(ABORTS_SUFFIX);
+    }
+
+    /** The files that every segment has. */
     public List<Path> all() {
         return SUFFIXES.stream().map(this::path).toList();
     }
@@ -115,6 +122,9 @@ public final class SegmentFiles {
             if (!suffix.equals(LOG_SUFFIX) && io.exists(path(suffix))) {
                 io.rename(path(suffix), target.path(suffix));
             }
+        }
+        if (io.exists(aborts())) {
+            io.rename(aborts(), target.aborts());
         }
         io.rename(log(), target.log());
     }
@@ -130,6 +140,9 @@ public final class SegmentFiles {
         KafkaStorageException failure = null;
         for (String suffix : SUFFIXES) {
             failure = markDeleted(io, path(suffix), renamed, failure);
+        }
+        if (io.exists(aborts())) {
+            failure = markDeleted(io, aborts(), renamed, failure);
         }
         if (failure != null) {
             throw failure;
