@@ -8,6 +8,7 @@ import io.tidemark.model.Principal;
 import io.tidemark.wire.v1.AclEntry;
 import io.tidemark.wire.v1.DescribeAclsResponse;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** ACLs between values and messages; what is malformed throws {@link IllegalArgumentException}. */
@@ -32,14 +33,17 @@ public final class AclMapper {
     /** The description of a policy. */
     public static DescribeAclsResponse toWire(AclPolicy policy) {
         return DescribeAclsResponse.newBuilder()
-                .addAllAcls(toWire(
-                        policy.acls().stream().filter(acl -> !acl.isOnGroup()).toList()))
-                .addAllGroupAcls(
-                        toWire(policy.acls().stream().filter(Acl::isOnGroup).toList()))
+                .addAllAcls(toWire(policy, acl -> !acl.isOnGroup() && !acl.isOnTransactionalId()))
+                .addAllGroupAcls(toWire(policy, Acl::isOnGroup))
+                .addAllTransactionalIdAcls(toWire(policy, Acl::isOnTransactionalId))
                 .setEnforced(policy.isEnforced())
                 .addAllSuperUsers(
                         policy.superUsers().stream().map(Principal::name).toList())
                 .build();
+    }
+
+    private static List<AclEntry> toWire(AclPolicy policy, Predicate<Acl> selected) {
+        return toWire(policy.acls().stream().filter(selected).toList());
     }
 
     /** The policy that is described. */
@@ -47,7 +51,7 @@ public final class AclMapper {
         return new AclPolicy(
                 wire.getEnforced(),
                 wire.getSuperUsersList().stream().map(Principal::new).toList(),
-                acls(Stream.concat(wire.getAclsList().stream(), wire.getGroupAclsList().stream())
+                acls(Stream.of(wire.getAclsList(), wire.getGroupAclsList(), wire.getTransactionalIdAclsList()).flatMap(List::stream)
                         .toList()));
     }
 

@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 /**
  * An operation on a resource: what a request needs, or what an {@link Acl} is about.
  *
- * @param name of the topic or group; empty for the cluster
+ * @param name of the topic, group or transactional id; empty for the cluster
  */
 public record Access(Operation operation, ResourceType type, String name) {
-    /** A group cannot have a longer name. */
-    static final int MAX_GROUP_LENGTH = 1024;
+    /** Of a group or a transactional id in an ACL. */
+    static final int MAX_NAME_LENGTH = 1024;
 
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
@@ -29,7 +29,8 @@ public record Access(Operation operation, ResourceType type, String name) {
     public enum ResourceType {
         CLUSTER,
         TOPIC,
-        GROUP
+        GROUP,
+        TRANSACTIONAL_ID
     }
 
     /** The operation on that topic. */
@@ -42,22 +43,28 @@ public record Access(Operation operation, ResourceType type, String name) {
         return new Access(operation, ResourceType.GROUP, group);
     }
 
+    /** The operation on that transactional id. */
+    public static Access toTransactionalId(Operation operation, String transactionalId) {
+        return new Access(operation, ResourceType.TRANSACTIONAL_ID, transactionalId);
+    }
+
     /** The operation on the cluster. */
     public static Access toCluster(Operation operation) {
         return new Access(operation, ResourceType.CLUSTER, "");
     }
 
-    /** The resource in words. A group's name is arbitrary text, so it is escaped and shortened. */
+    /** The resource in words. Names of groups and transactional ids are arbitrary text, so they are escaped and shortened. */
     public String resource() {
         return switch (type) {
             case CLUSTER -> "cluster";
             case TOPIC -> "topic " + name;
             case GROUP -> "group " + printable(name);
+            case TRANSACTIONAL_ID -> "transactional id " + printable(name);
         };
     }
 
     private static String printable(String text) {
-        String shown = text.length() <= MAX_GROUP_LENGTH ? text : text.substring(0, MAX_GROUP_LENGTH) + "...";
+        String shown = text.length() <= MAX_NAME_LENGTH ? text : text.substring(0, MAX_NAME_LENGTH) + "...";
         return UNPRINTABLE
                 .matcher(shown)
                 .replaceAll(found ->

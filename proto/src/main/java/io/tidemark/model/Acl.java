@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * One entry of the access control list.
  *
  * @param principal a name, or {@link #ANY}
- * @param access the name of a topic or group that ends in {@link #ANY} is a prefix
+ * @param access a name that ends in {@link #ANY} is a prefix
  */
 public record Acl(Permission permission, String principal, Access access) {
     /** Stands for every principal, and for the rest of a name. */
@@ -19,6 +19,8 @@ public record Acl(Permission permission, String principal, Access access) {
     private static final List<Operation> ON_CLUSTER = List.of(Operation.DESCRIBE, Operation.ALTER, Operation.ALL);
     private static final List<Operation> ON_GROUP =
             List.of(Operation.READ, Operation.DESCRIBE, Operation.DELETE, Operation.ALL);
+    private static final List<Operation> ON_TRANSACTIONAL_ID =
+            List.of(Operation.WRITE, Operation.DESCRIBE, Operation.ALL);
 
     /** A denial prevails. */
     public enum Permission {
@@ -40,18 +42,20 @@ public record Acl(Permission permission, String principal, Access access) {
             throw new IllegalArgumentException("the cluster has no name, and its operations are " + ON_CLUSTER);
         }
         if (access.type() == ResourceType.GROUP) {
-            checkGroup(access);
+            check(access, "a group", "a group's name", ON_GROUP);
+        }
+        if (access.type() == ResourceType.TRANSACTIONAL_ID) {
+            check(access, "a transactional id", "a transactional id", ON_TRANSACTIONAL_ID);
         }
     }
 
-    private static void checkGroup(Access access) {
-        if (access.name().isEmpty() || access.name().length() > Access.MAX_GROUP_LENGTH) {
-            throw new IllegalArgumentException(
-                    "expected a group's name, a prefix followed by *, or * alone, in at most " + Access.MAX_GROUP_LENGTH
-                            + " characters");
+    private static void check(Access access, String resource, String name, List<Operation> operations) {
+        if (access.name().isEmpty() || access.name().length() > Access.MAX_NAME_LENGTH) {
+            throw new IllegalArgumentException("expected " + name + ", a prefix followed by *, or * alone, in at most "
+                    + Access.MAX_NAME_LENGTH + " characters");
         }
-        if (!ON_GROUP.contains(access.operation())) {
-            throw new IllegalArgumentException("the operations of a group are " + ON_GROUP);
+        if (!operations.contains(access.operation())) {
+            throw new IllegalArgumentException("the operations of " + resource + " are " + operations);
         }
     }
 
@@ -60,11 +64,16 @@ public record Acl(Permission permission, String principal, Access access) {
         return access.type() == ResourceType.GROUP;
     }
 
+    /** Whether it is about transactional ids. Builds with groups cannot read these either, so they have a third field. */
+    public boolean isOnTransactionalId() {
+        return access.type() == ResourceType.TRANSACTIONAL_ID;
+    }
+
     /** Whether it decides about {@code needed} for its principal. */
     boolean covers(Access needed) {
         if (permission == Permission.ALLOW && needed.operation() == Operation.DESCRIBE) {
-            // Every right implies DESCRIBE. Descriptions of the cluster name all topics, but no groups.
-            return (access.type() == ResourceType.CLUSTER && needed.type() != ResourceType.GROUP) || isAbout(needed);
+            // Every right implies DESCRIBE. Descriptions of the cluster name all topics, but no groups or transactional ids.
+            return (access.type() == ResourceType.CLUSTER && needed.type() == ResourceType.TOPIC) || isAbout(needed);
         }
         boolean deniesAPart = permission == Permission.DENY && needed.operation() == Operation.ALL;
         return (access.operation() == needed.operation() || access.operation() == Operation.ALL || deniesAPart)

@@ -31,7 +31,7 @@ public final class AclPolicy {
         return superUsers;
     }
 
-    /** All entries, oldest first; a cluster lists those on groups last. */
+    /** All entries, oldest first; a cluster lists those on groups and then those on transactional ids last. */
     public List<Acl> acls() {
         return acls;
     }

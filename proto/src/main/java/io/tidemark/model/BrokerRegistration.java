@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param continuesEpoch the last broker epoch whose logs this registration can prove to hold, or -1
  * @param capacity what it can take; the only part that changes while the registration lasts
  * @param kafka where Kafka clients connect; empty if the broker has no such listener
+ * @param maxFormat the highest {@link StorageFormat} that it supports
  */
 public record BrokerRegistration(
         int id,
@@ -29,12 +30,29 @@ public record BrokerRegistration(
         List<String> directoryIds,
         long continuesEpoch,
         BrokerCapacity capacity,
-        Optional<Endpoint> kafka) {
+        Optional<Endpoint> kafka,
+        int maxFormat) {
     /** The value of {@link #continuesEpoch} when nothing is proven. */
     public static final long PROVES_NOTHING = -1;
 
     public BrokerRegistration {
         directoryIds = List.copyOf(directoryIds);
+    }
+
+    /** One that supports only the first storage format. */
+    public BrokerRegistration(
+            int id,
+            long brokerEpoch,
+            long processNonce,
+            Endpoint client,
+            Endpoint peer,
+            Endpoint http,
+            String rack,
+            List<String> directoryIds,
+            long continuesEpoch,
+            BrokerCapacity capacity,
+            Optional<Endpoint> kafka) {
+        this(id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka, StorageFormat.FIRST);
     }
 
     /** One without a listener for Kafka clients. */
@@ -90,25 +108,30 @@ public record BrokerRegistration(
     /** The same registration with another capacity. */
     public BrokerRegistration withCapacity(BrokerCapacity next) {
         return new BrokerRegistration(
-                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, next, kafka);
+                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, next, kafka, maxFormat);
     }
 
     /** The same registration with other log directories. */
     public BrokerRegistration withDirectoryIds(List<String> ids) {
         return new BrokerRegistration(
-                id, brokerEpoch, processNonce, client, peer, http, rack, ids, continuesEpoch, capacity, kafka);
+                id, brokerEpoch, processNonce, client, peer, http, rack, ids, continuesEpoch, capacity, kafka, maxFormat);
     }
 
     /** The same registration as created under {@code epoch}. */
     public BrokerRegistration withBrokerEpoch(long epoch) {
         return new BrokerRegistration(
-                id, epoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka);
+                id, epoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka, maxFormat);
     }
 
     /** The same registration, holding the logs of the broker epoch {@code epoch}. */
     public BrokerRegistration withContinuesEpoch(long epoch) {
         return new BrokerRegistration(
-                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, epoch, capacity, kafka);
+                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, epoch, capacity, kafka, maxFormat);
+    }
+
+    /** The same registration, supporting storage formats up to {@code format}. */
+    public BrokerRegistration withMaxFormat(int format) {
+        return new BrokerRegistration(id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka, format);
     }
 
     /** The same registration with a listener for Kafka clients. */
@@ -124,6 +147,7 @@ public record BrokerRegistration(
                 directoryIds,
                 continuesEpoch,
                 capacity,
-                Optional.of(endpoint));
+                Optional.of(endpoint),
+                maxFormat);
     }
 }

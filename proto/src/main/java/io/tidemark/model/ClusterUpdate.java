@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param topics topics of which at least one partition is named here, with only those partitions
  * @param deletedTopics topics to delete, by id; only this and {@link Movement#deleting} remove data
  * @param policy complete in every update
+ * @param format the cluster's {@link StorageFormat}, in every update
  */
 public record ClusterUpdate(
         boolean full,
@@ -22,11 +23,23 @@ public record ClusterUpdate(
         int controllerId,
         List<TopicState> topics,
         List<DeletedTopic> deletedTopics,
-        BrokerPolicy policy) {
+        BrokerPolicy policy,
+        int format) {
     public ClusterUpdate {
         brokers = Collections.unmodifiableSortedMap(new TreeMap<>(brokers));
         topics = List.copyOf(topics);
         deletedTopics = List.copyOf(deletedTopics);
+    }
+
+    /** Of a cluster with the first storage format. */
+    public ClusterUpdate(
+            boolean full,
+            SortedMap<Integer, BrokerRegistration> brokers,
+            int controllerId,
+            List<TopicState> topics,
+            List<DeletedTopic> deletedTopics,
+            BrokerPolicy policy) {
+        this(full, brokers, controllerId, topics, deletedTopics, policy, StorageFormat.FIRST);
     }
 
     /** Of a cluster about whose brokers operators have decided nothing. */

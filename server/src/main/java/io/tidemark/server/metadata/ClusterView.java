@@ -4,6 +4,7 @@ import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param topics all topics by name
  * @param policy what operators have decided about brokers
  * @param topicNames the name of each topic, by id
+ * @param format the highest {@link StorageFormat} that this broker has seen the cluster have, also before the first push
  */
 public record ClusterView(
         int controllerId,
@@ -30,7 +32,8 @@ public record ClusterView(
         SortedMap<Integer, BrokerRegistration> brokers,
         SortedMap<String, TopicState> topics,
         BrokerPolicy policy,
-        SortedMap<TopicId, String> topicNames) {
+        SortedMap<TopicId, String> topicNames,
+        int format) {
     /** Before the controller has spoken. */
     public static final ClusterView EMPTY =
             new ClusterView(-1, -1, new TreeMap<>(), new TreeMap<>(), BrokerPolicy.NONE);
@@ -48,7 +51,12 @@ public record ClusterView(
             SortedMap<Integer, BrokerRegistration> brokers,
             SortedMap<String, TopicState> topics,
             BrokerPolicy policy) {
-        this(controllerId, controllerEpoch, brokers, topics, policy, index(topics));
+        this(controllerId, controllerEpoch, brokers, topics, policy, index(topics), StorageFormat.FIRST);
+    }
+
+    /** This view with at least that storage format. */
+    public ClusterView withFormat(int atLeast) {
+        return new ClusterView(controllerId, controllerEpoch, brokers, topics, policy, topicNames, Math.max(format, atLeast));
     }
 
     /** The view after {@code update}: replaced when it is full, else merged partition by partition. */
@@ -64,7 +72,7 @@ public record ClusterView(
         // The same instance while nothing changes: each append compares it with the one that its settings came from.
         BrokerPolicy told = update.policy().equals(policy) ? policy : update.policy();
         SortedMap<TopicId, String> names = update.full() ? index(next) : indexAfter(update, next);
-        return new ClusterView(update.controllerId(), fromControllerEpoch, update.brokers(), next, told, names);
+        return new ClusterView(update.controllerId(), fromControllerEpoch, update.brokers(), next, told, names, Math.max(format, update.format()));
     }
 
     /** The topic that has the id. */

@@ -18,6 +18,11 @@ public final class MetadataCache {
         skipped.review(before, update, view);
     }
 
+    /** Takes over the storage format that a starting broker has found, so that it is right before the first push. */
+    public synchronized void raiseFormat(int format) {
+        view = view.withFormat(format);
+    }
+
     /** How many overrides of topics, brokers and the cluster this version does not understand. */
     public synchronized int skippedSettings() {
         return skipped.count();

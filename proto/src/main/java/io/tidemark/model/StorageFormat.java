@@ -1,0 +1,27 @@
+package io.tidemark.model;
+
+/** The storage formats of a cluster. A broker that does not support the cluster's format cannot join it, and the format never falls. */
+public final class StorageFormat {
+    /** That of the first release, and of whatever names no format. */
+    public static final int FIRST = 1;
+
+    /** Logs may hold transactions. */
+    public static final int TRANSACTIONS = 2;
+
+    /** The highest that this build supports; new clusters begin with it. */
+    public static final int LATEST = TRANSACTIONS;
+
+    private StorageFormat() {}
+
+    /** The format that a field of a message names; an older writer leaves it at 0. */
+    public static int orFirst(int field) {
+        return Math.max(field, FIRST);
+    }
+
+    /**
+     * The result of raising the format.
+     *
+     * @param after equals {@code before} if there was nothing to do
+     */
+    public record Upgrade(int before, int after) {}
+}
