@@ -1,6 +1,7 @@
 package io.tidemark.core.checkpoint;
 
 import io.tidemark.core.io.Files;
+import io.tidemark.model.StorageFormat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,9 +9,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * {@code meta.properties} of a log directory: text lines {@code version=1}, {@code cluster.id}, {@code broker.id},
- * {@code directory.id}. Written once, durably, when the directory is first used. A damaged one stays where it is: the
+ * {@code meta.properties} of a log directory: text lines {@code version}, {@code cluster.id}, {@code broker.id},
+ * {@code directory.id}. Written durably when the directory is first used. A damaged one stays where it is: the
  * broker does not use the directory, and an operator looks.
+ *
+ * <p>The version is the directory's {@link StorageFormat}: every build refuses a version that it does not know.
  */
 public final class MetaPropertiesFile {
     /** Name of the file in its log directory. */
@@ -26,12 +29,34 @@ public final class MetaPropertiesFile {
         this.file = new AtomicFile(files, logDirectory, FILE_NAME);
     }
 
+    /** With the first storage format. */
     public void write(MetaProperties meta) {
+        write(meta, StorageFormat.FIRST);
+    }
+
+    public void write(MetaProperties meta, int format) {
         file.write(new PropertiesText()
                 .with(CLUSTER_ID, meta.clusterId())
                 .with(BROKER_ID, Integer.toString(meta.brokerId()))
                 .with(DIRECTORY_ID, meta.directoryId())
-                .encode());
+                .encode(format));
+    }
+
+    /** The directory's storage format; the first if the file is absent or damaged, which {@link #read} reports. */
+    public int format() {
+        try {
+            return PropertiesText.decode(file.read().orElse(new byte[0]), StorageFormat.LATEST).version();
+        } catch (DamagedContentException e) {
+            return StorageFormat.FIRST;
+        }
+    }
+
+    /** Raises the storage format of a readable file to at least {@code format}, durably, and keeps its other lines. */
+    public void raiseFormat(int format) {
+        if (read().value().isPresent() && format() < format) {
+            String text = new String(file.read().orElseThrow(), StandardCharsets.ISO_8859_1);
+            file.write(text.replaceAll("(?m)^\\h*version[=:\\h].*$", "version=" + format).getBytes(StandardCharsets.ISO_8859_1));
+        }
     }
 
     /**
@@ -58,7 +83,7 @@ public final class MetaPropertiesFile {
             return new StoredValue.Absent<>();
         }
         try {
-            PropertiesText text = PropertiesText.decode(content.get());
+            PropertiesText text = PropertiesText.decode(content.get(), StorageFormat.LATEST);
             long brokerId = text.requiredNumber(BROKER_ID);
             if (brokerId < 0 || brokerId > Integer.MAX_VALUE) {
                 throw new DamagedContentException("broker.id is " + brokerId);

@@ -7,14 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.IntStream;
 
 /**
- * Lines of {@code key=value} in ASCII, readable by a person and by {@link Properties}. The first is {@code version=1}.
+ * Lines of {@code key=value} in ASCII, readable by a person and by {@link Properties}. The first is the {@code version}, by default 1.
  * Keys that a reader does not know are ignored.
  */
 final class PropertiesText {
     private static final String VERSION_KEY = "version";
-    private static final String VERSION = "1";
+    private static final int VERSION = 1;
 
     private final Map<String, String> values = new LinkedHashMap<>();
 
@@ -28,13 +29,21 @@ final class PropertiesText {
     }
 
     byte[] encode() {
-        StringBuilder text = new StringBuilder(VERSION_KEY + "=" + VERSION + "\n");
+        return encode(VERSION);
+    }
+
+    byte[] encode(int version) {
+        StringBuilder text = new StringBuilder(VERSION_KEY + "=" + version + "\n");
         values.forEach(
                 (key, value) -> text.append(key).append('=').append(value).append('\n'));
         return text.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
     static PropertiesText decode(byte[] content) throws DamagedContentException {
+        return decode(content, VERSION);
+    }
+
+    static PropertiesText decode(byte[] content, int maxVersion) throws DamagedContentException {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(new String(content, StandardCharsets.ISO_8859_1)));
@@ -44,10 +53,15 @@ final class PropertiesText {
         PropertiesText text = new PropertiesText();
         properties.stringPropertyNames().forEach(key -> text.values.put(key, properties.getProperty(key)));
         String version = text.required(VERSION_KEY);
-        if (!version.equals(VERSION)) {
-            throw new DamagedContentException("its version is " + version + ", but this program supports " + VERSION);
+        if (IntStream.rangeClosed(VERSION, maxVersion).mapToObj(Integer::toString).noneMatch(version::equals)) {
+            throw new DamagedContentException("its version is " + version + ", but this program supports " + (maxVersion == VERSION ? "" : "up to ") + maxVersion);
         }
         return text;
+    }
+
+    /** Of a decoded text. */
+    int version() throws DamagedContentException {
+        return (int) requiredNumber(VERSION_KEY);
     }
 
     Optional<String> optional(String key) {

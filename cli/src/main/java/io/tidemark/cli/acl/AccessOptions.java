@@ -28,7 +28,7 @@ final class AccessOptions {
             split = ",",
             paramLabel = "OP",
             description =
-                    "describe or all; for topics also read, write, create, alter, delete; for groups read, delete; for the cluster alter")
+                    "describe or all; for topics also read, write, create, alter, delete; for groups read, delete; for transactional ids write; for the cluster alter")
     private List<String> operations = new ArrayList<>();
 
     @Option(
@@ -44,8 +44,14 @@ final class AccessOptions {
     private @Nullable String group;
 
     @Option(
+            names = "--transactional-id",
+            paramLabel = "ID",
+            description = "transactional id; in an ACL, a trailing * makes it a prefix; no default")
+    private @Nullable String transactionalId;
+
+    @Option(
             names = "--cluster",
-            description = "use the cluster as the resource instead of a topic or group; no default")
+            description = "use the cluster as the resource; no default")
     private boolean cluster;
 
     Principal principal() {
@@ -53,8 +59,8 @@ final class AccessOptions {
     }
 
     List<Access> accesses() {
-        if (Collections.frequency(List.of(topic != null, group != null, cluster), true) != 1) {
-            throw new CommandFailure(ExitCode.USAGE, "give exactly one of --topic, --group and --cluster");
+        if (Collections.frequency(List.of(topic != null, group != null, transactionalId != null, cluster), true) != 1) {
+            throw new CommandFailure(ExitCode.USAGE, "give exactly one of --topic, --group, --transactional-id and --cluster");
         }
         return operations.stream()
                 .map(AccessOptions::operation)
@@ -72,6 +78,9 @@ final class AccessOptions {
     private Access access(Access.Operation operation) {
         if (topic != null) {
             return Access.toTopic(operation, topic);
+        }
+        if (transactionalId != null) {
+            return Access.toTransactionalId(operation, transactionalId);
         }
         return group == null ? Access.toCluster(operation) : Access.toGroup(operation, group);
     }

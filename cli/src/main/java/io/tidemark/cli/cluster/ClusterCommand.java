@@ -15,15 +15,15 @@ import picocli.CommandLine.Mixin;
 /** {@code tidemark cluster}. */
 @Command(
         name = "cluster",
-        description = "Show cluster health.",
+        description = "Show cluster health, and upgrade the storage format.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark cluster info", "  tidemark cluster health", "  tidemark cluster health --wait-healthy"},
-        subcommands = {ClusterCommand.Info.class, HealthCommand.class, ControllerCommand.class})
+        subcommands = {ClusterCommand.Info.class, HealthCommand.class, ControllerCommand.class, UpgradeFormatCommand.class})
 public final class ClusterCommand {
     /** Shows the cluster at a glance. */
     @Command(
             name = "info",
-            description = "Show the controller, cluster size and unhealthy partition counts.",
+            description = "Show the controller, storage format, cluster size and unhealthy partition counts.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark cluster info", "  tidemark cluster info -o json -b 10.0.0.1:9092"})
     static final class Info implements Callable<Integer> {
@@ -49,8 +49,10 @@ public final class ClusterCommand {
             json.addProperty("partitions", partitions);
             json.addProperty("offlinePartitions", offline);
             json.addProperty("underReplicatedPartitions", behind);
+            json.addProperty("storageFormat", metadata.format());
             PropertyTable facts = new PropertyTable(metadata.clusterId())
                     .with("cluster id", metadata.clusterId())
+                    .with("storage format", metadata.format())
                     .with("controller", controller(metadata))
                     .with("responding broker", "broker " + metadata.answeredBy())
                     .with("brokers", metadata.brokers().size())

@@ -73,7 +73,8 @@ final class ClusterParts {
                 all.controllerEpoch(),
                 all.answeredBy(),
                 all.brokers(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                all.format());
     }
 
     private List<?> health() {

@@ -40,6 +40,7 @@ final class ProfileTest {
             "broker strays remove",
             "broker undrain",
             "cluster controller resign",
+            "cluster upgrade-format",
             "config set",
             "config unset",
             "demo",

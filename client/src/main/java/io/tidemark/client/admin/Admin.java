@@ -29,6 +29,7 @@ import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StopObstacle;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.StrayRemoval;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicAdoption;
@@ -367,6 +368,14 @@ public final class Admin implements AutoCloseable {
      */
     public CompletableFuture<SortedMap<String, String>> alterBrokerConfigs(ConfigChange change, Wire.Effect effect) {
         return ask(AdminRequests.alterBrokerConfigs(change, effect));
+    }
+
+    /**
+     * Raises the cluster's {@link StorageFormat} to at least {@code format}, which cannot be undone. Fails with POLICY_VIOLATION while a
+     * broker does not support it, or one that holds replicas is down.
+     */
+    public CompletableFuture<StorageFormat.Upgrade> upgradeFormat(int format, Wire.Effect effect) {
+        return ask(AdminRequests.upgradeFormat(format, effect));
     }
 
     /** The ACLs and super users, as any one broker has them. */

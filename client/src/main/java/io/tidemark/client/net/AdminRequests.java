@@ -24,6 +24,7 @@ import io.tidemark.model.ReassignmentAction;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
 import io.tidemark.model.StopObstacle;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.StrayRemoval;
 import io.tidemark.model.StrayReplica;
 import io.tidemark.model.TopicAdoption;
@@ -53,6 +54,7 @@ import io.tidemark.wire.v1.ReassignmentsResponse;
 import io.tidemark.wire.v1.ResignControllerRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
+import io.tidemark.wire.v1.UpgradeFormatRequest;
 import io.tidemark.wire.v1.UserServiceGrpc;
 import java.util.Collection;
 import java.util.List;
@@ -271,6 +273,17 @@ public final class AdminRequests {
                         .setControllerEpoch(controllerEpoch)
                         .build(),
                 response -> controllerEpoch);
+    }
+
+    /** Returns the storage format before and after. */
+    public static AdminRequest<?, ?, StorageFormat.Upgrade> upgradeFormat(int format, Wire.Effect effect) {
+        return new AdminRequest<>(
+                AdminServiceGrpc.getUpgradeFormatMethod(),
+                UpgradeFormatRequest.newBuilder()
+                        .setFormat(format)
+                        .setValidateOnly(effect == Wire.Effect.VALIDATE_ONLY)
+                        .build(),
+                response -> new StorageFormat.Upgrade(response.getPreviousFormat(), response.getFormat()));
     }
 
     /** Answers all overrides that the broker or the cluster has afterwards. */

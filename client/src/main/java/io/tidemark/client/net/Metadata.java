@@ -3,6 +3,7 @@ package io.tidemark.client.net;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param controllerId -1 while there is none
  * @param answeredBy id of the broker that said so
+ * @param format the cluster's {@link StorageFormat}
  */
 public record Metadata(
         String clusterId,
@@ -22,7 +24,8 @@ public record Metadata(
         int controllerEpoch,
         int answeredBy,
         SortedMap<Integer, Broker> brokers,
-        SortedMap<String, Topic> topics) {
+        SortedMap<String, Topic> topics,
+        int format) {
     private static final String NO_LIMIT = String.valueOf(Integer.MAX_VALUE);
 
     /** Before any broker has answered. */
@@ -31,6 +34,11 @@ public record Metadata(
     public Metadata {
         brokers = Collections.unmodifiableSortedMap(brokers);
         topics = Collections.unmodifiableSortedMap(topics);
+    }
+
+    /** Of a cluster with the first storage format. */
+    public Metadata(String clusterId, int controllerId, int controllerEpoch, int answeredBy, SortedMap<Integer, Broker> brokers, SortedMap<String, Topic> topics) {
+        this(clusterId, controllerId, controllerEpoch, answeredBy, brokers, topics, StorageFormat.FIRST);
     }
 
     /**
@@ -150,14 +158,14 @@ public record Metadata(
         SortedMap<String, Topic> merged = new TreeMap<>(topics);
         newer.topics.forEach((name, topic) -> merged.merge(name, topic, Metadata::newerOf));
         return new Metadata(
-                newer.clusterId, newer.controllerId, newer.controllerEpoch, newer.answeredBy, newer.brokers, merged);
+                newer.clusterId, newer.controllerId, newer.controllerEpoch, newer.answeredBy, newer.brokers, merged, newer.format);
     }
 
     /** This, without anything about one topic. */
     Metadata without(String topic) {
         SortedMap<String, Topic> others = new TreeMap<>(topics);
         others.remove(topic);
-        return new Metadata(clusterId, controllerId, controllerEpoch, answeredBy, brokers, others);
+        return new Metadata(clusterId, controllerId, controllerEpoch, answeredBy, brokers, others, format);
     }
 
     private static Topic newerOf(Topic known, Topic told) {

@@ -6,6 +6,7 @@ import io.tidemark.mapping.Received;
 import io.tidemark.model.Acks;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.wire.v1.BrokerNode;
 import io.tidemark.wire.v1.FetchPartition;
 import io.tidemark.wire.v1.FetchPartitionResult;
@@ -143,7 +144,8 @@ final class WireMapper {
                 response.getControllerEpoch(),
                 response.getAnsweredBy(),
                 brokers,
-                topics);
+                topics,
+                StorageFormat.orFirst(response.getFormat()));
     }
 
     private static Metadata.Broker broker(BrokerNode node) {

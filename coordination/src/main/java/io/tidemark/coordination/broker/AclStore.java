@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AclStore {
     private static final Logger LOG = LoggerFactory.getLogger(AclStore.class);
-    /** Below ZooKeeper's default limit of a request. Only long names of groups reach it before {@link AclChange#MAX_ACLS}. */
+    /** Below ZooKeeper's default limit of a request. Only long names reach it before {@link AclChange#MAX_ACLS}. */
     private static final int MAX_NODE_BYTES = 1_000_000;
 
     private final ZkSession session;

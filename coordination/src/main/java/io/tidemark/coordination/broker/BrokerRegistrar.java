@@ -3,6 +3,7 @@ package io.tidemark.coordination.broker;
 import io.tidemark.coordination.broker.RegistrationFailure.Reason;
 import io.tidemark.coordination.broker.RegistrationRule.Verdict;
 import io.tidemark.coordination.zookeeper.Decoded;
+import io.tidemark.coordination.zookeeper.StoredIdentity;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent;
 import io.tidemark.coordination.zookeeper.ZkNode;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Keeps a broker registered in {@code /brokers/ids/<id>} for as long as its process lives. Confined to the loop of its session; never blocks.
  *
  * <pre>
- * connected -> the cluster's id is ours -> our id is not removed -> beforeRegister -> recorded incarnation -> EXAMINE the node, watching it
+ * connected -> the cluster's id is ours, and its format not below ours (else raise it) -> our id is not removed -> beforeRegister
+ *           -> recorded incarnation -> EXAMINE the node, watching it
  *   EXAMINE: no node    create, EXAMINE again
  *            REPLACE    delete, EXAMINE again
  *            OURS       beforeAnnounce, then registered
@@ -152,16 +154,32 @@ public final class BrokerRegistrar {
             retryLater();
             return;
         }
-        Decoded<String> found = ZkCodec.decodeClusterId(node.data());
-        if (!found.isOk()) {
-            fail(Reason.BAD_NODE, found.problem());
-        } else if (!clusterId.equals(found.value())) {
+        Decoded<StoredIdentity> read = StoredIdentity.decode(node.data());
+        StoredIdentity found = read.value();
+        if (found == null) {
+            fail(Reason.BAD_NODE, read.problem());
+        } else if (!clusterId.equals(found.clusterId())) {
             fail(
                     Reason.OTHER_CLUSTER,
-                    "ZooKeeper holds cluster " + found.value() + ", this broker belongs to cluster " + clusterId);
+                    "ZooKeeper holds cluster " + found.clusterId() + ", this broker belongs to cluster " + clusterId);
+        } else if (found.format() < listener.storageFormat()) {
+            restoreFormat(node.stat().version(), read.carry());
         } else {
             session.get(ZkPaths.BROKER_POLICY, ZkWatch.NONE, step(this::onPolicy));
         }
+    }
+
+    /** The logs may hold what older brokers must not serve. The version check rejects a stale read from a lagging server. */
+    private void restoreFormat(int version, String carry) {
+        StoredIdentity raised = new StoredIdentity(clusterId, listener.storageFormat());
+        session.set(ZkPaths.CLUSTER_ID, raised.encode(carry), version, step((ZkResult<ZkStat> written) -> {
+            if (written.isOk()) {
+                LOG.warn("ZooKeeper was restored from before storage format {}: raised the format again", raised.format());
+                begin();
+            } else {
+                retryLater();
+            }
+        }));
     }
 
     private void onPolicy(ZkResult<ZkNode> answer) {

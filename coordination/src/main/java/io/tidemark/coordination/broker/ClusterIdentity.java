@@ -1,6 +1,7 @@
 package io.tidemark.coordination.broker;
 
 import io.tidemark.coordination.zookeeper.Decoded;
+import io.tidemark.coordination.zookeeper.StoredIdentity;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkNode;
 import io.tidemark.coordination.zookeeper.ZkPaths;
@@ -12,6 +13,7 @@ import io.tidemark.coordination.zookeeper.ZkSession.State;
 import io.tidemark.coordination.zookeeper.ZkSession.ZkWatch;
 import io.tidemark.coordination.zookeeper.ZkSkeleton;
 import io.tidemark.coordination.zookeeper.ZkStat;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.Randomness;
 import java.time.Duration;
@@ -21,7 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the cluster's id in {@code /cluster/id}, or makes one up when cluster and broker are both new. A starting broker
+ * Finds the cluster's id in {@code /cluster/id}, or makes one up when cluster and broker are both new; a new cluster has the
+ * latest storage format. A starting broker
  * does this before it touches its log directories: a directory of another cluster is refused. Confined to the loop of its
  * session; waits for ZooKeeper as long as it takes.
  */
@@ -42,8 +45,13 @@ public final class ClusterIdentity {
     /**
      * @param clusterId null if the broker must not join
      * @param problem one line for the operator, empty if there is none
+     * @param format the cluster's {@link StorageFormat}
      */
-    public record Resolved(@Nullable String clusterId, String problem) {}
+    public record Resolved(@Nullable String clusterId, String problem, int format) {
+        public Resolved(@Nullable String clusterId, String problem) {
+            this(clusterId, problem, StorageFormat.FIRST);
+        }
+    }
 
     private ClusterIdentity(
             ZkSession session, EventLoop loop, Randomness randomness, Optional<String> own, Consumer<Resolved> answer) {
@@ -97,21 +105,22 @@ public final class ClusterIdentity {
                     "zookeeper.connect names the nodes of an Apache Kafka cluster, which Tidemark cannot join;"
                             + " give Tidemark its own chroot, as in host:2181/tidemark"));
         } else {
-            finish(compare(ZkCodec.decodeClusterId(node.data())));
+            finish(compare(StoredIdentity.decode(node.data())));
         }
     }
 
-    private Resolved compare(Decoded<String> found) {
-        if (found.value() == null) {
-            return new Resolved(null, found.problem());
+    private Resolved compare(Decoded<StoredIdentity> read) {
+        StoredIdentity found = read.value();
+        if (found == null) {
+            return new Resolved(null, read.problem());
         }
-        if (own.isPresent() && !own.get().equals(found.value())) {
+        if (own.isPresent() && !own.get().equals(found.clusterId())) {
             return new Resolved(
                     null,
                     "the log directories belong to cluster " + own.get() + ", ZooKeeper holds cluster "
-                            + found.value());
+                            + found.clusterId());
         }
-        return new Resolved(found.value(), "");
+        return new Resolved(found.clusterId(), "", found.format());
     }
 
     private void onNewCluster() {
@@ -125,7 +134,8 @@ public final class ClusterIdentity {
         }
         HexFormat hex = HexFormat.of();
         String id = hex.toHexDigits(randomness.nextLong()) + hex.toHexDigits(randomness.nextLong());
-        session.create(ZkPaths.CLUSTER_ID, ZkCodec.encodeClusterId(id), CreateMode.PERSISTENT, this::onCreated);
+        String text = new StoredIdentity(id, StorageFormat.LATEST).encode(ZkCodec.NOTHING_CARRIED);
+        session.create(ZkPaths.CLUSTER_ID, text, CreateMode.PERSISTENT, this::onCreated);
     }
 
     private void onCreated(ZkResult<ZkStat> created) {

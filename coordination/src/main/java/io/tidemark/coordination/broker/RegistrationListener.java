@@ -1,9 +1,15 @@
 package io.tidemark.coordination.broker;
 
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.StorageFormat;
 
 /** What becomes of a broker's registration. Called on the registrar's loop; must not block it. */
 public interface RegistrationListener {
+    /** The highest storage format that this broker has seen the cluster have. */
+    default int storageFormat() {
+        return StorageFormat.FIRST;
+    }
+
     /**
      * The session is connected to the right cluster, and the registrar is about to look at its node. It goes on when {@code done} is
      * called on its loop. The broker checks here whether ZooKeeper was restored, so no controller sees it before that is announced.

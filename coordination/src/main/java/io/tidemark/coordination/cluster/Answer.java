@@ -58,6 +58,9 @@ public sealed interface Answer {
         }
     }
 
+    /** The storage format before the request, and as it is or would be after it. */
+    record FormatUpgraded(int before, int after) implements Answer {}
+
     /** Ids {@code firstId} to {@code firstId + count - 1}, which nobody else gets. */
     record ProducerIdBlock(long firstId, int count) implements Answer {}
 

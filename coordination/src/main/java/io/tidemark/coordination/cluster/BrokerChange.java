@@ -46,6 +46,7 @@ final class BrokerChange {
     void onBrokersChanged(ClusterDraft draft, SortedMap<Integer, BrokerRegistration> nodes) {
         SortedMap<Integer, BrokerRegistration> registrations = new TreeMap<>(nodes);
         registrations.keySet().removeAll(draft.policy().removed());
+        FormatUpgrade.excludeOlder(draft, registrations);
         for (BrokerRegistration before : draft.registrations.now().values()) {
             if (!registrations.containsKey(before.id())) {
                 onVanished(draft, before);

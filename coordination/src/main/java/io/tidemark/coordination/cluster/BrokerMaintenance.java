@@ -46,6 +46,8 @@ final class BrokerMaintenance {
             draft.reply(request.token(), StopCheck.answer(draft, new TreeSet<>(stop.brokerIds())));
         } else if (request instanceof ClusterEvent.BrokerConfigsRequested configs) {
             draft.reply(request.token(), configure(draft, configs));
+        } else if (request instanceof ClusterEvent.FormatUpgradeRequested upgrade) {
+            draft.reply(request.token(), FormatUpgrade.answer(draft, upgrade));
         } else if (request instanceof ClusterEvent.ResignationRequested resignation) {
             resign(draft, resignation);
         }

@@ -41,6 +41,7 @@ final class ClusterDraft {
     private NextProducerIds producerIds;
     private Phase phase;
     private VersionedPolicy stored;
+    private VersionedFormat format;
     private @Nullable TopicDefaults topicDefaults;
     private long nextRound;
     private final SortedMap<TopicPartition, PartitionState> changed = new TreeMap<>();
@@ -80,6 +81,7 @@ final class ClusterDraft {
         producerIds = base.producerIds();
         phase = base.phase();
         stored = base.storedPolicy();
+        format = base.format();
         nextRound = base.nextRound();
     }
 
@@ -251,6 +253,15 @@ final class ClusterDraft {
         topicDefaults = null;
     }
 
+    int format() {
+        return format.format();
+    }
+
+    void putFormat(int next) {
+        writesBefore.add(new StateWrite.PutFormat(format.clusterId(), next, format.version()));
+        format = new VersionedFormat(format.clusterId(), next, format.version() + 1);
+    }
+
     void putProducerIds(int brokerId, long nextId) {
         writesBefore.add(new StateWrite.PutProducerIds(brokerId, producerIds.nextId(), nextId, producerIds.version()));
         producerIds = new NextProducerIds(nextId, producerIds.version() + 1);
@@ -313,7 +324,8 @@ final class ClusterDraft {
                         impairments.now(),
                         stored),
                 new Catalog(topics.now(), deletions.now(), pendingDeletions.now(), reassignments.now(), producerIds),
-                new Progress(phase, nextRound, recoveries.now()));
+                new Progress(phase, nextRound, recoveries.now()),
+                format);
         return new Decision(next, writes, all, notices);
     }
 
@@ -341,7 +353,8 @@ final class ClusterDraft {
         boolean anything = !partitions.isEmpty()
                 || !pushes.deleted.isEmpty()
                 || !reachable.equals(base.reachable())
-                || !stored.equals(base.storedPolicy());
+                || !stored.equals(base.storedPolicy())
+                || !format.equals(base.format());
         if (anything && !pushes.full.equals(reachable.keySet())) {
             all.add(new Command.PushChanges(
                     List.copyOf(partitions),

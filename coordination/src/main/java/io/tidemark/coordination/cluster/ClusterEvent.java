@@ -152,6 +152,9 @@ public sealed interface ClusterEvent {
     /** Changes overrides of brokers' settings. Answered by {@link Answer.BrokerConfigs}. */
     record BrokerConfigsRequested(long token, ConfigChange change, Effect effect) implements BrokerRequest {}
 
+    /** Raises the storage format to at least {@code format}. Answered by {@link Answer.FormatUpgraded}. */
+    record FormatUpgradeRequested(long token, int format, Effect effect) implements BrokerRequest {}
+
     /** Ends the term of that controller epoch, if it has not ended yet. Answered by {@link Answer.Done}. */
     record ResignationRequested(long token, int controllerEpoch, Effect effect) implements BrokerRequest {
         public ResignationRequested(long token, int controllerEpoch) {

@@ -3,6 +3,7 @@ package io.tidemark.coordination.cluster;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.Collection;
@@ -25,6 +26,7 @@ public final class ClusterState {
     private final Brokers brokers;
     private final Catalog catalog;
     private final Progress progress;
+    private final VersionedFormat format;
 
     /** What is known of brokers, each map by broker id. */
     record Brokers(
@@ -75,11 +77,12 @@ public final class ClusterState {
         }
     }
 
-    ClusterState(int controllerEpoch, Brokers brokers, Catalog catalog, Progress progress) {
+    ClusterState(int controllerEpoch, Brokers brokers, Catalog catalog, Progress progress, VersionedFormat format) {
         this.controllerEpoch = controllerEpoch;
         this.brokers = brokers;
         this.catalog = catalog;
         this.progress = progress;
+        this.format = format;
     }
 
     /**
@@ -105,12 +108,13 @@ public final class ClusterState {
                 new Brokers(
                         new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), VersionedPolicy.NONE),
                 new Catalog(byName, deletions, new TreeMap<>(), new TreeMap<>(), producerIds),
-                new Progress(Phase.LOADED, 1, new TreeMap<>()));
+                new Progress(Phase.LOADED, 1, new TreeMap<>()),
+                VersionedFormat.unread(StorageFormat.FIRST));
     }
 
     /** This with the topics of an earlier term: the fault that {@link SafetyRule#TERM_STARTS_FROM_ZOOKEEPER} rules out. */
     public ClusterState remembering(ClusterState earlier) {
-        return new ClusterState(controllerEpoch, brokers, earlier.catalog, progress);
+        return new ClusterState(controllerEpoch, brokers, earlier.catalog, progress, format);
     }
 
     /** A {@link #loaded} state with the reassignments that were read. */
@@ -121,7 +125,7 @@ public final class ClusterState {
                 controllerEpoch,
                 brokers,
                 new Catalog(topics(), deletions(), pendingDeletions(), byId, producerIds()),
-                progress);
+                progress, format);
     }
 
     /** This with another start of the next block of producer ids. */
@@ -130,7 +134,7 @@ public final class ClusterState {
                 controllerEpoch,
                 brokers,
                 new Catalog(topics(), deletions(), pendingDeletions(), reassignments(), ids),
-                progress);
+                progress, format);
     }
 
     /** Epoch of the controller whose state this is. */
@@ -186,7 +190,17 @@ public final class ClusterState {
                 controllerEpoch,
                 new Brokers(registrations(), incarnations(), questions(), departures(), impairments(), stored),
                 catalog,
-                progress);
+                progress, format);
+    }
+
+    /** The cluster's storage format. */
+    public VersionedFormat format() {
+        return format;
+    }
+
+    /** A state that was just {@link #loaded}, with the cluster's storage format. */
+    public ClusterState withFormat(VersionedFormat stored) {
+        return new ClusterState(controllerEpoch, brokers, catalog, progress, stored);
     }
 
     /** Ids of the brokers that ever registered and were not removed; a copy. */
@@ -221,7 +235,7 @@ public final class ClusterState {
                 controllerEpoch,
                 brokers,
                 new Catalog(topics(), deletions(), byId, reassignments(), producerIds()),
-                progress);
+                progress, format);
     }
 
     /** Reassignments by id: those under way, and the latest that have ended. */

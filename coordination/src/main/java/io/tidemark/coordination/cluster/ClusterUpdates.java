@@ -27,7 +27,8 @@ public final class ClusterUpdates {
                                 state.pendingDeletions().values().stream().map(PendingDeletion::topic))
                         .distinct()
                         .toList(),
-                state.policy());
+                state.policy(),
+                state.format().format());
     }
 
     /**
@@ -47,6 +48,6 @@ public final class ClusterUpdates {
                 topics.add(topic.model(wanted));
             }
         });
-        return new ClusterUpdate(false, state.reachable(), controllerId, topics, deletions, state.policy());
+        return new ClusterUpdate(false, state.reachable(), controllerId, topics, deletions, state.policy(), state.format().format());
     }
 }

@@ -49,6 +49,9 @@ public sealed interface Command {
     /** Drops what is held open for a broker that is gone. */
     record Disconnect(int brokerId) implements Command {}
 
+    /** Deletes a broker's registration. */
+    record Deregister(int brokerId) implements Command {}
+
     /** Ends the term and lets another broker win the next election. */
     record Resign() implements Command {}
 

@@ -33,6 +33,10 @@ public record Notice(Kind kind, String text) {
         /** A reassignment is completed or cancelled. */
         REASSIGNMENT_ENDED,
         /** A new topic's name differs from another's only in '.' and '_': their metrics look alike. */
-        TOPIC_NAMES_ALIKE
+        TOPIC_NAMES_ALIKE,
+        /** An operator raised the storage format. */
+        FORMAT_RAISED,
+        /** A broker registered that does not support the storage format; its registration is deleted. */
+        BROKER_TOO_OLD
     }
 }

@@ -26,6 +26,9 @@ public sealed interface StateWrite {
     /** Replaces what operators have decided about brokers. */
     record PutBrokerPolicy(BrokerPolicy policy, int expectedVersion) implements StateWrite {}
 
+    /** Raises the storage format. */
+    record PutFormat(String clusterId, int format, int expectedVersion) implements StateWrite {}
+
     /** Creates the nodes of a topic, its configuration and all its partitions. */
     record CreateTopic(Topic topic) implements StateWrite {}
 

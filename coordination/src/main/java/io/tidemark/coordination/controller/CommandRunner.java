@@ -7,6 +7,8 @@ import io.tidemark.coordination.cluster.LogEnd;
 import io.tidemark.coordination.cluster.RestoreFence;
 import io.tidemark.coordination.cluster.VersionedState;
 import io.tidemark.coordination.controller.BrokerCommands.LogQuery;
+import io.tidemark.coordination.zookeeper.ZkPaths;
+import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
@@ -49,6 +51,9 @@ final class CommandRunner {
         } else if (command instanceof Command.Disconnect disconnect) {
             term.pushes().end(disconnect.brokerId());
             ports.commands().disconnect(disconnect.brokerId());
+        } else if (command instanceof Command.Deregister broker) {
+            // If the connection is lost the term ends, and the next one finds the node again.
+            ports.session().delete(ZkPaths.broker(broker.brokerId()), ZkSession.ANY_VERSION, deleted -> {});
         } else if (command instanceof Command.Resign) {
             term.resign();
         } else if (command instanceof Command.Reply reply) {

@@ -12,6 +12,7 @@ import io.tidemark.coordination.zookeeper.ZkContent.Controller;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.SafetyRule;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.Optional;
@@ -78,6 +79,11 @@ public final class ControllerLoop implements ControllerElection.Listener {
             return false;
         }
 
+        /** The highest storage format that this broker has seen the cluster have. */
+        default int storageFormat() {
+            return StorageFormat.FIRST;
+        }
+
         /** A decision changes leaders; the answer is run if and when it is committed. */
         default Runnable electing() {
             return () -> {};
@@ -132,7 +138,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     public void rehearse() {
         ports.loop().execute(() -> {
             if (term == null) {
-                ControllerWarmup.start(ports.session(), machine);
+                ControllerWarmup.start(ports.session(), machine, listener.storageFormat());
             }
         });
     }
@@ -231,7 +237,7 @@ public final class ControllerLoop implements ControllerElection.Listener {
     private void load(Mandate mandate) {
         long mine = office;
         TermStart start = new TermStart(ports, mandate, machine.rules());
-        new StateLoader(ports.session(), mandate, loaded -> {
+        new StateLoader(ports.session(), mandate, listener.storageFormat(), loaded -> {
                     if (mine != office) {
                         return;
                     }

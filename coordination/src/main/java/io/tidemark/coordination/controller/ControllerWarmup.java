@@ -27,8 +27,8 @@ final class ControllerWarmup {
     private ControllerWarmup() {}
 
     /** Runs on the session's loop; a failed read ends it. */
-    static void start(ZkSession session, ClusterMachine machine) {
-        new StateLoader(session, NONE, loaded -> {
+    static void start(ZkSession session, ClusterMachine machine, int format) {
+        new StateLoader(session, NONE, format, loaded -> {
                     if (loaded instanceof StateLoader.Loaded.State found) {
                         play(machine, found.state());
                     } else {

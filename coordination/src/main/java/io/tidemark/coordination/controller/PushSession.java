@@ -168,6 +168,6 @@ final class PushSession {
         List<DeletedTopic> all = Stream.concat(full.deletedTopics().stream(), deletions.stream())
                 .distinct()
                 .toList();
-        return new ClusterUpdate(true, full.brokers(), full.controllerId(), full.topics(), all, full.policy());
+        return new ClusterUpdate(true, full.brokers(), full.controllerId(), full.topics(), all, full.policy(), full.format());
     }
 }

@@ -6,9 +6,11 @@ import io.tidemark.coordination.cluster.NextProducerIds;
 import io.tidemark.coordination.cluster.PendingDeletion;
 import io.tidemark.coordination.cluster.Reassignment;
 import io.tidemark.coordination.cluster.Topic;
+import io.tidemark.coordination.cluster.VersionedFormat;
 import io.tidemark.coordination.cluster.VersionedPolicy;
 import io.tidemark.coordination.cluster.VersionedState;
 import io.tidemark.coordination.zookeeper.Decoded;
+import io.tidemark.coordination.zookeeper.StoredIdentity;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent;
 import io.tidemark.coordination.zookeeper.ZkNode;
@@ -17,6 +19,7 @@ import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.coordination.zookeeper.ZkSession.ZkWatch;
 import io.tidemark.model.PartitionMove;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,6 +53,7 @@ final class StateLoader {
     private final UnreadableNodes unreadable = new UnreadableNodes();
     private NextProducerIds producerIds = NextProducerIds.NONE;
     private VersionedPolicy policy = VersionedPolicy.NONE;
+    private VersionedFormat format;
     private @Nullable Loaded failure;
     private int open;
 
@@ -75,7 +79,9 @@ final class StateLoader {
         private final SortedMap<Integer, VersionedState> partitions = new TreeMap<>();
     }
 
-    StateLoader(ZkSession session, Mandate mandate, Consumer<Loaded> done) {
+    /** @param knownFormat the storage format that this broker has seen; a restored ZooKeeper may hold a lower one */
+    StateLoader(ZkSession session, Mandate mandate, int knownFormat, Consumer<Loaded> done) {
+        this.format = VersionedFormat.unread(knownFormat);
         this.session = session;
         this.mandate = mandate;
         this.done = done;
@@ -93,6 +99,11 @@ final class StateLoader {
         read(ZkPaths.PRODUCER_ID_BLOCK, ZkCodec::decodeProducerIdBlock, Missing.ALLOWED, (block, version) -> {
             producerIds = new NextProducerIds(block.nextId(), version);
         });
+        if (format.format() < StorageFormat.LATEST) {
+            read(ZkPaths.CLUSTER_ID, StoredIdentity::decode, Missing.ALLOWED, (read, version) -> {
+                format = new VersionedFormat(read.clusterId(), Math.max(format.format(), read.format()), version);
+            });
+        }
         close();
     }
 
@@ -300,6 +311,7 @@ final class StateLoader {
         return new Loaded.State(
                 ClusterState.loaded(mandate.controllerEpoch(), incarnations, live, deleting, producerIds)
                         .withPolicy(unreadable.usable(policy))
+                        .withFormat(format)
                         .withPendingDeletions(pendingDeletions)
                         .withReassignments(unreadable.usable(reassignments)),
                 carried,

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  *   a broker's incarnation     the broker counts as not registered
  *   the brokers' overrides     what a cluster default could delete is kept; brokers cannot be configured, drained or removed
  *   the producer id block      no more producer ids are allocated
+ *   any                        the storage format cannot be raised
  * </pre>
  */
 final class UnreadableNodes {
@@ -174,6 +175,9 @@ final class UnreadableNodes {
             return Stream.of(ZkPaths.PRODUCER_ID_BLOCK);
         } else if (request instanceof ClusterEvent.BrokerConfigsRequested) {
             return Stream.of(ZkPaths.BROKER_POLICY);
+        } else if (request instanceof ClusterEvent.FormatUpgradeRequested) {
+            // Any of them may hide an older broker, or the replicas of one.
+            return problems.keySet().stream();
         } else if (request instanceof ClusterEvent.BrokerAltered altered) {
             // Nobody knows whether the broker holds replicas of a topic that is left alone.
             Stream<String> topics = altered.action() == BrokerAction.REMOVE ? topics() : Stream.empty();

@@ -4,6 +4,7 @@ import io.tidemark.coordination.cluster.Incarnation;
 import io.tidemark.coordination.cluster.StateWrite;
 import io.tidemark.coordination.cluster.Topic;
 import io.tidemark.coordination.cluster.VersionedState;
+import io.tidemark.coordination.zookeeper.StoredIdentity;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent;
 import io.tidemark.coordination.zookeeper.ZkOp;
@@ -70,6 +71,10 @@ final class WriteEncoder {
             ZkContent.ProducerIdBlock block =
                     new ZkContent.ProducerIdBlock(put.brokerId(), put.firstId(), put.nextId());
             return List.of(put(path, ZkCodec.encodeProducerIdBlock(block, carry.apply(path)), put.expectedVersion()));
+        }
+        if (write instanceof StateWrite.PutFormat put) {
+            String text = new StoredIdentity(put.clusterId(), put.format()).encode(carry.apply(ZkPaths.CLUSTER_ID));
+            return List.of(new ZkOp.SetData(ZkPaths.CLUSTER_ID, text, put.expectedVersion()));
         }
         return encodePendingDeletion(write);
     }

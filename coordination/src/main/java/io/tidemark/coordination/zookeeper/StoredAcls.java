@@ -14,6 +14,7 @@ import io.tidemark.model.Acl.Permission;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  * <p>An entry is unreadable if it has an unknown value, or an unknown field that is set: that may be a condition. An unreadable
  * ALLOW grants nothing. Any other unreadable entry denies everything that its known parts leave possible. Both survive a rewrite.
  *
- * @param readable the entries that are understood, in the order of the node: those on groups last
+ * @param readable the entries that are understood, in the order of the node: those on groups and transactional ids last
  * @param unreadable the JSON text of the others
  */
 public record StoredAcls(List<Acl> readable, List<String> unreadable) {
@@ -32,14 +33,16 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     public static final StoredAcls NONE = new StoredAcls(List.of(), List.of());
 
     private static final String ENTRIES = "acls";
-    private static final String GROUPS = "groups";
+    /** The fields of the node for the resources that older builds cannot read. */
+    private static final Map<String, String> SECTIONS = Map.of("GROUP", "groups", "TRANSACTIONAL_ID", "transactionalIds");
+
     private static final List<String> FIELDS = List.of("permission", "principal", "operation", "resource", "name");
     /** Nodes print fields that are not set. */
     private static final List<String> UNSET = List.of("\"\"", "0", "\"0\"", "false", "null", "[]", "{}");
 
     public StoredAcls {
         readable =
-                readable.stream().sorted(Comparator.comparing(Acl::isOnGroup)).toList();
+                readable.stream().sorted(Comparator.comparing(Acl::isOnTransactionalId).thenComparing(Acl::isOnGroup)).toList();
         unreadable = List.copyOf(unreadable);
     }
 
@@ -59,19 +62,20 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
                 JsonParser.parseString(ZkCodec.encodeAcls(readable, carry)).getAsJsonObject();
         for (String text : unreadable) {
             JsonElement entry = JsonParser.parseString(text);
-            JsonObject holder = field(entry, "resource").equals(ResourceType.GROUP.name()) ? groupsOf(node) : node;
+            String section = SECTIONS.get(field(entry, "resource"));
+            JsonObject holder = section == null ? node : sectionOf(node, section);
             holder.getAsJsonArray(ENTRIES).add(entry);
         }
         return node.toString();
     }
 
-    private static JsonObject groupsOf(JsonObject node) {
-        if (!node.has(GROUPS)) {
-            JsonObject groups = new JsonObject();
-            groups.add(ENTRIES, new JsonArray());
-            node.add(GROUPS, groups);
+    private static JsonObject sectionOf(JsonObject node, String name) {
+        if (!node.has(name)) {
+            JsonObject section = new JsonObject();
+            section.add(ENTRIES, new JsonArray());
+            node.add(name, section);
         }
-        return node.getAsJsonObject(GROUPS);
+        return node.getAsJsonObject(name);
     }
 
     /** The number of entries, readable or not. */
@@ -92,9 +96,11 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
         try {
             if (JsonParser.parseString(text) instanceof JsonObject node) {
                 moveUnreadable(node, unreadable);
-                if (node.get(GROUPS) instanceof JsonObject groups) {
-                    moveUnreadable(groups, unreadable);
-                }
+                node.entrySet().forEach(each -> {
+                    if (SECTIONS.containsValue(each.getKey()) && each.getValue() instanceof JsonObject section) {
+                        moveUnreadable(section, unreadable);
+                    }
+                });
                 return node.toString();
             }
             return text;
@@ -144,6 +150,7 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
         String principal = onAllTopics.principal();
         Optional<Acl> onCluster = denial(principal, Access.toCluster(operation));
         Optional<Acl> onAllGroups = denial(principal, Access.toGroup(operation, Acl.ANY));
+        Optional<Acl> onAllIds = denial(principal, Access.toTransactionalId(operation, Acl.ANY));
         return switch (field(entry, "resource")) {
             case "TOPIC" ->
                 Stream.of(denial(principal, Access.toTopic(operation, field(entry, "name")))
@@ -151,8 +158,10 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
             case "CLUSTER" -> Stream.of(onCluster.orElse(onAllTopics));
             case "GROUP" ->
                 denial(principal, Access.toGroup(operation, field(entry, "name"))).or(() -> onAllGroups).stream();
+            case "TRANSACTIONAL_ID" ->
+                denial(principal, Access.toTransactionalId(operation, field(entry, "name"))).or(() -> onAllIds).stream();
             default ->
-                Stream.of(Optional.of(onAllTopics), onCluster, onAllGroups).flatMap(Optional::stream);
+                Stream.of(Optional.of(onAllTopics), onCluster, onAllGroups, onAllIds).flatMap(Optional::stream);
         };
     }
 

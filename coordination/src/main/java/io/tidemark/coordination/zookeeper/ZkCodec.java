@@ -14,12 +14,12 @@ import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate.DeletedTopic;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.store.v1.AclsNode;
 import io.tidemark.wire.store.v1.BrokerNode;
 import io.tidemark.wire.store.v1.BrokerPolicyNode;
-import io.tidemark.wire.store.v1.ClusterIdNode;
 import io.tidemark.wire.store.v1.ControllerEpochNode;
 import io.tidemark.wire.store.v1.ControllerNode;
 import io.tidemark.wire.store.v1.DeletionNode;
@@ -54,22 +54,15 @@ public final class ZkCodec {
 
     private ZkCodec() {}
 
+    /** Of a cluster with the first storage format; {@link StoredIdentity} writes any. */
     public static String encodeClusterId(String clusterId) {
-        return ZkJson.print(
-                ClusterIdNode.newBuilder()
-                        .setVersion(ZkMessages.VERSION)
-                        .setClusterId(clusterId)
-                        .build(),
-                NOTHING_CARRIED);
+        return new StoredIdentity(clusterId, StorageFormat.FIRST).encode(NOTHING_CARRIED);
     }
 
-    /** Content of {@link ZkPaths#CLUSTER_ID}. */
+    /** The id in {@link ZkPaths#CLUSTER_ID}. */
     public static Decoded<String> decodeClusterId(String text) {
-        return decode(
-                ZkPaths.CLUSTER_ID,
-                text,
-                ClusterIdNode.newBuilder(),
-                node -> ZkMessages.required(node.build().getClusterId(), "clusterId"));
+        Decoded<StoredIdentity> read = StoredIdentity.decode(text);
+        return new Decoded<>(read.path(), read.toOptional().map(StoredIdentity::clusterId).orElse(null), read.carry(), read.problem());
     }
 
     /** Everything but id and broker epoch, which are the node's name and its czxid. */
@@ -305,8 +298,12 @@ public final class ZkCodec {
     public static String encodeAcls(List<Acl> acls, String carry) {
         AclsNode.Builder node = AclsNode.newBuilder().setVersion(ZkMessages.VERSION);
         for (Acl acl : acls) {
-            (acl.isOnGroup() ? node.getGroupsBuilder().addAclsBuilder() : node.addAclsBuilder())
-                    .setPermission(acl.permission().name())
+            StoredAcl.Builder entry = switch (acl.access().type()) {
+                case CLUSTER, TOPIC -> node.addAclsBuilder();
+                case GROUP -> node.getGroupsBuilder().addAclsBuilder();
+                case TRANSACTIONAL_ID -> node.getTransactionalIdsBuilder().addAclsBuilder();
+            };
+            entry.setPermission(acl.permission().name())
                     .setPrincipal(acl.principal())
                     .setOperation(acl.access().operation().name())
                     .setResource(acl.access().type().name())
@@ -321,7 +318,7 @@ public final class ZkCodec {
                 ZkPaths.ACLS,
                 text,
                 AclsNode.newBuilder(),
-                node -> Stream.concat(node.getAclsList().stream(), node.getGroups().getAclsList().stream())
+                node -> Stream.of(node.getAclsList(), node.getGroups().getAclsList(), node.getTransactionalIds().getAclsList()).flatMap(List::stream)
                         .map(ZkCodec::acl)
                         .toList());
     }

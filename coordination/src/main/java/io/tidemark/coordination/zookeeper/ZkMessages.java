@@ -13,6 +13,7 @@ import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.wire.store.v1.BrokerNode;
@@ -71,6 +72,9 @@ final class ZkMessages {
             node.getCapacityBuilder().setMaxReplicas(capacity.maxReplicas()).setDiskLow(capacity.diskLow());
         }
         registration.kafka().ifPresent(kafka -> node.setKafka(endpoint(kafka)));
+        if (registration.maxFormat() > StorageFormat.FIRST) {
+            node.setMaxFormat(registration.maxFormat());
+        }
         return node.setVersion(VERSION)
                 .setProcessNonce(registration.processNonce())
                 .setClient(endpoint(registration.client()))
@@ -95,7 +99,8 @@ final class ZkMessages {
                 node.getDirectoryIdsList(),
                 node.getContinuesEpoch(),
                 capacity(node.getCapacity()),
-                node.hasKafka() ? Optional.of(endpoint(node.getKafka())) : Optional.empty());
+                node.hasKafka() ? Optional.of(endpoint(node.getKafka())) : Optional.empty(),
+                StorageFormat.orFirst(node.getMaxFormat()));
     }
 
     private static BrokerCapacity capacity(StoredCapacity stored) {

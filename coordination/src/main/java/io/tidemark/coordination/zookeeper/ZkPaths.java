@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  * the writer.
  *
  * <pre>
- * /cluster/id                            the cluster's identity             first broker
+ * /cluster/id                            identity and storage format        first broker, controller
  * /brokers/ids/&lt;id&gt;                      registration, ephemeral            that broker
  * /brokers/incarnations/&lt;id&gt;             incarnation                        controller
  * /brokers/health/&lt;id&gt;                   unresponsive brokers, ephemeral    that broker

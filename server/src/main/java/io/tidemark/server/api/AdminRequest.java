@@ -44,6 +44,8 @@ import io.tidemark.wire.v1.StartReassignmentRequest;
 import io.tidemark.wire.v1.TopicPartition;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
+import io.tidemark.wire.v1.UpgradeFormatRequest;
+import io.tidemark.wire.v1.UpgradeFormatResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -123,6 +125,8 @@ public final class AdminRequest<Q, A extends Message> {
     public static final AdminRequest<ResignControllerRequest, ResignControllerResponse> RESIGN_CONTROLLER =
             new AdminRequest<>(
                     "ResignController", ResignControllerResponse.getDefaultInstance(), onCluster(Operation.ALTER));
+    public static final AdminRequest<UpgradeFormatRequest, UpgradeFormatResponse> UPGRADE_FORMAT =
+            new AdminRequest<>("UpgradeFormat", UpgradeFormatResponse.getDefaultInstance(), onCluster(Operation.ALTER));
     public static final AdminRequest<DescribeReplicasRequest, DescribeReplicasResponse> DESCRIBE_REPLICAS =
             new AdminRequest<>(
                     "DescribeReplicas", DescribeReplicasResponse.getDefaultInstance(), onCluster(Operation.DESCRIBE));
@@ -160,6 +164,7 @@ public final class AdminRequest<Q, A extends Message> {
             ALTER_BROKER,
             ALTER_BROKER_CONFIGS,
             RESIGN_CONTROLLER,
+            UPGRADE_FORMAT,
             DESCRIBE_REPLICAS,
             LIST_STRAYS,
             LIST_REASSIGNMENTS,

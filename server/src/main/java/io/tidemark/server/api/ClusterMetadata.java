@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param controllerId -1 until the first update from a controller
  * @param brokers the live ones
  * @param drained the ids of drained brokers
+ * @param format the cluster's storage format
  */
 public record ClusterMetadata(
         String clusterId,
@@ -24,7 +25,8 @@ public record ClusterMetadata(
         int controllerEpoch,
         SortedMap<Integer, BrokerRegistration> brokers,
         Set<Integer> drained,
-        List<Topic> topics) {
+        List<Topic> topics,
+        int format) {
     /**
      * One topic's state, or the reason why it is missing.
      *

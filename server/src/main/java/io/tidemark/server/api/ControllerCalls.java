@@ -44,6 +44,7 @@ import io.tidemark.wire.v1.ResignControllerResponse;
 import io.tidemark.wire.v1.StartReassignmentRequest;
 import io.tidemark.wire.v1.TransferLeaderRequest;
 import io.tidemark.wire.v1.TransferLeaderResponse;
+import io.tidemark.wire.v1.UpgradeFormatResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -139,6 +140,15 @@ public final class ControllerCalls {
                     told -> BrokersMapper.obstaclesToWire(told.obstacles())),
             resign(AdminRequest.RESIGN_CONTROLLER),
             resign(AdminRequest.VALIDATE_RESIGN_CONTROLLER),
+            ControllerCall.of(
+                    AdminRequest.UPGRADE_FORMAT,
+                    (request, context) -> token -> new ClusterEvent.FormatUpgradeRequested(
+                            token, request.getFormat(), effect(request.getValidateOnly())),
+                    Answer.FormatUpgraded.class,
+                    upgraded -> UpgradeFormatResponse.newBuilder()
+                            .setPreviousFormat(upgraded.before())
+                            .setFormat(upgraded.after())
+                            .build()),
             ControllerCall.of(
                     AdminRequest.ALTER_BROKER_CONFIGS,
                     (request, context) -> alterBrokerConfigs(request),

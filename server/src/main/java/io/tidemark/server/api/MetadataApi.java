@@ -60,7 +60,8 @@ public final class MetadataApi {
                 view.controllerEpoch(),
                 view.brokers(),
                 view.policy().drained(),
-                topics(caller, view, selection).toList());
+                topics(caller, view, selection).toList(),
+                view.format());
     }
 
     /** Needs DESCRIBE on the topic; without a topic, describes this broker and needs DESCRIBE on the cluster. */

@@ -6,6 +6,7 @@ import io.tidemark.core.log.LogDirectories;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.server.metadata.MetadataCache;
 
@@ -118,7 +119,8 @@ public final class BrokerAssembly {
                 context.config().rack(),
                 storage.directoryIds(),
                 storage.continuedEpoch(),
-                new BrokerCapacity(context.environment().budget().maxReplicas(), false));
+                new BrokerCapacity(context.environment().budget().maxReplicas(), false))
+                .withMaxFormat(StorageFormat.LATEST);
         return advertised.kafka().map(self::withKafka).orElse(self);
     }
 

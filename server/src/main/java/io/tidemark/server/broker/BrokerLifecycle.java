@@ -72,6 +72,7 @@ public final class BrokerLifecycle {
         if (clusterId == null) {
             throw new StartFailure(ExitStatus.CONFIGURATION, resolved.problem());
         }
+        context.metadata().raiseFormat(Math.max(resolved.format(), storage.format()));
         if (storage.clusterId().isPresent() || storage.isAllowedToBeEmpty()) {
             assemble(storage, clusterId);
             return;

@@ -87,6 +87,11 @@ final class ControllerCandidate implements ControllerLoop.Listener {
     }
 
     @Override
+    public int storageFormat() {
+        return context.metadata().view().format();
+    }
+
+    @Override
     public void noticed(Notice notice) {
         context.observer().noticed(notice);
     }

@@ -37,8 +37,14 @@ public final class ControllerCommands {
         RefusedLeaderships refusals = new RefusedLeaderships(brokerId, metadata, replicas::find);
         InSyncCensus inSync = new InSyncCensus(brokerId);
         PushApplication.Observer observer = new PushApplication.Observer() {
+            private int storedFormat = metadata.view().format();
+
             @Override
             public void onMetadata(ClusterUpdate update) {
+                if (update.format() > storedFormat) {
+                    logs.storage().raiseFormat(update.format());
+                    storedFormat = update.format();
+                }
                 peers.brokersAre(update.brokers().values());
             }
 

@@ -25,9 +25,11 @@ final class Logs {
         BrokerEnvironment environment = context.environment();
         this.storage = storage;
         storageFailures = environment.storageFailures();
-        storage.claim(clusterId);
+        int format = context.metadata().view().format();
+        storage.claim(clusterId, format);
         environment.storageHalt().guard(storage.epochFiles());
         directories = storage.load(context.observer());
+        storage.raiseFormat(format);
         LimitMeters.register(environment.registry(), directories.limits());
         BatchSizeLimit.refusal(
                         "message.max.bytes", context.config().log().messages().maxBytes())

@@ -52,6 +52,11 @@ final class Registration implements RegistrationListener {
     }
 
     @Override
+    public int storageFormat() {
+        return context.metadata().view().format();
+    }
+
+    @Override
     public void beforeRegister(Runnable done) {
         logs.restores().check(done);
     }

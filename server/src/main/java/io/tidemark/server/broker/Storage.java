@@ -17,6 +17,7 @@ import io.tidemark.core.log.LogFlushers;
 import io.tidemark.core.log.StartCheck;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterMark;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Randomness;
 import java.nio.file.Path;
@@ -69,11 +70,23 @@ final class Storage {
         return found;
     }
 
+    /** The highest storage format of any directory. */
+    int format() {
+        return paths.stream().mapToInt(path -> new MetaPropertiesFile(files, path).format()).max().orElse(StorageFormat.FIRST);
+    }
+
+    /** Marks the claimed directories with the cluster's storage format, durably, so that older builds refuse them. */
+    void raiseFormat(int format) {
+        paths.forEach(path -> new MetaPropertiesFile(files, path).raiseFormat(format));
+    }
+
     /**
      * Makes the directories this broker's, or refuses them: those that are somebody else's, and those that are empty but
      * {@linkplain NewDirectories not new}. Nothing is written before all are accepted.
+     *
+     * @param format the storage format that new directories get
      */
-    void claim(String clusterId) throws StartFailure {
+    void claim(String clusterId, int format) throws StartFailure {
         List<Path> unclaimed = new ArrayList<>();
         List<Path> inUse = new ArrayList<>();
         for (Path path : paths) {
@@ -94,7 +107,7 @@ final class Storage {
             }
         }
         for (Path path : paths) {
-            directoryIds.add(directoryId(path, clusterId));
+            directoryIds.add(directoryId(path, clusterId, format));
             fresh.claimed(path);
         }
     }
@@ -113,14 +126,14 @@ final class Storage {
         }
     }
 
-    private String directoryId(Path path, String clusterId) throws StartFailure {
+    private String directoryId(Path path, String clusterId, int format) throws StartFailure {
         Optional<MetaProperties> meta = meta(path);
         if (meta.isPresent()) {
             return meta.get().directoryId();
         }
         MetaProperties fresh =
                 new MetaProperties(clusterId, config.brokerId(), MetaProperties.newDirectoryId(randomness));
-        new MetaPropertiesFile(files, path).write(fresh);
+        new MetaPropertiesFile(files, path).write(fresh, format);
         return fresh.directoryId();
     }
 

@@ -70,7 +70,8 @@ final class ClusterRoutes {
                 response.controllerEpoch(),
                 response.answeredBy(),
                 aliased,
-                response.topics());
+                response.topics(),
+                response.format());
     }
 
     /** The client listener comes first, which keeps client load off the threads that replicate wherever that is possible. */

@@ -9,6 +9,7 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
@@ -27,6 +28,7 @@ public final class StateMapper {
     public static io.tidemark.wire.internal.v1.ClusterUpdate toWire(ClusterUpdate update) {
         var wire = io.tidemark.wire.internal.v1.ClusterUpdate.newBuilder()
                 .setFull(update.full())
+                .setFormat(update.format())
                 .setPolicy(toWire(update.policy()))
                 .setControllerId(update.controllerId());
         update.brokers().values().forEach(broker -> wire.addBrokers(toWire(broker)));
@@ -48,7 +50,7 @@ public final class StateMapper {
                 .forEach(topic -> deleted.add(
                         new ClusterUpdate.DeletedTopic(topic.getName(), TopicId.parse(topic.getTopicId()))));
         return new ClusterUpdate(
-                wire.getFull(), brokers, wire.getControllerId(), topics, deleted, fromWire(wire.getPolicy()));
+                wire.getFull(), brokers, wire.getControllerId(), topics, deleted, fromWire(wire.getPolicy()), StorageFormat.orFirst(wire.getFormat()));
     }
 
     public static io.tidemark.wire.internal.v1.PartitionState toWire(PartitionState state) {
@@ -149,6 +151,7 @@ public final class StateMapper {
                 .setRack(broker.rack())
                 .addAllDirectoryIds(broker.directoryIds())
                 .setContinuesEpoch(broker.continuesEpoch())
+                .setMaxFormat(broker.maxFormat())
                 .build();
     }
 
@@ -164,7 +167,8 @@ public final class StateMapper {
                 wire.getDirectoryIdsList(),
                 wire.getContinuesEpoch(),
                 CapacityMapper.fromWire(wire.getCapacity()),
-                wire.hasKafka() ? Optional.of(fromWire(wire.getKafka())) : Optional.empty());
+                wire.hasKafka() ? Optional.of(fromWire(wire.getKafka())) : Optional.empty(),
+                StorageFormat.orFirst(wire.getMaxFormat()));
     }
 
     private static io.tidemark.wire.internal.v1.BrokerPolicy toWire(BrokerPolicy policy) {

@@ -29,6 +29,7 @@ public final class MetadataMapper {
         MetadataResponse.Builder response = MetadataResponse.newBuilder()
                 .setClusterId(cluster.clusterId())
                 .setAnsweredBy(cluster.brokerId())
+                .setFormat(cluster.format())
                 .setControllerId(cluster.controllerId())
                 .setControllerEpoch(cluster.controllerEpoch());
         cluster.brokers().values().forEach(broker -> response.addBrokers(toWire(broker, cluster.drained())));

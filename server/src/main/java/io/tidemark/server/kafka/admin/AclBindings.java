@@ -22,6 +22,7 @@ final class AclBindings {
     private static final int TOPIC = 2;
     private static final int GROUP = 3;
     private static final int CLUSTER = 4;
+    private static final int TRANSACTIONAL_ID = 5;
     private static final int MATCH = 2;
     private static final int LITERAL = 3;
     private static final int PREFIXED = 4;
@@ -92,10 +93,10 @@ final class AclBindings {
     private static Access access(Creation binding) {
         String name = binding.resourceName();
         int pattern = binding.resourcePatternType();
-        if (!List.of(TOPIC, GROUP, CLUSTER).contains(binding.resourceType())) {
+        if (!List.of(TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID).contains(binding.resourceType())) {
             throw invalid(
                     "ACLs on " + name(RESOURCES, binding.resourceType())
-                            + " resources are not supported: rights on topics, groups and the cluster are all that a client needs");
+                            + " resources are not supported: rights on topics, groups, transactional ids and the cluster are all that a client needs");
         }
         Operation operation = operation(binding.operation());
         if (binding.resourceType() == CLUSTER) {
@@ -109,12 +110,13 @@ final class AclBindings {
         }
         // Tidemark would read a trailing * as a prefix, and an empty prefix as all names.
         String ours = pattern == PREFIXED ? name + Acl.ANY : name;
-        if (binding.resourceType() == GROUP) {
+        if (binding.resourceType() != TOPIC) {
+            boolean isGroup = binding.resourceType() == GROUP;
             if (name.isEmpty() || (pattern == LITERAL && name.length() > 1 && name.endsWith(Acl.ANY))) {
                 throw invalid(
-                        "expected a group's name that does not end in *, a prefix, or the LITERAL name * for all groups");
+                        "expected " + (isGroup ? "a group's name" : "a transactional id") + " that does not end in *, a prefix, or the LITERAL name * for all " + (isGroup ? "groups" : "ids"));
             }
-            return Access.toGroup(operation, ours);
+            return isGroup ? Access.toGroup(operation, ours) : Access.toTransactionalId(operation, ours);
         }
         if (name.isEmpty() || (name.contains(Acl.ANY) && !(pattern == LITERAL && name.equals(Acl.ANY)))) {
             throw invalid("expected a topic's name, a prefix without *, or the LITERAL name * for all topics");

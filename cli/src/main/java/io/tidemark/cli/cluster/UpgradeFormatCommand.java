@@ -1,0 +1,63 @@
+package io.tidemark.cli.cluster;
+
+import com.google.gson.JsonObject;
+import io.tidemark.cli.support.ClusterOptions;
+import io.tidemark.cli.support.Confirmation;
+import io.tidemark.cli.support.DryRun;
+import io.tidemark.cli.support.ExitCode;
+import io.tidemark.cli.support.OutputOption;
+import io.tidemark.client.net.Wire;
+import io.tidemark.model.StorageFormat;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code tidemark cluster upgrade-format}. */
+@Command(
+        name = "upgrade-format",
+        description = {
+            "Raise the cluster's storage format, which enables transactions.",
+            "This cannot be undone: older brokers can no longer start. It is refused while a broker is too old, or "
+                    + "one that holds replicas is down."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  tidemark cluster upgrade-format --dry-run", "  tidemark cluster upgrade-format --yes -o json"})
+final class UpgradeFormatCommand implements Callable<Integer> {
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
+
+    @Override
+    public Integer call() {
+        StorageFormat.Upgrade planned = upgrade(Wire.Effect.VALIDATE_ONLY);
+        boolean isNeeded = planned.after() > planned.before();
+        String change = " the storage format from " + planned.before() + " to " + planned.after();
+        String sentence = isNeeded ? "would raise" + change : "the storage format is already " + planned.after();
+        if (isNeeded && !dryRun.isAsked()) {
+            confirmation.require(
+                    "This raises" + change + ". Afterwards no broker can be rolled back to an older format.",
+                    "the storage format was not raised");
+            // Its result is not shown: after a change of controller, the repeated request finds nothing left to do.
+            var unused = upgrade(Wire.Effect.APPLIED);
+            sentence = "raised" + change;
+        }
+        JsonObject json = new JsonObject();
+        json.addProperty("previousStorageFormat", planned.before());
+        json.addProperty("storageFormat", planned.after());
+        json.addProperty("changed", isNeeded && !dryRun.isAsked());
+        output.output().sentence(json, Integer.toString(planned.after()), sentence);
+        return ExitCode.OK;
+    }
+
+    private StorageFormat.Upgrade upgrade(Wire.Effect effect) {
+        return cluster.ask("cannot raise the storage format", admin -> admin.upgradeFormat(StorageFormat.LATEST, effect));
+    }
+}
