@@ -18,10 +18,13 @@ final class AclPolicyTest {
         if (resource.startsWith("#")) {
             return Access.toGroup(parsed, resource.substring(1));
         }
+        if (resource.startsWith("%")) {
+            return Access.toTransactionalId(parsed, resource.substring(1));
+        }
         return resource.equals("@") ? Access.toCluster(parsed) : Access.toTopic(parsed, resource);
     }
 
-    /** Permission, principal, operation, and a topic, # and a group, or @ for the cluster. */
+    /** Permission, principal, operation, and a topic, # and a group, % and a transactional id, or @ for the cluster. */
     private static Acl acl(String text) {
         String[] words = text.strip().split(" ", -1);
         return new Acl(Acl.Permission.valueOf(words[0]), words[1], access(words[2], words[3]));
@@ -54,7 +57,11 @@ final class AclPolicyTest {
         "ALLOW app READ #a*b, READ, #axb, false",
         "ALLOW app ALL #*, DESCRIBE, a, false",
         "ALLOW app ALL *; ALLOW app ALL @, DESCRIBE, #a, false",
-        "ALLOW app ALL #*; DENY app READ #a, READ, #a, false"
+        "ALLOW app ALL #*; DENY app READ #a, READ, #a, false",
+        "ALLOW app WRITE %a*, DESCRIBE, %ab, true",
+        "ALLOW app DESCRIBE %a, WRITE, %a, false",
+        "ALLOW app ALL %*, WRITE, a, false",
+        "ALLOW app ALL *; ALLOW app ALL @; ALLOW app ALL #*, DESCRIBE, %a, false"
     })
     void shouldAllowWhatOneAllowsAndNoneDenies(String acls, String operation, String resource, boolean allowed) {
         AclPolicy policy = new AclPolicy(
@@ -82,14 +89,16 @@ final class AclPolicyTest {
     }
 
     @Test
-    void shouldListEntriesOnGroupsWhereTheFirstReleaseDoesNotLook() {
+    void shouldListNewerKindsOfEntriesWhereOlderClientsDoNotLook() {
+        Acl onId = acl("ALLOW app WRITE %i");
         Acl onGroup = acl("ALLOW app READ #g");
         Acl onTopic = acl("ALLOW app READ t");
 
-        DescribeAclsResponse wire = AclMapper.toWire(new AclPolicy(true, List.of(), List.of(onGroup, onTopic)));
+        DescribeAclsResponse wire = AclMapper.toWire(new AclPolicy(true, List.of(), List.of(onId, onGroup, onTopic)));
 
         assertThat(wire.getAclsList()).isEqualTo(AclMapper.toWire(List.of(onTopic)));
-        assertThat(AclMapper.policy(wire).acls()).containsExactly(onTopic, onGroup);
+        assertThat(wire.getGroupAclsList()).isEqualTo(AclMapper.toWire(List.of(onGroup)));
+        assertThat(AclMapper.policy(wire).acls()).containsExactly(onTopic, onGroup, onId);
     }
 
     @ParameterizedTest
@@ -100,7 +109,9 @@ final class AclPolicyTest {
                 "DENY app READ @",
                 "DENY app READ a*b",
                 "DENY app WRITE #a",
-                "DENY app READ #"
+                "DENY app READ #",
+                "DENY app READ %a",
+                "DENY app WRITE %"
             })
     void shouldRefuseAnEntryThatCouldNeverApply(String text) {
         assertThatThrownBy(() -> acl(text)).isInstanceOf(IllegalArgumentException.class);

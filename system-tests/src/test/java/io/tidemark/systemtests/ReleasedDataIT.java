@@ -1,6 +1,7 @@
 package io.tidemark.systemtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -40,20 +41,49 @@ final class ReleasedDataIT {
     }
 
     @Test
-    void shouldOpenFormat1Whole() throws Exception {
+    void shouldOpenFormat1WholeBeforeAndAfterTheFormatIsRaised() throws Exception {
         // given
         Process tar = new ProcessBuilder("tar", "-xzf", FORMAT_1.toString(), "-C", cluster.toString()).start();
         assertThat(tar.waitFor()).isZero();
         tidemark = new CommandLine(cluster);
         tidemark.run("log", "verify", cluster.resolve("broker-1/data").toString());
 
-        // when: without the cleaner, which would be free to remove more than the release had
+        // when, then
+        start();
+        assertWhole(1);
+
+        assertThat(tidemark.execute("cluster", "upgrade-format", bootstrap).err()).contains("not confirmed");
+        assertThat(run("cluster", "upgrade-format", "--dry-run")).contains("would raise the storage format from 1 to 2");
+        assertThat(upgradeFormat()).isEqualTo("{\"previousStorageFormat\":1,\"storageFormat\":2,\"changed\":true}");
+        await().untilAsserted(() -> assertThat(List.of(meta(1), meta(2))).allMatch(text -> text.startsWith("version=2\n")));
+        assertWhole(2);
+
+        stop();
+        start();
+        assertThat(upgradeFormat()).isEqualTo("{\"previousStorageFormat\":2,\"storageFormat\":2,\"changed\":false}");
+        assertWhole(2);
+        assertPlanApplies();
+        assertLogContinues();
+    }
+
+    /** Without the cleaner, which would be free to remove more than the release had. */
+    private void start() {
         tidemark.run(
                 "dev", "start", "--brokers", "2", "--dir", cluster.toString(), "--config", "log.cleaner.threads=0");
         bootstrap = "--bootstrap=" + CommandLine.bootstrapOf(cluster);
         run("cluster", "health", "--wait-healthy", "--timeout=60s");
+    }
 
-        // then
+    private String upgradeFormat() {
+        return tidemark.json("cluster", "upgrade-format", "--yes", "-o", "json", bootstrap).toString();
+    }
+
+    private String meta(int broker) throws IOException {
+        return Files.readString(cluster.resolve("broker-" + broker + "/data/meta.properties"));
+    }
+
+    private void assertWhole(int format) throws IOException {
+        assertThat(tidemark.json("cluster", "info", "-o", "json", bootstrap).get("storageFormat").getAsInt()).isEqualTo(format);
         for (String topic : RECORDS.keySet()) {
             assertSameTopic(topic);
             assertSameRecords(topic);
@@ -66,8 +96,6 @@ final class ReleasedDataIT {
                 .isEqualTo("50000000000");
         assertThat(run("reassign", "status", expected("reassignment").strip(), "-o", "json"))
                 .contains("hard-paused", "moving");
-        assertPlanApplies();
-        assertLogContinues();
     }
 
     private void assertSameTopic(String topic) throws IOException {

@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Upgrades three released brokers and their ZooKeeper one at a time, then rolls them back. A producer with acks=all and a consumer of
  * each version run throughout; none may report an error, and each consumer must get every record once and in order. In between, a
- * further rolling restart turns the Kafka listener on while Kafka's producer runs.
+ * further rolling restart turns the Kafka listener on while Kafka's producer runs. At the end the storage format is raised, which locks
+ * the release out.
  */
 @Tag("slow")
 final class RollingUpgradeIT {
@@ -98,6 +99,7 @@ final class RollingUpgradeIT {
         current.run("topic", "create", "newer", "-r", "3", "-c", "cleanup.policy=compact", bootstrap);
         current.run("topic", "create", "deleted", "-r", "3", bootstrap);
         current.run("topic", "delete", "deleted", "--yes", bootstrap);
+        current.run("acl", "create", "--principal=app", "--operation=write", "--transactional-id=pay*", bootstrap);
         List<String> fromKafka = addKafkaListeners(current);
         removeKafkaListeners();
         switchTo(released);
@@ -109,6 +111,8 @@ final class RollingUpgradeIT {
                 .contains("compact");
         assertThat(consume(released, "from-kafka")).isEqualTo(sorted(fromKafka));
         assertKafkaTopicSurvived(released, current);
+        assertRaisedFormatLocksOut(released, current);
+        assertThat(consume(current, "from-kafka")).isEqualTo(sorted(fromKafka));
         System.out.printf(
                 "%d records acknowledged and read by both consumers, and %d of Kafka's producer%n",
                 producers.size() * sentByEach, fromKafka.size());
@@ -193,10 +197,53 @@ final class RollingUpgradeIT {
         released.run("config", "set", "topic", "table", "delete.retention.ms=123456", bootstrap);
         assertThat(released.run("config", "get", "topic", "table", "cleanup.policy", bootstrap))
                 .contains("compact");
+        released.run("acl", "create", "--principal=app", "--operation=read", "--topic=table", bootstrap);
         released.run("dev", "stop", "--dir", cluster);
         current.run("dev", "start", "--dir", cluster);
+        assertThat(current.run("acl", "list", bootstrap)).contains("topic table", "transactional id pay*");
+        assertThat(released.run("acl", "list", bootstrap)).contains("topic table");
         TABLE_CONFIGS.forEach((key, value) -> assertThat(current.run("config", "get", "topic", "table", key, bootstrap))
                 .contains(value));
+    }
+
+    private void assertRaisedFormatLocksOut(CommandLine released, CommandLine current) throws Exception {
+        released.run("dev", "restart", "3", "--dir", cluster);
+        current.run("cluster", "health", "--wait-healthy", "--timeout=60s", bootstrap);
+        CommandLine.Result refused = current.execute("cluster", "upgrade-format", "--yes", bootstrap);
+        assertThat(refused.status()).isNotZero();
+        assertThat(refused.err()).contains("broker 3", "upgrade it");
+
+        current.run("dev", "restart", "3", "--dir", cluster);
+        current.run("cluster", "health", "--wait-healthy", "--timeout=60s", bootstrap);
+        assertThat(current.run("cluster", "upgrade-format", "--yes", bootstrap)).contains("from 1 to 2");
+        Path meta = Path.of(cluster, "broker-3/data/meta.properties");
+        await().untilAsserted(() -> assertThat(meta).content().startsWith("version=2"));
+
+        current.run("dev", "kill", "3", "--dir", cluster);
+        assertThat(failedStart(configFile(3))).contains("meta.properties", "its version is 2");
+        Path empty = Files.write(
+                directory.resolve("empty.properties"),
+                Files.readAllLines(configFile(3)).stream()
+                        .map(line -> line.startsWith("log.dirs") ? "log.dirs=" + directory.resolve("empty") : line)
+                        .toList());
+        assertThat(failedStart(empty)).contains("this cluster has storage format 2");
+        current.run("dev", "restart", "3", "--dir", cluster);
+    }
+
+    /** What a released broker prints before it exits. */
+    private String failedStart(Path config) throws Exception {
+        Path out = Files.createTempFile(directory, "refused", ".out");
+        Process broker = new ProcessBuilder(Release.distribution().resolve("bin/tidemark-server").toString(), config.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(out.toFile())
+                .start();
+        try {
+            assertThat(broker.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(broker.exitValue()).isNotZero();
+            return Files.readString(out);
+        } finally {
+            broker.destroyForcibly();
+        }
     }
 
     private List<String> consume(CommandLine version, String topic) {

@@ -210,6 +210,8 @@ final class SecuredClusterIT {
 
         String onGroups = " --principal app --operation read --group billing*";
         assertThat(as(root, "acl create -o name" + onGroups)).contains("ALLOW app READ on group billing*");
+        assertThat(as(root, "acl create -o name --principal app --operation write --transactional-id pay*"))
+                .contains("ALLOW app WRITE on transactional id pay*");
         assertThat(as(root, "acl delete" + right)).startsWith("4 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("0 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("2 ");
@@ -228,6 +230,7 @@ final class SecuredClusterIT {
                             "topic delete orders", "DELETE on topic orders",
                             "topic trim orders -p 0 --to 0", "DELETE on topic orders",
                             "cluster controller resign", "ALTER on cluster",
+                            "cluster upgrade-format", "ALTER on cluster",
                             "user delete app", "ALL on cluster")
                     .forEach((command, right) -> await().atMost(SESSION).untilAsserted(() -> {
                         StringWriter err = new StringWriter();

@@ -9,6 +9,7 @@ import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.sweep.SwallowsStorageFailures;
 import io.tidemark.sweep.SweptRun;
 import java.io.IOException;
@@ -60,11 +61,27 @@ final class LogDirectoryFilesTest {
         assertThat(metaFile.read()).isEqualTo(new StoredValue.Present<>(new MetaProperties("c", 7, "d")));
     }
 
+    @Test
+    void shouldRaiseTheFormatOfMetaPropertiesAndKeepItsOtherLines() throws IOException {
+        // given
+        String rest = "\r\ncluster.id=c\nbroker.id=7\ndirectory.id=d\nfuture.version=1\n";
+        replace(MetaPropertiesFile.FILE_NAME, "# a note\n version = 1" + rest);
+
+        // when
+        metaFile.raiseFormat(StorageFormat.TRANSACTIONS);
+        metaFile.raiseFormat(StorageFormat.FIRST);
+
+        // then
+        assertThat(text(MetaPropertiesFile.FILE_NAME)).isEqualTo("# a note\nversion=2" + rest);
+        assertThat(metaFile.format()).isEqualTo(StorageFormat.TRANSACTIONS);
+        assertThat(metaFile.read()).isEqualTo(new StoredValue.Present<>(new MetaProperties("c", 7, "d")));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "",
-                "version=2\ncluster.id=c\nbroker.id=1\ndirectory.id=d\n",
+                "version=3\ncluster.id=c\nbroker.id=1\ndirectory.id=d\n",
                 "version=1\nbroker.id=1\ndirectory.id=d\n",
                 "version=1\ncluster.id=\nbroker.id=1\ndirectory.id=d\n",
                 "version=1\ncluster.id=c\nbroker.id=one\ndirectory.id=d\n",

@@ -193,10 +193,10 @@ final class NewerFilesTest {
         write(file, ("version=1" + rest).getBytes(UTF_8));
         assertThat(meta.read().value()).isPresent();
 
-        write(file, ("version=2" + rest).getBytes(UTF_8));
+        write(file, ("version=3" + rest).getBytes(UTF_8));
         assertThat(meta.read())
                 .isInstanceOfSatisfying(
                         StoredValue.Damaged.class,
-                        damaged -> assertThat(damaged.reason()).contains("its version is 2"));
+                        damaged -> assertThat(damaged.reason()).contains("its version is 3"));
     }
 }

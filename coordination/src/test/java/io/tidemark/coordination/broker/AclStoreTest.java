@@ -155,6 +155,22 @@ final class AclStoreTest {
         assertThat(ensemble.tree().contents().get(ZkPaths.ACLS)).endsWith(groups);
     }
 
+    @Test
+    void shouldStoreEntriesOnTransactionalIdsInAThirdFieldAlsoIfUnreadable() {
+        Acl id = new Acl(Acl.Permission.ALLOW, "app", Access.toTransactionalId(Access.Operation.WRITE, "pay*"));
+        Acl group = onGroup(Acl.Permission.ALLOW, "g");
+        String unreadable = entry("DENY", "WRITE", "TRANSACTIONAL_ID", "pay-1", ",\"host\":\"h\"");
+        store(unreadable);
+
+        one.alter(List.of(id, group), List.of());
+
+        assertThat(two.known)
+                .containsExactly(group, id, new Acl(Acl.Permission.DENY, "app", Access.toTransactionalId(Access.Operation.WRITE, "pay-1")));
+        assertThat(ensemble.tree().contents().get(ZkPaths.ACLS))
+                .isEqualTo("{\"version\":2,\"acls\":[],\"groups\":{\"acls\":[" + entry("ALLOW", "READ", "GROUP", "g", "")
+                        + "]},\"transactionalIds\":{\"acls\":[" + entry("ALLOW", "WRITE", "TRANSACTIONAL_ID", "pay*", "") + "," + unreadable + "]}}");
+    }
+
     private static Acl onGroup(Acl.Permission permission, String group) {
         return new Acl(permission, "app", Access.toGroup(Access.Operation.READ, group));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.coordination.broker.PeerIdentifier.Identity;
 import io.tidemark.coordination.broker.RegistrationFailure.Reason;
 import io.tidemark.coordination.zookeeper.ManualZkSession;
+import io.tidemark.coordination.zookeeper.StoredIdentity;
 import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkContent;
 import io.tidemark.coordination.zookeeper.ZkPaths;
@@ -14,6 +15,7 @@ import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -355,6 +357,17 @@ final class BrokerRegistrarTest {
     }
 
     @Test
+    void shouldRaiseTheFormatAgainInAZooKeeperThatWasRestoredFromBeforeTheRaise() {
+        told.format = StorageFormat.TRANSACTIONS;
+
+        start(broker(1, NOTHING, "d1"));
+
+        assertThat(StoredIdentity.decode(ensemble.tree().contents().get(ZkPaths.CLUSTER_ID)).value())
+                .isEqualTo(new StoredIdentity(CLUSTER, StorageFormat.TRANSACTIONS));
+        assertThat(told.last()).isEqualTo("registered " + czxid());
+    }
+
+    @Test
     void shouldRefuseAPersistentNodeUnderItsId() {
         ensemble.tree().create(0, PATH, "{}", CreateMode.PERSISTENT);
 
@@ -455,6 +468,12 @@ final class BrokerRegistrarTest {
         private boolean forcesAtOnce = true;
         private Runnable pendingForce;
         private RegistrationFailure failure;
+        private int format = StorageFormat.FIRST;
+
+        @Override
+        public int storageFormat() {
+            return format;
+        }
 
         private String last() {
             return events.get(events.size() - 1);

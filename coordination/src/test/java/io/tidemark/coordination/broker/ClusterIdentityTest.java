@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.coordination.broker.ClusterIdentity.Resolved;
 import io.tidemark.coordination.zookeeper.ManualZkSession;
+import io.tidemark.coordination.zookeeper.StoredIdentity;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkSession.CreateMode;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,10 +50,21 @@ final class ClusterIdentityTest {
         String id = created();
 
         // then
-        assertThat(answerFor(Optional.of(id))).isEqualTo(new Resolved(id, ""));
+        assertThat(answerFor(Optional.of(id))).isEqualTo(new Resolved(id, "", StorageFormat.LATEST));
         Resolved other = answerFor(Optional.of("elsewhere"));
         assertThat(other.clusterId()).isNull();
         assertThat(other.problem()).contains("elsewhere", id);
+    }
+
+    @Test
+    void shouldKeepTheFormatOfAnOlderClusterAndRefuseANewerOne() {
+        created();
+
+        ensemble.tree().set(0, ZkPaths.CLUSTER_ID, "{\"version\":1,\"clusterId\":\"c1\"}", -1);
+        assertThat(answerFor(Optional.empty())).isEqualTo(new Resolved("c1", "", StorageFormat.FIRST));
+
+        ensemble.tree().set(0, ZkPaths.CLUSTER_ID, new StoredIdentity("c1", StorageFormat.LATEST + 1).encode(""), -1);
+        assertThat(answerFor(Optional.empty()).problem()).contains("storage format 3", "must be upgraded");
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.tidemark.core.runtime.SystemEventLoops;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.EventLoop;
@@ -149,7 +150,7 @@ final class LargeStateIT {
     }
 
     private ClusterState load() throws Exception {
-        StateLoader.Loaded loaded = ask(answer -> new StateLoader(session, MANDATE, answer).start());
+        StateLoader.Loaded loaded = ask(answer -> new StateLoader(session, MANDATE, StorageFormat.FIRST, answer).start());
         assertThat(loaded).isInstanceOf(StateLoader.Loaded.State.class);
         return ((StateLoader.Loaded.State) loaded).state();
     }

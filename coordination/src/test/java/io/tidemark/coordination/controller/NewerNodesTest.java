@@ -10,6 +10,7 @@ import io.tidemark.coordination.cluster.Notice;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.coordination.zookeeper.ManualZkSession;
 import io.tidemark.coordination.zookeeper.RestoreNodes;
+import io.tidemark.coordination.zookeeper.ZkCodec;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.core.config.LiveConfig;
@@ -28,6 +29,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.PartitionState;
 import io.tidemark.model.ReassignmentSpec;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicAdoption;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -127,6 +129,44 @@ final class NewerNodesTest {
     private void reload() {
         process.pushed.clear();
         ask(token -> new ClusterEvent.ResignationRequested(token, state().controllerEpoch()));
+    }
+
+    @Test
+    void shouldStoreAndPushARaisedFormatAndDeregisterAnOlderBrokerThatCameTooLate() {
+        // given
+        put(ZkPaths.CLUSTER_ID, "{\"version\":1,\"clusterId\":\"cluster\",\"name\":\"eu\"}");
+        for (int id : List.of(8, 9)) {
+            put(ZkPaths.broker(id), ZkCodec.encodeBroker(state().registrations().get(id).withMaxFormat(StorageFormat.LATEST)));
+        }
+        reload();
+        process.pushed.clear();
+
+        // when
+        Answer raised = ask(token -> new ClusterEvent.FormatUpgradeRequested(token, 2, Effect.APPLIED));
+
+        // then
+        assertThat(raised).isEqualTo(new Answer.FormatUpgraded(1, 2));
+        assertThat(text(ZkPaths.CLUSTER_ID)).contains("\"format\":2", "\"name\":\"eu\"");
+        assertThat(process.pushed).extracting(push -> push.update().format()).containsExactly(2, 2);
+
+        // when
+        ControllerProcess.register(ensemble, anybody, 7, 1);
+        settle();
+        reload();
+
+        // then
+        assertThat(text(ZkPaths.broker(7))).isNull();
+        assertThat(state().knownBrokers()).containsExactly(8, 9);
+        assertThat(process.pushed).extracting(push -> push.update().format()).containsExactly(2, 2);
+    }
+
+    @Test
+    void shouldNotRaiseTheFormatWhileAnUnreadableNodeMayHideAnOlderBroker() {
+        put(ZkPaths.incarnation(8), UNREADABLE);
+        reload();
+
+        assertThat(ask(token -> new ClusterEvent.FormatUpgradeRequested(token, 2, Effect.APPLIED)))
+                .isInstanceOfSatisfying(Answer.Refused.class, refused -> assertThat(refused.message()).contains(ZkPaths.incarnation(8)));
     }
 
     private ClusterState state() {

@@ -15,6 +15,7 @@ import io.tidemark.model.DailyWindow;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ final class ReassignmentNodesTest {
         session.connect();
         session.loseReplies(lostReplies);
         List<StateLoader.Loaded> loaded = new ArrayList<>();
-        new StateLoader(session, new Mandate(1, 0), loaded::add).start();
+        new StateLoader(session, new Mandate(1, 0), StorageFormat.FIRST, loaded::add).start();
         loops.runAll();
         return loaded.get(0);
     }

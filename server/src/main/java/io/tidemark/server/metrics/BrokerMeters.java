@@ -62,6 +62,9 @@ public final class BrokerMeters {
                 .description("always 1; the label is the running version")
                 .tag("version", sources.version())
                 .register(registry);
+        Gauge.builder("tidemark.storage.format", () -> sources.cluster().get().format())
+                .description("the cluster's storage format, as this broker knows it")
+                .register(registry);
         for (BrokerState state : BrokerState.values()) {
             Gauge.builder("tidemark.broker.state", () -> sources.state().get() == state ? 1 : 0)
                     .description("1 for the state that the broker is in")

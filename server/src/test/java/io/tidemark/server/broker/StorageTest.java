@@ -13,6 +13,7 @@ import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.io.DiskFiles;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.server.boot.BrokerRuntime;
 import io.tidemark.server.boot.Platform;
 import java.io.IOException;
@@ -54,8 +55,27 @@ final class StorageTest {
         BrokerConfig config = config(brokerId, directories);
         try (BrokerRuntime runtime = new BrokerRuntime(config, Platform.system(), status -> {})) {
             Storage storage = new Storage(config, runtime);
-            storage.claim(clusterId);
+            storage.claim(clusterId, StorageFormat.FIRST);
             return storage.directoryIds();
+        }
+    }
+
+    @Test
+    void shouldReportTheHighestFormatOfItsDirectoriesAndRaiseThemAll(@TempDir Path older, @TempDir Path added) throws Exception {
+        // given
+        claim(1, CLUSTER, older);
+        Files.createFile(added.resolve(NewDirectories.PERMISSION));
+        BrokerConfig config = config(1, older, added);
+
+        try (BrokerRuntime runtime = new BrokerRuntime(config, Platform.system(), status -> {})) {
+            Storage storage = new Storage(config, runtime);
+            assertThat(storage.format()).isEqualTo(StorageFormat.FIRST);
+
+            // when, then
+            storage.claim(CLUSTER, StorageFormat.TRANSACTIONS);
+            assertThat(storage.format()).isEqualTo(StorageFormat.TRANSACTIONS);
+            storage.raiseFormat(StorageFormat.TRANSACTIONS);
+            assertThat(older.resolve("meta.properties")).content().startsWith("version=2\n");
         }
     }
 
@@ -238,7 +258,7 @@ final class StorageTest {
         claim(1, CLUSTER, directory("a"));
         try (BrokerRuntime runtime = new BrokerRuntime(config(1, directory("a")), Platform.system(), status -> {})) {
             Storage storage = new Storage(config(1, directory("a")), runtime);
-            storage.claim(CLUSTER);
+            storage.claim(CLUSTER, StorageFormat.FIRST);
             LogDirectories logs = storage.load(new BrokerObserver() {});
             storage.stamp(7);
             logs.closeCleanly();
@@ -252,7 +272,7 @@ final class StorageTest {
         BrokerConfig config = config(1, directory);
         try (BrokerRuntime runtime = new BrokerRuntime(config, Platform.system(), status -> {})) {
             Storage storage = new Storage(config, runtime);
-            storage.claim(CLUSTER);
+            storage.claim(CLUSTER, StorageFormat.FIRST);
             LogDirectories logs = storage.load(new BrokerObserver() {});
             storage.flushers().close();
             logs.closeCleanly();

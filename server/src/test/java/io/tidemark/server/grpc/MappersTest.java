@@ -9,6 +9,7 @@ import io.tidemark.coordination.controller.BrokerCommands.LogEndAnswer;
 import io.tidemark.coordination.controller.BrokerCommands.LogEnds;
 import io.tidemark.coordination.controller.BrokerCommands.LogQuery;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
@@ -64,13 +65,15 @@ final class MappersTest {
         brokers.put(2, registration());
         brokers.put(
                 3,
-                new BrokerRegistration(3, 1, 1, AT, AT, AT, "", List.of("d"), -1).withKafka(new Endpoint("k", 9094)));
+                new BrokerRegistration(3, 1, 1, AT, AT, AT, "", List.of("d"), -1).withKafka(new Endpoint("k", 9094)).withMaxFormat(2));
         return new ClusterUpdate(
                 true,
                 brokers,
                 2,
                 List.of(new TopicState("orders", TOPIC_ID, configs, partitions)),
-                List.of(new ClusterUpdate.DeletedTopic("old", new TopicId(1, 2))));
+                List.of(new ClusterUpdate.DeletedTopic("old", new TopicId(1, 2))),
+                BrokerPolicy.NONE,
+                2);
     }
 
     private static BrokerRegistration registration() {

@@ -34,6 +34,7 @@ final class AclRequestsTest {
         "3, a*b c,         3, User:ann, *, 3, 3, ALLOW ann READ on group a*b c",
         "3, *,             4, User:ann, *, 6, 2, DENY ann DELETE on group **",
         "3, *,             3, User:ann, *, 8, 3, ALLOW ann DESCRIBE on group *",
+        "5, pay,           4, User:ann, *, 4, 3, ALLOW ann WRITE on transactional id pay*",
         "4, kafka-cluster, 3, User:ann, *, 7, 3, ALLOW ann ALTER on cluster"
     })
     void shouldStoreABindingAndDescribeItAsItWas(ArgumentsAccessor row) {
@@ -66,7 +67,9 @@ final class AclRequestsTest {
         "3, a*,            3, User:ann,      *,   3,  3, does not end in *",
         "3, '',            4, User:ann,      *,   3,  3, a group's name",
         "3, a,             3, User:ann,      *,   4,  3, operations of a group",
-        "5, a,             3, User:ann,      *,   4,  3, TRANSACTIONAL_ID resources",
+        "5, a,             3, User:ann,      *,   3,  3, operations of a transactional id",
+        "5, a*,            3, User:ann,      *,   4,  3, does not end in *",
+        "6, a,             3, User:ann,      *,   8,  3, DELEGATION_TOKEN resources",
         "4, kafka,         4, User:ann,      *,   7,  3, kafka-cluster",
         "4, kafka-cluster, 3, User:ann,      *,   5,  3, its operations are",
         "4, kafka-cluster, 3, User:ann,      *,   12, 3, WRITE on a topic"
