@@ -7,6 +7,7 @@ import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
@@ -131,7 +132,8 @@ public final class BrokerAssembly {
                 context.config().rack(),
                 storage.directoryIds(),
                 storage.continuedEpoch(),
-                new BrokerCapacity(context.environment().budget().maxReplicas(), false));
+                new BrokerCapacity(context.environment().budget().maxReplicas(), false))
+                .withMaxFormat(StorageFormat.LATEST);
         return advertised.kafka().map(self::withKafka).orElse(self);
     }
 
