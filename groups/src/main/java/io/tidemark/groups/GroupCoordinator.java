@@ -5,6 +5,7 @@ import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.runtime.Cancellable;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -36,6 +37,9 @@ public interface GroupCoordinator {
 
     /** Gives {@link Response.Done} if the group was deleted. */
     void delete(String group, Consumer<Response> callback);
+
+    /** Gives {@link Response.Done} once the marker is committed in this partition of the offsets topic. After any failure it must be repeated. */
+    void endTransaction(int partition, TxnMarker marker, Consumer<Response> callback);
 
     /** The stored pattern of a KIP-848 member; {@link ResolvedPattern#NONE} if it has none or is unknown here. */
     void pattern(String group, String memberId, Consumer<ResolvedPattern> callback);

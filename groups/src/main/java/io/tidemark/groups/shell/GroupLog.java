@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** One partition of the offsets topic in one leader epoch. Two instances are equal if they stand for the same leadership. Thread-safe. */
+/** One partition of a coordinator's topic in one leader epoch. Two instances are equal if they stand for the same leadership. Thread-safe. */
 public interface GroupLog {
+    int leaderEpoch();
+
     /** Whether this broker still leads the partition in that epoch. Once false, it stays false. */
     boolean isLeader();
 

@@ -1,12 +1,6 @@
 package io.tidemark.groups.shell;
 
-import io.tidemark.groups.Footprint;
-import io.tidemark.groups.GroupRecord;
-import io.tidemark.groups.GroupRecord.RecordKey;
-import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.groups.store.RecordCodec;
-import io.tidemark.model.SafetyRule;
-import io.tidemark.model.SafetyRules;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
@@ -15,26 +9,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a log in bounded steps and keeps the last value of each key. One thread at a time. */
+/** Reads a log in bounded steps into a {@link Replay}. One thread at a time. */
 final class ShardLoader {
     static final int STEP_BYTES = 1 << 20;
 
     private final GroupLog log;
     private final long endOffset;
-    private final SafetyRules rules;
-    private final NavigableMap<RecordKey, Value> values = new TreeMap<>();
+    private final Replay<?> replay;
     private long offset;
-    private long heapBytes;
     private boolean hasSkipped;
 
     /** @param endOffset everything below it is committed */
-    ShardLoader(GroupLog log, long endOffset, SafetyRules rules) {
-        this.rules = rules;
+    ShardLoader(GroupLog log, long endOffset, Replay<?> replay) {
+        this.replay = replay;
         this.log = log;
         this.endOffset = endOffset;
         this.offset = log.startOffset();
@@ -80,22 +69,9 @@ final class ShardLoader {
     }
 
     private void apply(ByteBuffer keyBytes, @Nullable ByteBuffer valueBytes) {
-        GroupRecord record = RecordCodec.decode(keyBytes, valueBytes);
-        if (record != null && (valueBytes != null || rules.keeps(SafetyRule.LOAD_APPLIES_TOMBSTONES))) {
-            RecordKey key = sharingGroupId(record.key());
-            Value old = record.value() == null ? values.remove(key) : values.put(key, record.value());
-            heapBytes += Footprint.of(key, record.value()) - Footprint.of(key, old);
-        } else if (!keyBytes.equals(RecordCodec.barrierKey())) {
+        if (!keyBytes.equals(RecordCodec.barrierKey()) && !replay.apply(keyBytes, valueBytes)) {
             hasSkipped = true;
         }
-    }
-
-    /** The {@link Footprint} counts a group's id once; a copy in each key could take eight times the estimate. */
-    private RecordKey sharingGroupId(RecordKey key) {
-        RecordKey first = values.ceilingKey(RecordKey.head(key.group()));
-        return first != null && first.group().equals(key.group())
-                ? new RecordKey(first.group(), key.kind(), key.name(), key.partition(), key.producerId())
-                : key;
     }
 
     /** Whether the log has keys that only a later release knows. */
@@ -105,13 +81,5 @@ final class ShardLoader {
 
     boolean isDone() {
         return offset >= endOffset;
-    }
-
-    SortedMap<RecordKey, Value> values() {
-        return values;
-    }
-
-    long heapBytes() {
-        return heapBytes;
     }
 }

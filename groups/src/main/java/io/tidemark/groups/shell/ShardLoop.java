@@ -3,12 +3,14 @@ package io.tidemark.groups.shell;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.core.runtime.TaskFailureHandler;
 import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupError;
+import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.GroupEvent.Abandoned;
 import io.tidemark.groups.GroupEvent.DeleteGroups;
+import io.tidemark.groups.GroupEvent.EndTransaction;
 import io.tidemark.groups.GroupEvent.GroupRequest;
 import io.tidemark.groups.GroupEvent.Join;
 import io.tidemark.groups.GroupEvent.ListGroups;
-import io.tidemark.groups.GroupEvent.Request;
 import io.tidemark.groups.GroupEvent.Sync;
 import io.tidemark.groups.GroupEvent.TopicsChanged;
 import io.tidemark.groups.GroupRecord;
@@ -18,16 +20,20 @@ import io.tidemark.groups.GroupShard;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.Response.Deleted;
 import io.tidemark.groups.Response.Done;
+import io.tidemark.groups.Response.Failed;
 import io.tidemark.groups.Response.Listed;
 import io.tidemark.groups.Response.Listing;
 import io.tidemark.groups.Topics;
+import io.tidemark.groups.assign.Assignor;
+import io.tidemark.groups.assign.RangeAssignor;
+import io.tidemark.groups.assign.UniformAssignor;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
 import io.tidemark.runtime.Randomness;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -36,26 +42,27 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The coordinator of one broker: runs a shard for each partition of the offsets topic that the broker leads, all on one loop. */
 public final class ShardLoop implements GroupCoordinator {
-    static final Duration CENSUS_INTERVAL = Duration.ofSeconds(2);
+    private static final ShardKind.Names NAMES = new ShardKind.Names(
+            "group", OFFSETS_TOPIC, "offsets topic", "tidemark-groups", "tidemark-group-loader", "tidemark.group", "group.memory.max.bytes");
+    private static final List<Assignor> ASSIGNORS = List.of(new UniformAssignor(), new RangeAssignor());
 
-    private final ShellContext context;
+    private final GroupSettings settings;
+    private final SafetyRules rules;
+    private final GroupMetrics metrics;
     private final BiConsumer<String, Consumer<Response>> finder;
-    private final AtomicLong tokens = new AtomicLong();
-    // These are confined to the loop.
-    private final SortedMap<Integer, ShardTerm> terms = new TreeMap<>();
-    private int partitionCount;
-    private boolean isCounting;
+    private final ShardSet<GroupDecider, GroupEvent, Response> shards;
+    /** Written on the loop; loads read it too. */
+    private volatile Topics topics = new Topics(Collections.emptySortedMap());
 
-    /** What the coordinator runs on. */
+    /** What a coordinator runs on. */
     public record Host(
             Clock clock,
             EventLoops loops,
@@ -70,11 +77,27 @@ public final class ShardLoop implements GroupCoordinator {
      */
     public ShardLoop(
             Host host, GroupSettings settings, Duration commitTimeout, BiConsumer<String, Consumer<Response>> finder) {
-        this.context = new ShellContext(host, settings, commitTimeout);
+        this.settings = settings;
+        this.rules = host.rules();
+        this.metrics = new GroupMetrics(host.registry());
         this.finder = finder;
+        this.shards = new ShardSet<>(host, commitTimeout, new ShardKind<GroupDecider, Response>(
+                NAMES,
+                settings.maxHeapBytes(),
+                (error, message) -> new Failed(GroupError.valueOf(error.name()), message),
+                (partition, log) -> replay(log),
+                metrics::census));
     }
 
-    /** The partition of the offsets topic that stores a group; the same as in Kafka. */
+    private GroupReplay replay(GroupLog log) {
+        return new GroupReplay(rules, (values, now) -> {
+            GroupSettings fitted = settings.withBatchesOfAtMost(log.maxBatchBytes());
+            GroupShard shard = GroupShard.load(fitted, ASSIGNORS, values, topics, now, rules);
+            return new GroupDecider(shard, fitted.maxBatchBytes(), () -> topics, metrics);
+        });
+    }
+
+    /** The partition of its topic that stores a group or a transactional id; the same as in Kafka. */
     public static int partitionOf(String group, int partitionCount) {
         int hash = group.hashCode();
         return (hash == Integer.MIN_VALUE ? 0 : Math.abs(hash)) % partitionCount;
@@ -87,38 +110,19 @@ public final class ShardLoop implements GroupCoordinator {
      * @param led those of them that this broker leads
      */
     public void update(Topics topics, int partitions, SortedMap<Integer, GroupLog> led) {
-        context.loop.execute(() -> {
-            for (int partition : List.copyOf(terms.keySet())) {
-                if (!Objects.requireNonNull(terms.get(partition)).log.equals(led.get(partition))) {
-                    terms.remove(partition).close();
-                }
-            }
-            partitionCount = partitions;
-            boolean topicsChanged = !topics.equals(context.topics);
-            context.topics = topics;
-            led.forEach(this::lead);
+        shards.execute(() -> {
+            boolean topicsChanged = !topics.equals(this.topics);
+            this.topics = topics;
+            shards.lead(partitions, led);
             if (topicsChanged) {
-                terms.values().forEach(term -> term.decide(new TopicsChanged(topics)));
+                shards.decideAll(new TopicsChanged(topics));
             }
         });
     }
 
-    private void lead(int partition, GroupLog log) {
-        if (!terms.containsKey(partition)) {
-            ShardTerm term = new ShardTerm(context, partition, log);
-            terms.put(partition, term);
-            term.load();
-        }
-        if (!isCounting) {
-            isCounting = true;
-            context.loop.scheduleEvery(
-                    CENSUS_INTERVAL, () -> context.metrics.census(terms.values(), context.heapBytes));
-        }
-    }
-
     @Override
     public long newToken() {
-        return tokens.incrementAndGet();
+        return shards.newToken();
     }
 
     @Override
@@ -130,71 +134,39 @@ public final class ShardLoop implements GroupCoordinator {
     public Cancellable submit(GroupRequest request, Consumer<Response> callback) {
         long token = request.token();
         String group = request.group();
-        route(group, request, callback);
+        shards.submit(group, token, request, callback);
         if (!(request instanceof Join || request instanceof Sync)) {
             return () -> {};
         }
-        return () -> {
-            if (context.isOpen(token)) {
-                context.loop.execute(() -> termOf(group).ifPresent(term -> term.decide(new Abandoned(token))));
-            }
-        };
+        return () -> shards.decideIfOpen(group, token, new Abandoned(token));
     }
 
     @Override
     public void delete(String group, Consumer<Response> callback) {
-        route(
+        long token = newToken();
+        shards.submit(
                 group,
-                new DeleteGroups(newToken(), new TreeSet<>(List.of(group))),
+                token,
+                new DeleteGroups(token, new TreeSet<>(List.of(group))),
                 response -> callback.accept(
                         response instanceof Deleted deleted
                                 ? Objects.requireNonNull(deleted.results().get(group))
                                 : response));
     }
 
-    private void route(String group, Request request, Consumer<Response> callback) {
-        enqueue(
-                request.token(),
-                callback,
-                () -> termOf(group)
-                        .ifPresentOrElse(
-                                term -> term.submit(request),
-                                () -> context.respond(request.token(), ShardTerm.NOT_COORDINATOR)));
+    @Override
+    public void endTransaction(int partition, TxnMarker marker, Consumer<Response> callback) {
+        long token = newToken();
+        shards.submit(partition, token, new EndTransaction(token, marker), callback);
     }
 
     @Override
     public void list(Consumer<Response> callback) {
-        long token = newToken();
-        enqueue(token, callback, () -> {
-            List<CompletableFuture<Response>> parts = terms.values().stream()
-                    .filter(term -> term.log.isLeader())
-                    .map(this::list)
-                    .toList();
-            var unused = CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-                    .thenRun(() -> context.respond(
-                            token,
-                            merge(parts.stream().map(CompletableFuture::join).toList())));
-        });
+        shards.gather(ListGroups::new, Listed.class, ShardLoop::merge, callback);
     }
 
-    private CompletableFuture<Response> list(ShardTerm term) {
-        CompletableFuture<Response> part = new CompletableFuture<>();
-        long token = newToken();
-        enqueue(token, part::complete, () -> term.submit(new ListGroups(token)));
-        return part;
-    }
-
-    /** A list without the groups of one shard would pass for complete, so any failure fails it. */
-    private static Response merge(List<Response> parts) {
-        List<Listing> groups = new ArrayList<>();
-        for (Response part : parts) {
-            if (!(part instanceof Listed listed)) {
-                return part;
-            }
-            groups.addAll(listed.groups());
-        }
-        groups.sort(Comparator.comparing(Listing::group));
-        return new Listed(groups);
+    private static Response merge(Stream<Listed> parts) {
+        return new Listed(parts.flatMap(part -> part.groups().stream()).sorted(Comparator.comparing(Listing::group)).toList());
     }
 
     @Override
@@ -202,9 +174,8 @@ public final class ShardLoop implements GroupCoordinator {
         query(
                 ResolvedPattern.NONE,
                 callback,
-                () -> termOf(group)
-                        .flatMap(ShardTerm::shard)
-                        .map(shard -> shard.pattern(group, memberId))
+                () -> shards.loaded(group)
+                        .map(decider -> decider.shard().pattern(group, memberId))
                         .orElse(ResolvedPattern.NONE));
     }
 
@@ -212,7 +183,7 @@ public final class ShardLoop implements GroupCoordinator {
     public void survey(Consumer<SortedMap<String, Summary>> callback) {
         query(Collections.emptySortedMap(), callback, () -> {
             SortedMap<String, Summary> all = new TreeMap<>();
-            terms.values().forEach(term -> term.shard().ifPresent(shard -> all.putAll(shard.summaries())));
+            shards.loaded().forEach(decider -> all.putAll(decider.shard().summaries()));
             return all;
         });
     }
@@ -220,35 +191,19 @@ public final class ShardLoop implements GroupCoordinator {
     /** Gives the fallback if the coordinator is closed or overloaded. */
     private <T> void query(T fallback, Consumer<T> callback, Supplier<T> read) {
         AtomicReference<T> result = new AtomicReference<>(fallback);
-        long token = newToken();
-        enqueue(token, unused -> callback.accept(Objects.requireNonNull(result.get())), () -> {
+        shards.query(() -> {
             result.set(read.get());
-            context.respond(token, new Done());
-        });
-    }
-
-    private void enqueue(long token, Consumer<Response> callback, Runnable task) {
-        if (context.admit(token, callback)) {
-            context.loop.execute(task);
-        }
-    }
-
-    private Optional<ShardTerm> termOf(String group) {
-        return partitionCount == 0
-                ? Optional.empty()
-                : Optional.ofNullable(terms.get(partitionOf(group, partitionCount)));
+            return new Done();
+        }, unused -> callback.accept(Objects.requireNonNull(result.get())));
     }
 
     /** For the simulator, which has one thread: what a loaded shard stores, unless it waits for a write. Confined to the loop. */
     public Optional<SortedMap<GroupRecord.RecordKey, GroupRecord.Value>> committedState(int partition) {
-        return Optional.ofNullable(terms.get(partition))
-                .filter(ShardTerm::isIdle)
-                .flatMap(ShardTerm::shard)
-                .map(GroupShard::snapshot);
+        return shards.idle(partition).map(decider -> decider.shard().snapshot());
     }
 
     /** Stops the loops, and fails open and later requests with NOT_COORDINATOR. */
     public void close() {
-        context.close();
+        shards.close();
     }
 }

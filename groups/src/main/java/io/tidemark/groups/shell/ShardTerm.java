@@ -1,56 +1,38 @@
 package io.tidemark.groups.shell;
 
-import io.tidemark.groups.Decision;
-import io.tidemark.groups.GroupCoordinator;
-import io.tidemark.groups.GroupError;
-import io.tidemark.groups.GroupEvent;
-import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
-import io.tidemark.groups.GroupEvent.FetchOffsets;
-import io.tidemark.groups.GroupEvent.Heartbeat;
-import io.tidemark.groups.GroupEvent.Request;
-import io.tidemark.groups.GroupEvent.Tick;
-import io.tidemark.groups.GroupEvent.TopicsChanged;
-import io.tidemark.groups.GroupSettings;
-import io.tidemark.groups.GroupShard;
 import io.tidemark.groups.Now;
-import io.tidemark.groups.Response.Failed;
-import io.tidemark.groups.Topics;
-import io.tidemark.groups.assign.Assignor;
-import io.tidemark.groups.assign.RangeAssignor;
-import io.tidemark.groups.assign.UniformAssignor;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.runtime.Cancellable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One partition of the offsets topic during one leader epoch: loads its shard, and then runs it. Nothing is ever undone in memory: when a
+ * One partition of a coordinator's topic during one leader epoch: loads its shard, and then runs it. Nothing is ever undone in memory: when a
  * write fails, the shard is dropped and loaded again. Confined to the loop.
  */
-final class ShardTerm {
-    static final Failed NOT_COORDINATOR =
-            new Failed(GroupError.NOT_COORDINATOR, "this broker does not coordinate the group");
+final class ShardTerm<D extends Decider<E, R>, E, R> {
     static final Duration WRITE_RETRY = Duration.ofMillis(100);
     static final Duration READ_RETRY = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardTerm.class);
-    private static final List<Assignor> ASSIGNORS = List.of(new UniformAssignor(), new RangeAssignor());
-    private static final Failed LOADING =
-            new Failed(GroupError.COORDINATOR_LOAD_IN_PROGRESS, "the coordinator is loading the group");
-    private static final Failed BACKLOG = new Failed(
-            GroupError.COORDINATOR_NOT_AVAILABLE, "too many writes to the offsets topic are waiting for its replicas");
 
     final GroupLog log;
-    private final ShellContext context;
+    private final ShellContext<R> context;
+    private final Supplier<Replay<D>> replays;
     private final String name;
-    private @Nullable Loaded loaded;
+    private final String noun;
+    private final R loading;
+    private @Nullable Loaded<D, E, R> loaded;
     /** The response while no shard is loaded. */
-    private Failed refusal = LOADING;
+    private R refusal;
     /** Counts the drops, so that the steps of an earlier load are ignored (KAFKA-10614). */
     private int attempt;
 
@@ -61,11 +43,15 @@ final class ShardTerm {
 
     private long tickAtMs = Long.MAX_VALUE;
 
-    private record Loaded(GroupShard shard, ShardWriter writer) {}
+    private record Loaded<D, E, R>(D shard, ShardWriter<R> writer, Consumer<E> feedback) {}
 
-    ShardTerm(ShellContext context, int partition, GroupLog log) {
+    ShardTerm(ShellContext<R> context, GroupLog log, int partition, Supplier<Replay<D>> replays) {
         this.context = context;
-        this.name = GroupCoordinator.OFFSETS_TOPIC + "-" + partition;
+        this.replays = replays;
+        this.name = context.names.topic() + "-" + partition;
+        this.noun = context.names.noun();
+        this.loading = context.failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "the coordinator is loading the " + noun);
+        this.refusal = loading;
         this.log = log;
     }
 
@@ -77,7 +63,8 @@ final class ShardTerm {
                 ShardWriter.barrier(context.clock.wallMs()),
                 outcome -> resume(started, () -> {
                     if (outcome instanceof GroupLog.Committed barrier) {
-                        read(new ShardLoader(log, barrier.offset(), context.rules));
+                        Replay<D> replay = replays.get();
+                        read(new ShardLoader(log, barrier.offset(), replay), replay);
                     } else {
                         unavailable(((GroupLog.NotCommitted) outcome).reason(), WRITE_RETRY);
                     }
@@ -92,17 +79,13 @@ final class ShardTerm {
         });
     }
 
-    private void read(ShardLoader loader) {
+    private void read(ShardLoader loader, Replay<D> replay) {
         int started = attempt;
-        Topics topics = context.topics;
-        GroupSettings settings = context.settings.withBatchesOfAtMost(log.maxBatchBytes());
         context.loaderLoop.execute(() -> {
             try {
                 loader.step();
-                GroupShard shard = loader.isDone()
-                        ? GroupShard.load(settings, ASSIGNORS, loader.values(), topics, context.now(), context.rules)
-                        : null;
-                resume(started, () -> afterStep(loader, shard, settings));
+                D shard = loader.isDone() ? replay.finish(context.now()) : null;
+                resume(started, () -> afterStep(loader, replay, shard));
             } catch (IOException | IllegalArgumentException e) {
                 resume(started, () -> unavailable(String.valueOf(e.getMessage()), READ_RETRY));
             } catch (RuntimeException e) {
@@ -112,35 +95,40 @@ final class ShardTerm {
         });
     }
 
-    private void afterStep(ShardLoader loader, @Nullable GroupShard shard, GroupSettings settings) {
-        charge(shard == null ? loader.heapBytes() : shard.heapBytes());
-        // A broker must be able to take over the groups of another one, so a load may exceed the limit.
-        if (heapBytes > 0 && context.heapBytes / 2 > settings.maxHeapBytes()) {
-            unavailable("this broker's groups would exceed twice group.memory.max.bytes", READ_RETRY);
+    private void afterStep(ShardLoader loader, Replay<D> replay, @Nullable D shard) {
+        charge(shard == null ? replay.heapBytes() : shard.heapBytes());
+        // A broker must be able to take over the shards of another one, so a load may exceed the limit.
+        if (heapBytes > 0 && context.heapBytes / 2 > context.maxHeapBytes) {
+            unavailable("this broker's " + noun + "s would exceed twice " + context.names.memorySetting(), READ_RETRY);
         } else if (shard == null) {
-            read(loader);
+            read(loader, replay);
         } else {
             Duration took = Duration.ofNanos(context.clock.monotonicNs() - loadStartNs);
             context.metrics.loaded(took);
             LOG.info(
-                    "{}: loaded {} records of groups in {} ms",
+                    "{}: loaded {} records of {}s in {} ms",
                     name,
-                    loader.values().size(),
+                    replay.values().size(),
+                    noun,
                     took.toMillis());
             if (loader.hasSkipped()) {
                 LOG.error("{}: skipped records with keys that this version does not know", name);
             }
-            loaded = new Loaded(shard, new ShardWriter(context, log, settings.maxBatchBytes(), this::reload));
-            decide(new TopicsChanged(context.topics));
+            int started = attempt;
+            loaded = new Loaded<>(
+                    shard,
+                    new ShardWriter<>(context, log, shard.maxBatchBytes(), this::reload),
+                    event -> resume(started, () -> decide(event)));
+            decide(shard.firstEvent());
         }
     }
 
     private void unavailable(String reason, Duration retry) {
         close();
         if (log.isLeader()) {
-            Failed next = new Failed(GroupError.COORDINATOR_NOT_AVAILABLE, name + " is unavailable: " + reason);
+            R next = context.unavailable(name + " is unavailable: " + reason);
             if (!next.equals(refusal)) {
-                LOG.warn("the groups of {} are unavailable: {}", name, reason);
+                LOG.warn("the {}s of {} are unavailable: {}", noun, name, reason);
             }
             refusal = next;
             timer = context.loop.schedule(retry, this::load);
@@ -149,73 +137,59 @@ final class ShardTerm {
 
     private void reload(String reason) {
         close();
-        refusal = LOADING;
+        refusal = loading;
         if (log.isLeader()) {
-            LOG.warn("{}: loading its groups again: {}", name, reason);
+            LOG.warn("{}: loading its {}s again: {}", name, noun, reason);
             load();
         }
     }
 
-    void submit(Request request) {
+    void submit(long token, E request) {
         // A broker can step down without a push, and a request that writes nothing would not notice.
         if (!log.isLeader()) {
             close();
-            context.respond(request.token(), NOT_COORDINATOR);
+            context.respond(token, context.notCoordinator);
         } else if (loaded == null) {
-            context.respond(request.token(), refusal);
-        } else if (loaded.writer().isFull() && !renewsSession(request)) {
-            context.respond(request.token(), BACKLOG);
+            context.respond(token, refusal);
+        } else if (loaded.writer().isFull() && !loaded.shard().ignoresBacklog(request)) {
+            context.respond(token, context.unavailable("too many writes to the " + context.names.topicLabel() + " are waiting for its replicas"));
         } else {
-            decide(request);
+            decide(request, () -> context.respond(token, context.failure(ErrorCode.UNKNOWN_SERVER_ERROR, "the coordinator failed; see the broker's log")));
         }
     }
 
-    /** Such a heartbeat adds little to the backlog, and refusing it would evict a healthy member. */
-    private static boolean renewsSession(Request request) {
-        return request instanceof Heartbeat
-                || (request instanceof ConsumerHeartbeat heartbeat
-                        && heartbeat.epoch() > 0
-                        && heartbeat.topics() == null
-                        && heartbeat.pattern() == null
-                        && heartbeat.owned() == null
-                        && heartbeat.rackId() == null
-                        && heartbeat.assignor() == null);
+    /** For an event that gets no response. Does nothing while no shard is loaded. */
+    void decide(E event) {
+        decide(event, () -> {});
     }
 
-    /** Does nothing while no shard is loaded. */
-    void decide(GroupEvent event) {
+    private void decide(E event, Runnable onFailure) {
         if (loaded == null) {
             return;
         }
-        GroupShard shard = loaded.shard();
+        D shard = loaded.shard();
+        ShardWriter<R> writer = loaded.writer();
         Now now = context.now();
-        long rebalances = shard.rebalances();
         try {
-            Decision decision = shard.decide(event, now, context.heapBytes - heapBytes);
+            OptionalLong deadlineMs = shard.decide(event, now, context.heapBytes - heapBytes, writer, loaded.feedback());
             charge(shard.heapBytes());
-            context.metrics.rebalanced(shard.rebalances() - rebalances);
-            // Without that proof a deposed coordinator could return offsets that its successor has overwritten.
-            loaded.writer().submit(decision, event instanceof FetchOffsets, now.wallMs());
-            decision.nextDeadlineMs().ifPresent(atMs -> scheduleTick(atMs, now));
+            writer.flush();
+            deadlineMs.ifPresent(atMs -> scheduleTick(shard, atMs, now));
         } catch (RuntimeException e) {
-            if (event instanceof Request request) {
-                context.respond(
-                        request.token(),
-                        new Failed(GroupError.UNKNOWN_SERVER_ERROR, "the coordinator failed; see the broker's log"));
-            }
+            onFailure.run();
             reload("a decision failed");
             throw e;
         }
     }
 
     /** A tick that comes too early does no harm, so the timer need not follow each heartbeat. */
-    private void scheduleTick(long atMs, Now now) {
+    private void scheduleTick(D shard, long atMs, Now now) {
         if (atMs < tickAtMs) {
             timer.cancel();
             tickAtMs = atMs;
             timer = context.loop.schedule(Duration.ofMillis(atMs - now.monotonicMs()), () -> {
                 tickAtMs = Long.MAX_VALUE;
-                decide(new Tick());
+                decide(shard.tick());
             });
         }
     }
@@ -226,12 +200,12 @@ final class ShardTerm {
         timer.cancel();
         tickAtMs = Long.MAX_VALUE;
         charge(0);
-        Loaded dropped = loaded;
+        Loaded<D, E, R> dropped = loaded;
         loaded = null;
         if (dropped != null) {
-            dropped.writer().close(NOT_COORDINATOR);
+            dropped.writer().close(context.notCoordinator);
             if (context.rules.keeps(SafetyRule.UNLOAD_RESPONDS_TO_ALL)) {
-                dropped.shard().unload().forEach(reply -> context.respond(reply.token(), NOT_COORDINATOR));
+                dropped.shard().unload().forEach(token -> context.respond(token, context.notCoordinator));
             }
         }
     }
@@ -245,15 +219,15 @@ final class ShardTerm {
         return loaded != null && loaded.writer().isIdle();
     }
 
-    Optional<GroupShard> shard() {
+    Optional<D> shard() {
         return loaded == null || !log.isLeader() ? Optional.empty() : Optional.of(loaded.shard());
     }
 
     /** Meaningful while this broker leads. */
-    GroupMetrics.ShardState state() {
+    ShardMetrics.ShardState state() {
         if (loaded != null) {
-            return GroupMetrics.ShardState.ACTIVE;
+            return ShardMetrics.ShardState.ACTIVE;
         }
-        return refusal.equals(LOADING) ? GroupMetrics.ShardState.LOADING : GroupMetrics.ShardState.UNAVAILABLE;
+        return refusal.equals(loading) ? ShardMetrics.ShardState.LOADING : ShardMetrics.ShardState.UNAVAILABLE;
     }
 }

@@ -1,18 +1,5 @@
 package io.tidemark.groups.shell;
 
-import io.tidemark.groups.Decision;
-import io.tidemark.groups.Decision.Reply;
-import io.tidemark.groups.GroupError;
-import io.tidemark.groups.GroupRecord;
-import io.tidemark.groups.GroupRecord.Offset;
-import io.tidemark.groups.GroupRecord.Value;
-import io.tidemark.groups.Response;
-import io.tidemark.groups.Response.Assigned;
-import io.tidemark.groups.Response.ClassicDescription;
-import io.tidemark.groups.Response.ConsumerDescription;
-import io.tidemark.groups.Response.Failed;
-import io.tidemark.groups.Response.Fetched;
-import io.tidemark.groups.Response.Listed;
 import io.tidemark.groups.store.RecordCodec;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.record.Codec;
@@ -34,49 +21,67 @@ import org.jspecify.annotations.Nullable;
  * Writes the decisions of a loaded shard, and holds each response until what it reveals is committed. One batch is in flight at a time, so
  * none can follow one that was refused; decisions that are made meanwhile share the next batch. Confined to the loop.
  */
-final class ShardWriter {
+public final class ShardWriter<R> {
     private static final int SHARED_BATCH_BYTES = 1 << 20;
     /** The first buffer of a builder. */
     private static final int EMPTY_BATCH_BYTES = 16 << 10;
     /** A shard with less than this waiting is not refused because of what other shards have waiting. */
     private static final int SMALL_BACKLOG_BYTES = 256 << 10;
 
-    private static final Failed TIMED_OUT = new Failed(
-            GroupError.COORDINATOR_NOT_AVAILABLE,
-            "the write to the offsets topic was not committed in time; it may still take effect");
-
-    private final ShellContext context;
+    private final ShellContext<R> context;
+    private final R timedOut;
     private final GroupLog log;
     private final int maxBatchBytes;
     private final Consumer<String> onFailure;
     /** The writes that are not committed, oldest first. The first one is in flight. */
-    private final Deque<Write> writes = new ArrayDeque<>();
+    private final Deque<Write<R>> writes = new ArrayDeque<>();
 
-    private final Map<String, Write> lastWriteByGroup = new HashMap<>();
+    private final Map<String, Write<R>> lastWriteByOwner = new HashMap<>();
     private long backlogBytes;
 
-    private static final class Write {
-        final List<Reply> held = new ArrayList<>();
-        final List<String> groups = new ArrayList<>();
+    /**
+     * A record; a null value deletes its key.
+     *
+     * @param owner the group or transactional id whose state it changes
+     */
+    public record Entry(String owner, ByteBuffer key, @Nullable ByteBuffer value) {}
+
+    /** The write that a response waits for. */
+    public enum Await {
+        NOTHING,
+        /** The last one that changes its owner. */
+        OWNER,
+        /** The last one of the shard. */
+        ALL,
+        /** One that begins after now. Its commit proves that no other broker coordinated the shard when the response was decided. */
+        LEADERSHIP
+    }
+
+    private record Held<R>(long token, R response) {}
+
+    private static final class Write<R> {
+        final List<Held<R>> held = new ArrayList<>();
+        final List<Runnable> actions = new ArrayList<>();
+        final List<String> owners = new ArrayList<>();
         /** Null once the write is in flight. */
         @Nullable
         RecordBatchBuilder batch = newBatch();
 
         Cancellable timeout = () -> {};
         boolean isOverdue;
-        int offsets;
         long bytes;
     }
 
     /** @param onFailure gets the reason; the shard must then be dropped */
-    ShardWriter(ShellContext context, GroupLog log, int maxBatchBytes, Consumer<String> onFailure) {
+    ShardWriter(ShellContext<R> context, GroupLog log, int maxBatchBytes, Consumer<String> onFailure) {
         this.context = context;
+        this.timedOut = context.unavailable("the write to the " + context.names.topicLabel() + " was not committed in time; it may still take effect");
         this.log = log;
         this.maxBatchBytes = maxBatchBytes;
         this.onFailure = onFailure;
     }
 
-    /** A batch that changes no group. */
+    /** A batch that changes nothing. */
     static ByteBuffer barrier(long wallMs) {
         RecordBatchBuilder batch = newBatch();
         batch.tryAppend(wallMs, RecordCodec.barrierKey(), ByteBuffer.allocate(0), List.of());
@@ -97,92 +102,77 @@ final class ShardWriter {
         return backlogBytes > SMALL_BACKLOG_BYTES && context.backlogBytes > context.maxBacklogBytes();
     }
 
-    /** @param provesLeadership whether the replies must wait for a write that begins after now */
-    void submit(Decision decision, boolean provesLeadership, long wallMs) {
-        if (!decision.records().isEmpty()) {
-            add(decision.records(), wallMs);
+    /**
+     * Adds the records of one decision, if it has any, to one batch.
+     *
+     * @param maxBytes an upper bound of their size there
+     */
+    public void add(List<Entry> records, long maxBytes, long wallMs) {
+        if (records.isEmpty()) {
+            return;
         }
-        for (Reply reply : decision.replies()) {
-            hold(reply, provesLeadership ? openWrite(0) : awaited(reply));
-        }
-        flush();
-    }
-
-    private void add(List<GroupRecord> records, long wallMs) {
-        Write write = openWrite(records.stream().mapToLong(GroupRecord::size).sum());
+        Write<R> write = openWrite(maxBytes);
         RecordBatchBuilder batch = Objects.requireNonNull(write.batch);
         int before = batch.sizeBytes();
-        for (GroupRecord record : records) {
-            Value value = record.value();
-            batch.tryAppend(
-                    wallMs,
-                    RecordCodec.encode(record.key()),
-                    value == null ? null : RecordCodec.encode(value),
-                    List.of());
-            write.offsets += value instanceof Offset ? 1 : 0;
-            if (!write.equals(lastWriteByGroup.put(record.key().group(), write))) {
-                write.groups.add(record.key().group());
+        for (Entry record : records) {
+            batch.tryAppend(wallMs, record.key(), record.value(), List.of());
+            if (!write.equals(lastWriteByOwner.put(record.owner(), write))) {
+                write.owners.add(record.owner());
             }
         }
         charge(write, batch.sizeBytes() - before);
     }
 
+    /** @param entries how many items the response has, if it can be much larger than its request */
+    public void respond(long token, R response, int entries, Await await, String owner) {
+        Write<R> write = await == Await.LEADERSHIP ? openWrite(0) : awaited(await, owner);
+        if (write == null || write.isOverdue) {
+            context.respond(token, write == null ? response : timedOut);
+        } else {
+            write.held.add(new Held<>(token, response));
+            charge(write, 256 + 64L * entries);
+        }
+    }
+
+    /** Runs the action once the owner's records so far are committed, however late; never if the shard is dropped first. */
+    public void afterCommit(String owner, Runnable action) {
+        Write<R> write = lastWriteByOwner.get(owner);
+        if (write == null) {
+            action.run();
+        } else {
+            write.actions.add(action);
+        }
+    }
+
     /** The last write if it is not in flight and has room, or else a new one. */
-    private Write openWrite(long bytes) {
-        Write last = writes.peekLast();
+    private Write<R> openWrite(long bytes) {
+        Write<R> last = writes.peekLast();
         if (last != null
                 && last.batch != null
                 && !last.isOverdue
                 && last.batch.sizeBytes() + bytes <= Math.min(SHARED_BATCH_BYTES, maxBatchBytes)) {
             return last;
         }
-        Write write = new Write();
+        Write<R> write = new Write<>();
         write.timeout = context.loop.schedule(context.commitTimeout, () -> {
             write.isOverdue = true;
-            release(write, TIMED_OUT);
+            release(write, timedOut);
         });
         writes.add(write);
         charge(write, EMPTY_BATCH_BYTES);
         return write;
     }
 
-    private @Nullable Write awaited(Reply reply) {
-        if (!context.rules.keeps(SafetyRule.RESPONSE_WHEN_COMMITTED)) {
+    private @Nullable Write<R> awaited(Await await, String owner) {
+        if (await == Await.NOTHING || !context.rules.keeps(SafetyRule.RESPONSE_WHEN_COMMITTED)) {
             return null;
         }
-        if (reply.awaitsAllGroups() || reply.groups().size() > 1) {
-            return writes.peekLast();
-        }
-        return reply.groups().isEmpty()
-                ? null
-                : lastWriteByGroup.get(reply.groups().get(0));
+        return await == Await.ALL ? writes.peekLast() : lastWriteByOwner.get(owner);
     }
 
-    private void hold(Reply reply, @Nullable Write write) {
-        if (write == null || write.isOverdue) {
-            context.respond(reply.token(), write == null ? reply.response() : TIMED_OUT);
-        } else {
-            write.held.add(reply);
-            charge(write, 256 + 64L * entries(reply.response()));
-        }
-    }
-
-    /** Only the responses that can be much larger than their requests. */
-    private static int entries(Response response) {
-        if (response instanceof Fetched fetched) {
-            return fetched.offsets().size();
-        } else if (response instanceof Listed listed) {
-            return listed.groups().size();
-        } else if (response instanceof Assigned assigned && assigned.assignment() != null) {
-            return assigned.assignment().size();
-        } else if (response instanceof ClassicDescription group) {
-            return group.members().size();
-        }
-        return response instanceof ConsumerDescription group ? group.members().size() : 0;
-    }
-
-    private void flush() {
-        Write write = writes.peek();
+    /** Starts the next write, unless one is in flight. */
+    void flush() {
+        Write<R> write = writes.peek();
         if (write == null || write.batch == null) {
             return;
         }
@@ -192,7 +182,7 @@ final class ShardWriter {
         log.append(bytes, outcome -> context.loop.execute(() -> completed(write, outcome)));
     }
 
-    private void completed(Write write, GroupLog.Outcome outcome) {
+    private void completed(Write<R> write, GroupLog.Outcome outcome) {
         if (!write.equals(writes.peek())) {
             return;
         }
@@ -202,32 +192,39 @@ final class ShardWriter {
             return;
         }
         remove(write);
-        context.metrics.committed(write.offsets);
         flush();
-        release(write, null);
+        try {
+            write.actions.forEach(Runnable::run);
+        } catch (RuntimeException e) {
+            // The other actions are lost, and only a load brings them back.
+            onFailure.accept("an action failed");
+            throw e;
+        } finally {
+            release(write, null);
+        }
     }
 
     /** Fails all held responses. The outcome of the write in flight is ignored. */
-    void close(Failed failure) {
-        for (Write write : List.copyOf(writes)) {
+    void close(R failure) {
+        for (Write<R> write : List.copyOf(writes)) {
             remove(write);
             release(write, failure);
         }
     }
 
-    private void remove(Write write) {
+    private void remove(Write<R> write) {
         writes.remove(write);
         write.timeout.cancel();
-        write.groups.forEach(group -> lastWriteByGroup.remove(group, write));
+        write.owners.forEach(owner -> lastWriteByOwner.remove(owner, write));
         charge(write, -write.bytes);
     }
 
-    private void release(Write write, @Nullable Failed failure) {
+    private void release(Write<R> write, @Nullable R failure) {
         write.held.forEach(reply -> context.respond(reply.token(), failure == null ? reply.response() : failure));
         write.held.clear();
     }
 
-    private void charge(Write write, long bytes) {
+    private void charge(Write<R> write, long bytes) {
         write.bytes += bytes;
         backlogBytes += bytes;
         context.backlogBytes += bytes;

@@ -1,17 +1,12 @@
 package io.tidemark.groups.shell;
 
 import io.tidemark.core.runtime.TaskFailureHandler;
-import io.tidemark.groups.GroupError;
-import io.tidemark.groups.GroupSettings;
 import io.tidemark.groups.Now;
-import io.tidemark.groups.Response;
-import io.tidemark.groups.Response.Failed;
-import io.tidemark.groups.Topics;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.EventLoops;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -19,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What the shards of a broker share. The mutable fields are confined to the loop; the rest is thread-safe. */
-final class ShellContext {
+/** What the shards of a coordinator share. The mutable fields are confined to the loop; the rest is thread-safe. */
+final class ShellContext<R> {
     static final int MAX_OPEN_REQUESTS = 50_000;
 
     final EventLoops.Loop loop;
@@ -28,30 +23,35 @@ final class ShellContext {
     final Clock clock;
     final TaskFailureHandler failures;
     final SafetyRules rules;
-    final GroupMetrics metrics;
-    final GroupSettings settings;
+    final ShardKind.Names names;
+    final long maxHeapBytes;
+    final ShardMetrics metrics;
     final Duration commitTimeout;
+    final R notCoordinator;
 
-    Topics topics = new Topics(Collections.emptySortedMap());
-    /** The {@link Footprint} of all shards, loaded or loading. */
+    /** The estimated heap of all shards, loaded or loading. */
     long heapBytes;
     /** Of the uncommitted writes and the held responses of all shards. */
     long backlogBytes;
 
+    private final ShardKind<?, R> kind;
     private final Supplier<String> memberIds;
     /** Whoever removes a callback runs it, so it runs exactly once. */
-    private final Map<Long, Consumer<Response>> open = new ConcurrentHashMap<>();
+    private final Map<Long, Consumer<R>> open = new ConcurrentHashMap<>();
 
     private volatile boolean isClosed;
 
-    ShellContext(ShardLoop.Host host, GroupSettings settings, Duration commitTimeout) {
-        this.loop = host.loops().open("tidemark-groups");
-        this.loaderLoop = host.loops().open("tidemark-group-loader");
+    ShellContext(ShardLoop.Host host, ShardKind<?, R> kind, Duration commitTimeout) {
+        this.kind = kind;
+        this.names = kind.names();
+        this.loop = host.loops().open(names.thread());
+        this.loaderLoop = host.loops().open(names.loaderThread());
         this.clock = host.clock();
         this.failures = host.failures();
         this.rules = host.rules();
-        this.metrics = new GroupMetrics(host.registry(), settings.maxHeapBytes());
-        this.settings = settings;
+        this.maxHeapBytes = kind.maxHeapBytes();
+        this.metrics = new ShardMetrics(host.registry(), names, maxHeapBytes);
+        this.notCoordinator = kind.failure().apply(ErrorCode.NOT_COORDINATOR, "this broker does not coordinate the " + names.noun());
         this.commitTimeout = commitTimeout;
         this.memberIds =
                 () -> new UUID(host.randomness().nextLong(), host.randomness().nextLong()).toString();
@@ -62,19 +62,26 @@ final class ShellContext {
     }
 
     long maxBacklogBytes() {
-        return settings.maxHeapBytes() / 4;
+        return maxHeapBytes / 4;
+    }
+
+    R failure(ErrorCode error, String message) {
+        return kind.failure().apply(error, message);
+    }
+
+    R unavailable(String message) {
+        return failure(ErrorCode.COORDINATOR_NOT_AVAILABLE, message);
     }
 
     /** Registers a request. Returns false if it was refused, in which case its callback has run. */
-    boolean admit(long token, Consumer<Response> callback) {
+    boolean admit(long token, Consumer<R> callback) {
         open.put(token, callback);
         if (isClosed) {
-            respond(token, ShardTerm.NOT_COORDINATOR);
+            respond(token, notCoordinator);
         } else if (open.size() > MAX_OPEN_REQUESTS) {
             respond(
                     token,
-                    new Failed(
-                            GroupError.COORDINATOR_NOT_AVAILABLE,
+                    unavailable(
                             "the coordinator has reached the limit of " + MAX_OPEN_REQUESTS + " open requests"));
         } else {
             return true;
@@ -87,14 +94,14 @@ final class ShellContext {
     }
 
     /** Does nothing if the request has had its response. */
-    void respond(long token, Response response) {
-        Consumer<Response> callback = open.remove(token);
+    void respond(long token, R response) {
+        Consumer<R> callback = open.remove(token);
         try {
             if (callback != null) {
                 callback.accept(response);
             }
         } catch (RuntimeException e) {
-            failures.onTaskFailure("a group request's callback", e);
+            failures.onTaskFailure("a " + names.noun() + " request's callback", e);
         }
     }
 
@@ -102,6 +109,6 @@ final class ShellContext {
         isClosed = true;
         loop.close();
         loaderLoop.close();
-        new TreeSet<>(open.keySet()).forEach(token -> respond(token, ShardTerm.NOT_COORDINATOR));
+        new TreeSet<>(open.keySet()).forEach(token -> respond(token, notCoordinator));
     }
 }

@@ -1,2 +1,2 @@
-/** Runs the shards of one broker: loads them, writes their decisions, and holds responses until those are committed. */
+/** Loads, runs and writes the shards of a coordinator; and the group coordinator on that shell. The transaction coordinator uses it too. */
 package io.tidemark.groups.shell;

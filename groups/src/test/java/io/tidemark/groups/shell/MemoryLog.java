@@ -28,6 +28,11 @@ final class MemoryLog implements GroupLog {
     }
 
     @Override
+    public int leaderEpoch() {
+        return 0;
+    }
+
+    @Override
     public boolean isLeader() {
         return isLeader;
     }

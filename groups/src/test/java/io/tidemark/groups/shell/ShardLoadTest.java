@@ -151,12 +151,12 @@ final class ShardLoadTest {
         for (String group : List.of("b", "a", "c")) {
             broker.send(t -> commitRequest(t, group, 100, 1, 0));
         }
-        ShardLoader loader = new ShardLoader(broker.log, broker.log.batches.lastKey() + 1, SafetyRules.ALL);
+        GroupReplay replay = new GroupReplay(SafetyRules.ALL, (values, now) -> null);
 
-        loader.step();
+        new ShardLoader(broker.log, broker.log.batches.lastKey() + 1, replay).step();
 
         Map<String, Integer> keysByCopy = new IdentityHashMap<>();
-        loader.values().keySet().forEach(key -> keysByCopy.merge(key.group(), 1, Integer::sum));
+        replay.values().keySet().forEach(key -> keysByCopy.merge(key.group(), 1, Integer::sum));
         assertThat(keysByCopy.values()).containsExactly(100, 100, 100);
     }
 

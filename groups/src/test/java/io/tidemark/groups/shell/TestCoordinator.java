@@ -158,7 +158,7 @@ final class TestCoordinator {
     }
 
     double gauge(String name, String... tags) {
-        loops.advance(ShardLoop.CENSUS_INTERVAL);
+        loops.advance(ShardSet.CENSUS_INTERVAL);
         return registry.get(name).tags(tags).gauge().value();
     }
 

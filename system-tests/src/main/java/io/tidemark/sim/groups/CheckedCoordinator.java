@@ -9,6 +9,7 @@ import io.tidemark.groups.GroupEvent.GroupRequest;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.Response;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.sim.ProcessThreads;
 import io.tidemark.sim.SimHost;
@@ -74,6 +75,11 @@ final class CheckedCoordinator implements GroupCoordinator {
     @Override
     public void find(String group, Consumer<Response> callback) {
         real.find(group, callback);
+    }
+
+    @Override
+    public void endTransaction(int partition, TxnMarker marker, Consumer<Response> callback) {
+        real.endTransaction(partition, marker, callback);
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.GroupApi;
@@ -239,6 +240,11 @@ final class GroupRoutesTest {
             submitted.add(request);
             waiting.add(callback);
             return () -> cancelled.add(request);
+        }
+
+        @Override
+        public void endTransaction(int partition, TxnMarker marker, Consumer<Response> callback) {
+            waiting.add(callback);
         }
 
         @Override
