@@ -30,6 +30,7 @@ final class ArchitectureTest extends ArchitectureContract {
         checkDeciders(named(
                 "BatchAccumulator",
                 "FetchBuffer",
+                "TransactionMachine",
                 "RetryRules",
                 "Planner",
                 "Draft",

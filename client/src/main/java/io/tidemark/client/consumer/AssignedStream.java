@@ -3,6 +3,7 @@ package io.tidemark.client.consumer;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.net.ClusterClient;
 import io.tidemark.client.net.TopicLookup;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.LogRecord;
 import io.tidemark.runtime.Cancellable;
@@ -27,13 +28,23 @@ public final class AssignedStream extends DemandStream {
     /** As it was at the start. */
     private record Topic(String id, int partitions, long foundNs) {}
 
-    /** @param topics at least one */
+    /** With READ_UNCOMMITTED. */
     public AssignedStream(
             Set<String> topics,
             ClusterClient cluster,
             ToLongFunction<LogRecord> weigher,
             RecordStream.Listener listener) {
-        super(cluster, weigher, listener, ConsumerConfig.OnOutOfRange.EARLIEST);
+        this(topics, Isolation.READ_UNCOMMITTED, cluster, weigher, listener);
+    }
+
+    /** @param topics at least one */
+    public AssignedStream(
+            Set<String> topics,
+            Isolation isolation,
+            ClusterClient cluster,
+            ToLongFunction<LogRecord> weigher,
+            RecordStream.Listener listener) {
+        super(cluster, weigher, listener, ConsumerConfig.OnOutOfRange.EARLIEST, isolation);
         this.names = List.copyOf(topics);
     }
 

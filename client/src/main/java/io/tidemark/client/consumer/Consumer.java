@@ -3,6 +3,7 @@ package io.tidemark.client.consumer;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.group.CommittedOffset;
 import io.tidemark.client.group.GroupMember;
+import io.tidemark.client.group.GroupMembership;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.ClusterClient;
@@ -67,10 +68,10 @@ public final class Consumer implements AutoCloseable {
                 transport);
         this.state = new ReadState(config, cluster, this::pump);
         this.fetcher = new Fetcher(
-                new Fetcher.Settings(config.onOutOfRange(), config.fetchMaxWait(), config.request(), Fetcher.ENDLESS),
+                new Fetcher.Settings(config.onOutOfRange(), config.fetchMaxWait(), config.request(), Fetcher.ENDLESS, config.isolation()),
                 cluster,
                 state);
-        this.offsets = new OffsetFinder(cluster);
+        this.offsets = new OffsetFinder(cluster, config.isolation());
         this.lookup = new TopicLookup(cluster);
         runtime.loop().execute(fetcher::start);
     }
@@ -158,7 +159,7 @@ public final class Consumer implements AutoCloseable {
         }
         GroupReader reader = group;
         if (reader == null || !reader.config().equals(groupConfig)) {
-            reader = new GroupReader(groupConfig, cluster, state);
+            reader = new GroupReader(groupConfig, config.isolation(), cluster, state);
             unsubscribe();
             state.update(() -> state.clear(true));
             group = reader;
@@ -228,7 +229,22 @@ public final class Consumer implements AutoCloseable {
         await(commit, GroupMember.COMMIT_TIMEOUT.multipliedBy(2), "committing offsets");
     }
 
-    /** The group's offsets of those partitions that have one, whoever reads them. */
+    /** The {@link #position} of every partition that has one, as offsets for a transaction. */
+    public SortedMap<TopicPartition, CommittedOffset> positions() {
+        return state.read(state.buffer()::positions);
+    }
+
+    /**
+     * The consumer's membership as of the last poll, for offsets in a transaction. End that transaction before the next poll, or at
+     * the latest in the listener's onRevoked and onLost.
+     *
+     * @throws IllegalStateException if commits are automatic: they would store the offsets of aborted transactions
+     */
+    public GroupMembership groupMembership() {
+        return subscribed().membership();
+    }
+
+    /** The group's offsets of those partitions that have one, whoever reads them. Waits for transactions that have such an offset. */
     public SortedMap<TopicPartition, Long> committed(Collection<TopicPartition> partitions) {
         GroupReader reader = subscribed();
         List<TopicPartition> named = List.copyOf(partitions);
@@ -262,7 +278,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Records that have arrived, in the order of each partition; empty when none came within {@code timeout}.
+     * Records that have arrived, in the order of each partition; empty when none came within {@code timeout}, and
+     * earlier if a position has passed offsets without records, such as the markers of transactions.
      * A partition's failure is thrown by the next poll, and until a seek by each one that has no records of others to give.
      * In a group it also runs the listener and automatic commits; a refusal by the group is thrown until the next subscribe.
      *
@@ -300,7 +317,7 @@ public final class Consumer implements AutoCloseable {
         return state.read(() -> state.buffer().topicId(partition));
     }
 
-    /** The offsets between the positions and the high watermarks of the last fetches, summed over the assigned partitions. */
+    /** The offsets between the positions and the ends (see {@link #endOf}) as of the last fetches, summed over the assigned partitions. */
     public long lag() {
         return state.read(state::lag);
     }
@@ -318,7 +335,10 @@ public final class Consumer implements AutoCloseable {
                 .toList();
     }
 
-    /** Lists an offset: asks the partition's leader for the offset at {@code position}. LATEST is the high watermark. */
+    /**
+     * Lists an offset: asks the partition's leader for the offset at {@code position}. LATEST is the high watermark, or
+     * with READ_COMMITTED the last stable offset.
+     */
     public long endOf(TopicPartition partition, LogPosition position, Duration timeout) {
         CompletableFuture<Long> future = new CompletableFuture<>();
         cluster.loop().execute(() -> offsets.find(partition, "", position, timeout, reply -> complete(future, reply)));

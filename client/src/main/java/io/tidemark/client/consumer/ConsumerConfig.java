@@ -1,6 +1,7 @@
 package io.tidemark.client.consumer;
 
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.Isolation;
 import java.time.Duration;
 import java.util.List;
 
@@ -13,6 +14,7 @@ import java.util.List;
  * @param partitionMaxBytes of one partition in an answer ({@code max.partition.fetch.bytes})
  * @param fetchMaxWait how long a broker may wait for data ({@code fetch.max.wait.ms})
  * @param request how long an answer may take beyond that
+ * @param isolation which records of transactions are read ({@code isolation.level})
  */
 public record ConsumerConfig(
         List<Endpoint> bootstrap,
@@ -20,7 +22,19 @@ public record ConsumerConfig(
         int fetchMaxBytes,
         int partitionMaxBytes,
         Duration fetchMaxWait,
-        Duration request) {
+        Duration request,
+        Isolation isolation) {
+    /** With READ_UNCOMMITTED. */
+    public ConsumerConfig(
+            List<Endpoint> bootstrap,
+            OnOutOfRange onOutOfRange,
+            int fetchMaxBytes,
+            int partitionMaxBytes,
+            Duration fetchMaxWait,
+            Duration request) {
+        this(bootstrap, onOutOfRange, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, Isolation.READ_UNCOMMITTED);
+    }
+
     /** What to do when a position is not in the log. */
     public enum OnOutOfRange {
         EARLIEST,
@@ -41,6 +55,10 @@ public record ConsumerConfig(
     }
 
     public ConsumerConfig withOnOutOfRange(OnOutOfRange other) {
-        return new ConsumerConfig(bootstrap, other, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request);
+        return new ConsumerConfig(bootstrap, other, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, isolation);
+    }
+
+    public ConsumerConfig withIsolation(Isolation other) {
+        return new ConsumerConfig(bootstrap, onOutOfRange, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, other);
     }
 }

@@ -4,6 +4,7 @@ import io.tidemark.client.net.ClusterClient;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.TopicLookup;
 import io.tidemark.client.net.Wire.LogPosition;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.LogRecord;
@@ -36,14 +37,15 @@ abstract class DemandStream implements AutoCloseable {
             ClusterClient cluster,
             ToLongFunction<LogRecord> weigher,
             RecordStream.Listener listener,
-            ConsumerConfig.OnOutOfRange onOutOfRange) {
+            ConsumerConfig.OnOutOfRange onOutOfRange,
+            Isolation isolation) {
         this.cluster = cluster;
         this.weigher = weigher;
         this.listener = listener;
         this.topics = new TopicLookup(cluster);
-        this.offsets = new OffsetFinder(cluster);
+        this.offsets = new OffsetFinder(cluster, isolation);
         this.fetcher = new Fetcher(
-                new Fetcher.Settings(onOutOfRange, MAX_WAIT, REQUEST, WITHOUT_LEADER), cluster, new State());
+                new Fetcher.Settings(onOutOfRange, MAX_WAIT, REQUEST, WITHOUT_LEADER, isolation), cluster, new State());
     }
 
     /** Allows one delivery of at most {@code bytes}, at least 1; replaces a demand that is not used up. */
@@ -133,6 +135,7 @@ abstract class DemandStream implements AutoCloseable {
             listener.onTooHeavy(allowance.refusedBytes);
             return demandBytes != allowedBytes;
         }
+        listener.onSkipped(slice);
         return true;
     }
 

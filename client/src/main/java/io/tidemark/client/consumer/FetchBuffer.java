@@ -99,7 +99,7 @@ final class FetchBuffer {
             boolean fromStart,
             long bufferedBytes) {}
 
-    /** What a leader answered for one partition. */
+    /** What a leader sent for one partition. With READ_COMMITTED the last stable offset takes the place of the high watermark. */
     record Fetched(ByteBuffer batches, long highWatermark) {}
 
     /** How much a taker takes. */

@@ -10,6 +10,7 @@ import io.tidemark.client.net.RetryRules;
 import io.tidemark.client.net.Wire;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.runtime.Cancellable;
@@ -62,7 +63,7 @@ final class Fetcher {
      * @param request how long an answer may take beyond that
      * @param patience how long a partition may be without a leader that answers, before reading it fails
      */
-    record Settings(ConsumerConfig.OnOutOfRange onOutOfRange, Duration maxWait, Duration request, Duration patience) {}
+    record Settings(ConsumerConfig.OnOutOfRange onOutOfRange, Duration maxWait, Duration request, Duration patience, Isolation isolation) {}
 
     /** Limits of one response. A leader is not asked while more than {@code partitionMaxBytes} of its partitions are buffered. */
     record Limits(int answerMaxBytes, int partitionMaxBytes) {}
@@ -112,7 +113,7 @@ final class Fetcher {
         this.settings = settings;
         this.cluster = cluster;
         this.sink = sink;
-        this.offsets = new OffsetFinder(cluster);
+        this.offsets = new OffsetFinder(cluster, settings.isolation());
     }
 
     void start() {
@@ -214,7 +215,7 @@ final class Fetcher {
         open.put(leader, new Open(id, timeout, limits.answerMaxBytes()));
         lane(leader, connection)
                 .fetch(
-                        new Wire.FetchCall(waitMs, 1, limits.answerMaxBytes(), parts),
+                        new Wire.FetchCall(waitMs, 1, limits.answerMaxBytes(), parts, settings.isolation()),
                         reply -> cluster.loop().execute(() -> onReply(leader, id, positions, reply)));
     }
 
@@ -417,11 +418,9 @@ final class Fetcher {
     }
 
     private boolean takeBatches(Wire.FetchResult result, FetchBuffer.Position asked) {
+        long end = settings.isolation() == Isolation.READ_COMMITTED ? result.lastStableOffset() : result.highWatermark();
         try {
-            sink.fetched(
-                    result.partition(),
-                    asked.version(),
-                    new FetchBuffer.Fetched(result.batches(), result.highWatermark()));
+            sink.fetched(result.partition(), asked.version(), new FetchBuffer.Fetched(result.batches(), end));
             return false;
         } catch (InvalidBatchException e) {
             sink.failed(result.partition(), asked.version(), e);

@@ -5,10 +5,12 @@ import io.tidemark.client.group.CommittedOffset;
 import io.tidemark.client.group.GroupCalls;
 import io.tidemark.client.group.GroupMapper;
 import io.tidemark.client.group.GroupMember;
+import io.tidemark.client.group.GroupMembership;
 import io.tidemark.client.net.ClusterClient;
 import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
@@ -51,6 +53,8 @@ final class GroupReader implements GroupMember.Owner {
     private boolean stalled;
     private boolean ended;
     private long lastPollNs;
+    /** The member epoch of the last assignment that a poll applied. A later one could be of partitions that others had meanwhile. */
+    private int appliedEpoch;
     /** The thread that got records from the last poll, until the next poll. */
     private @Nullable Thread processor;
 
@@ -62,13 +66,13 @@ final class GroupReader implements GroupMember.Owner {
     /** Used on the loop alone. */
     private Cancellable stallTimer = () -> {};
 
-    GroupReader(GroupConfig config, ClusterClient cluster, ReadState state) {
+    GroupReader(GroupConfig config, Isolation isolation, ClusterClient cluster, ReadState state) {
         this.config = config;
         this.cluster = cluster;
         this.state = state;
         this.calls = new GroupCalls(cluster);
         this.member = new GroupMember(config.member(), calls, this);
-        this.offsets = new OffsetFinder(cluster);
+        this.offsets = new OffsetFinder(cluster, isolation);
         this.lastAutoCommitNs = nowNs();
     }
 
@@ -78,6 +82,14 @@ final class GroupReader implements GroupMember.Owner {
 
     String lastProblem() {
         return member.lastProblem();
+    }
+
+    GroupMembership membership() {
+        if (config.autoCommitInterval().isPresent()) {
+            throw new IllegalStateException("offsets in a transaction need enable.auto.commit=false");
+        }
+        return new GroupMembership(
+                config.group(), member.memberId(), state.read(() -> appliedEpoch), config.instanceId().orElse(""));
     }
 
     void subscribe(Consumer<GroupMember> next, RebalanceListener nextListener) {
@@ -178,8 +190,12 @@ final class GroupReader implements GroupMember.Owner {
 
     @Override
     public void assigned(SortedMap<TopicPartition, GroupMember.Assigned> partitions) {
+        int epoch = member.epoch();
         state.update(() -> changes.add(() -> {
-            state.update(() -> partitions.forEach(this::start));
+            state.update(() -> {
+                appliedEpoch = epoch;
+                partitions.forEach(this::start);
+            });
             state.fetchSoon();
             notify(listener::onAssigned, new TreeSet<>(partitions.keySet()));
         }));
@@ -250,8 +266,16 @@ final class GroupReader implements GroupMember.Owner {
             SortedSet<TopicPartition> known = state.buffer().partitions();
             state.retain(partition -> false);
             isLossPending = false;
+            appliedEpoch = 0;
+            cluster.loop().execute(member::resume);
             return known;
         }));
+    }
+
+    /** The group may return lost partitions in the same epoch. Their offsets must be fetched after the application's last transaction. */
+    @Override
+    public boolean acceptsPartitions() {
+        return config.autoCommitInterval().isPresent() || !state.read(() -> isLossPending);
     }
 
     @Override
@@ -346,7 +370,7 @@ final class GroupReader implements GroupMember.Owner {
             List<TopicPartition> partitions, Consumer<Reply<SortedMap<TopicPartition, CommittedOffset>>> callback) {
         calls.call(
                 config.group(),
-                GroupMapper.fetchOffsets(config.group(), partitions),
+                GroupMapper.fetchStableOffsets(config.group(), partitions),
                 GroupMember.COMMIT_TIMEOUT,
                 callback);
     }

@@ -7,6 +7,7 @@ import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.RetryRules;
 import io.tidemark.client.net.Wire;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
@@ -30,12 +31,14 @@ final class OffsetFinder implements AutoCloseable {
     static final int MAX_SHARED = 32;
 
     private final ClusterClient cluster;
+    private final Isolation isolation;
     private final Set<Question> open = new LinkedHashSet<>();
     private final List<Question> due = new ArrayList<>();
     private boolean closed;
 
-    OffsetFinder(ClusterClient cluster) {
+    OffsetFinder(ClusterClient cluster, Isolation isolation) {
         this.cluster = cluster;
+        this.isolation = isolation;
     }
 
     private static final class Question {
@@ -142,7 +145,7 @@ final class OffsetFinder implements AutoCloseable {
                         question.partition,
                         -1,
                         question.position,
-                        cluster.metadata().topicId(question.partition.topic())))
+                        cluster.metadata().topicId(question.partition.topic()), isolation))
                 .toList();
         Cancellable underWay =
                 connection.listOffsets(queries, reply -> cluster.loop().execute(() -> onReply(questions, reply)));

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param records none where only offsets without records were passed
  * @param nextOffset where to resume after them
- * @param highWatermark as known when they were fetched
+ * @param highWatermark as known when they were fetched; with READ_COMMITTED the last stable offset
  */
 public record RecordSlice(
         TopicPartition partition, List<ConsumerRecord> records, long nextOffset, long highWatermark) {}

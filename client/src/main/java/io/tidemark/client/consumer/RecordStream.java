@@ -6,6 +6,7 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.TopicLookup;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.LogRecord;
@@ -96,6 +97,9 @@ public final class RecordStream extends DemandStream {
         /** Records within the demand, which is used up with them. */
         void onRecords(RecordSlice slice);
 
+        /** Only offsets without records were passed: markers, aborted or compacted records. The demand stands. */
+        default void onSkipped(RecordSlice slice) {}
+
         /** The next record weighs more than the demand; the demand stands. */
         void onTooHeavy(long weightBytes);
 
@@ -111,10 +115,16 @@ public final class RecordStream extends DemandStream {
         void onFailure(@Nullable TopicPartition partition, RuntimeException failure);
     }
 
-    /** @param weigher what a record counts */
+    /** With READ_UNCOMMITTED. */
     public RecordStream(
             Selection selection, ClusterClient cluster, ToLongFunction<LogRecord> weigher, Listener listener) {
-        super(cluster, weigher, listener, ConsumerConfig.OnOutOfRange.FAIL);
+        this(selection, Isolation.READ_UNCOMMITTED, cluster, weigher, listener);
+    }
+
+    /** @param weigher what a record counts */
+    public RecordStream(
+            Selection selection, Isolation isolation, ClusterClient cluster, ToLongFunction<LogRecord> weigher, Listener listener) {
+        super(cluster, weigher, listener, ConsumerConfig.OnOutOfRange.FAIL, isolation);
         this.selection = selection;
     }
 

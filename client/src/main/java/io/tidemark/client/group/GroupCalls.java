@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs unary calls at a group's coordinator, with retries until a deadline; so a request may be applied more than once. Confined to the
  * cluster's loop. A callback runs there exactly once and never inside the call, unless the call is cancelled or this is closed.
+ * In an instance from {@link #ofTransactions}, transactional ids take the place of groups.
  */
 public final class GroupCalls {
     /** Short, so that commits resume as soon as a new coordinator has loaded. */
@@ -34,6 +36,7 @@ public final class GroupCalls {
     private static final int MAX_CACHED_GROUPS = 10_000;
 
     private final ClusterClient cluster;
+    private final Kind kind;
     private final Map<String, Integer> coordinators = new HashMap<>();
     private final Set<Call<?>> open = new LinkedHashSet<>();
     /** The connection that failed last. Lookups avoid it, since a frozen broker costs them a timeout. */
@@ -41,8 +44,35 @@ public final class GroupCalls {
 
     private boolean closed;
 
+    /** How a coordinator is found and named, and the error for a broker that has none. */
+    private record Kind(
+            Function<String, AdminRequest<?, ?, Integer>> find, String name, ErrorCode absent, String whyAbsent) {}
+
     public GroupCalls(ClusterClient cluster) {
+        this(
+                cluster,
+                new Kind(
+                        GroupMapper::findCoordinator,
+                        "the group's coordinator",
+                        ErrorCode.INVALID_REQUEST,
+                        "the broker's version has no consumer groups; upgrade all brokers"));
+    }
+
+    private GroupCalls(ClusterClient cluster, Kind kind) {
         this.cluster = cluster;
+        this.kind = kind;
+    }
+
+    /** Runs calls at the coordinators of transactional ids. */
+    public static GroupCalls ofTransactions(ClusterClient cluster) {
+        return new GroupCalls(
+                cluster,
+                new Kind(
+                        TransactionMapper::findCoordinator,
+                        "the transaction coordinator",
+                        ErrorCode.FORMAT_TOO_OLD,
+                        "the broker's version has no transactions; upgrade all brokers, then run"
+                                + " tidemark cluster upgrade-format"));
     }
 
     ClusterClient cluster() {
@@ -52,13 +82,23 @@ public final class GroupCalls {
     /** Sends the request to the group's coordinator. After the timeout the callback gets the last error. */
     public <T> Cancellable call(
             String group, AdminRequest<?, ?, T> request, Duration timeout, Consumer<Reply<T>> callback) {
-        return new Call<>(group, -1, request, callback).start(timeout);
+        return call(group, request, timeout, () -> {}, callback);
+    }
+
+    /** The same; {@code onRepeat} runs each time the request is sent again. */
+    public <T> Cancellable call(
+            String group,
+            AdminRequest<?, ?, T> request,
+            Duration timeout,
+            Runnable onRepeat,
+            Consumer<Reply<T>> callback) {
+        return new Call<>(group, -1, request, onRepeat, callback).start(timeout);
     }
 
     /** Sends the request to one broker. */
     public <T> Cancellable callBroker(
             int brokerId, AdminRequest<?, ?, T> request, Duration timeout, Consumer<Reply<T>> callback) {
-        return new Call<>(null, brokerId, request, callback).start(timeout);
+        return new Call<>(null, brokerId, request, () -> {}, callback).start(timeout);
     }
 
     /** The broker that is cached as the group's coordinator, as it is after a successful call; otherwise -1. */
@@ -82,6 +122,7 @@ public final class GroupCalls {
         private final @Nullable String group;
         private final int brokerId;
         private final AdminRequest<?, ?, T> request;
+        private final Runnable onRepeat;
         private final Consumer<Reply<T>> callback;
         private final Deque<Endpoint> round = new ArrayDeque<>();
         private Reply.Failure<T> lastFailure = new Reply.Failure<>(ErrorCode.REQUEST_TIMED_OUT, "no response", false);
@@ -93,10 +134,11 @@ public final class GroupCalls {
         private long step;
         private boolean maybeApplied;
 
-        Call(@Nullable String group, int brokerId, AdminRequest<?, ?, T> request, Consumer<Reply<T>> callback) {
+        Call(@Nullable String group, int brokerId, AdminRequest<?, ?, T> request, Runnable onRepeat, Consumer<Reply<T>> callback) {
             this.group = group;
             this.brokerId = brokerId;
             this.request = request;
+            this.onRepeat = onRepeat;
             this.callback = callback;
         }
 
@@ -129,7 +171,7 @@ public final class GroupCalls {
             ErrorCode error = lastFailure.error();
             finish(Reply.failed(
                     maybeApplied && error.outcome() != ErrorCode.Outcome.UNKNOWN ? ErrorCode.REQUEST_TIMED_OUT : error,
-                    "timed out waiting for " + (group == null ? "broker " + brokerId : "the group's coordinator") + ": "
+                    "timed out waiting for " + (group == null ? "broker " + brokerId : kind.name()) + ": "
                             + lastFailure.message()));
         }
 
@@ -138,13 +180,16 @@ public final class GroupCalls {
             int target = name == null ? brokerId : coordinator(name);
             BrokerConnection connection = cluster.broker(target);
             if (connection != null) {
+                if (maybeApplied) {
+                    onRepeat.run();
+                }
                 maybeApplied = true;
                 send(connection, request, ATTEMPT_TIMEOUT, value -> finish(Reply.of(value)));
                 if (name != null) {
                     watchForMove(name, target, step);
                 }
             } else if (name != null && target < 0) {
-                send(anyBroker(), GroupMapper.findCoordinator(name), FIND_TIMEOUT, found -> {
+                send(anyBroker(), kind.find().apply(name), FIND_TIMEOUT, found -> {
                     if (coordinators.size() >= MAX_CACHED_GROUPS) {
                         coordinators.clear();
                     }
@@ -164,7 +209,7 @@ public final class GroupCalls {
                 suspect = cluster.broker(target);
                 anyBroker()
                         .group(
-                                GroupMapper.findCoordinator(name),
+                                kind.find().apply(name),
                                 reply -> cluster.loop().execute(() -> {
                                     Integer found = reply.orNull();
                                     if (sent == step && found != null && found != target) {
@@ -216,9 +261,7 @@ public final class GroupCalls {
             lastFailure = failure;
             if (!failure.isVerdict() && failure.message().contains("UNIMPLEMENTED")) {
                 lastFailure = new Reply.Failure<>(
-                        ErrorCode.INVALID_REQUEST,
-                        "the broker's version has no consumer groups; upgrade all brokers (" + failure.message() + ")",
-                        false);
+                        kind.absent(), kind.whyAbsent() + " (" + failure.message() + ")", false);
                 // During an upgrade another broker may have them. The first attempts can precede the list of brokers.
                 if (++unsupported > cluster.metadata().brokers().size() + 2) {
                     finish(lastFailure);
@@ -228,7 +271,8 @@ public final class GroupCalls {
                 finish(failure);
                 return;
             }
-            if (failure.error() != ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
+            if (failure.error() != ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+                    && failure.error() != ErrorCode.UNSTABLE_OFFSET_COMMIT) {
                 forget();
             }
             if (!failure.isVerdict()) {

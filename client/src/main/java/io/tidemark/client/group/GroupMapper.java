@@ -72,11 +72,19 @@ public final class GroupMapper {
             int epoch,
             String instanceId,
             SortedMap<TopicPartition, CommittedOffset> offsets) {
+        return new AdminRequest<>(
+                GroupServiceGrpc.getCommitOffsetsMethod(),
+                commitRequest(new GroupMembership(group, memberId, epoch, instanceId), offsets),
+                response -> results(response.getResultsList()));
+    }
+
+    static CommitOffsetsRequest commitRequest(
+            GroupMembership member, SortedMap<TopicPartition, CommittedOffset> offsets) {
         CommitOffsetsRequest.Builder request = CommitOffsetsRequest.newBuilder()
-                .setGroup(group)
-                .setMemberId(memberId)
-                .setMemberEpoch(epoch)
-                .setInstanceId(instanceId);
+                .setGroup(member.group())
+                .setMemberId(member.memberId())
+                .setMemberEpoch(member.epoch())
+                .setInstanceId(member.instanceId());
         offsets.forEach((partition, offset) -> {
             GroupOffset.Builder wire = request.addOffsetsBuilder()
                     .setPartition(toWire(partition))
@@ -87,16 +95,23 @@ public final class GroupMapper {
                 wire.setLeaderEpoch(offset.leaderEpoch());
             }
         });
-        return new AdminRequest<>(
-                GroupServiceGrpc.getCommitOffsetsMethod(),
-                request.build(),
-                response -> results(response.getResultsList()));
+        return request.build();
     }
 
     /** Gives the offsets of those partitions that have one; of all partitions if none is named. */
     public static AdminRequest<?, ?, SortedMap<TopicPartition, CommittedOffset>> fetchOffsets(
             String group, Collection<TopicPartition> partitions) {
-        FetchOffsetsRequest.Builder request = FetchOffsetsRequest.newBuilder().setGroup(group);
+        return fetchOffsets(FetchOffsetsRequest.newBuilder().setGroup(group), partitions);
+    }
+
+    /** As {@link #fetchOffsets}, but refused with a retriable error while an open transaction has one of the offsets. */
+    public static AdminRequest<?, ?, SortedMap<TopicPartition, CommittedOffset>> fetchStableOffsets(
+            String group, Collection<TopicPartition> partitions) {
+        return fetchOffsets(FetchOffsetsRequest.newBuilder().setGroup(group).setRequireStable(true), partitions);
+    }
+
+    private static AdminRequest<?, ?, SortedMap<TopicPartition, CommittedOffset>> fetchOffsets(
+            FetchOffsetsRequest.Builder request, Collection<TopicPartition> partitions) {
         partitions.forEach(partition -> request.addPartitions(toWire(partition)));
         return new AdminRequest<>(GroupServiceGrpc.getFetchOffsetsMethod(), request.build(), response -> {
             SortedMap<TopicPartition, CommittedOffset> offsets = new TreeMap<>();

@@ -97,6 +97,11 @@ public final class GroupMember {
         /** All partitions, also those being revoked, may have other owners already. They cannot be committed. */
         void lost(SortedSet<TopicPartition> partitions);
 
+        /** False while the owner may still commit offsets of lost partitions in a transaction; it then calls {@link #resume}. */
+        default boolean acceptsPartitions() {
+            return true;
+        }
+
         /** A retry cannot help. Follows {@link #lost} if there were partitions; the member is idle until it subscribes again. */
         void failed(TidemarkException failure);
     }
@@ -315,6 +320,13 @@ public final class GroupMember {
         reconcile();
     }
 
+    /** The owner accepts partitions again. */
+    public void resume() {
+        if (subscription != null) {
+            reconcile();
+        }
+    }
+
     /** Revokes before it adds: a topic that was created again has the names of the partitions that it replaces. */
     private void reconcile() {
         if (revoking || offsetFetch != null) {
@@ -329,10 +341,10 @@ public final class GroupMember {
             revoking = true;
             long membership = resets;
             owner.revoke(new TreeSet<>(revoked), () -> release(revoked, membership));
-        } else if (!added.isEmpty()) {
+        } else if (!added.isEmpty() && owner.acceptsPartitions()) {
             offsetFetch = calls.call(
                     settings.group(),
-                    GroupMapper.fetchOffsets(settings.group(), added.keySet()),
+                    GroupMapper.fetchStableOffsets(settings.group(), added.keySet()),
                     CALL_TIMEOUT,
                     reply -> onOffsets(added, reply));
         }

@@ -29,7 +29,7 @@ public interface BrokerConnection extends AutoCloseable {
     /** Any of {@link AdminRequests}; the broker passes it on to whoever decides. */
     <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer);
 
-    /** A unary call of GroupService or LagService, which this broker serves itself. */
+    /** A unary call of GroupService, LagService or TransactionService, which this broker serves itself. */
     default <Q, A extends Message, T> void group(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
         admin(request, answer);
     }

@@ -111,14 +111,12 @@ final class GrpcBrokerConnection implements BrokerConnection {
 
     @Override
     public Cancellable listOffsets(List<Wire.OffsetQuery> queries, Consumer<Reply<List<Wire.OffsetResult>>> answer) {
-        ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder();
-        queries.forEach(query -> request.addPartitions(WireMapper.offsets(query)));
         ClientCall<ListOffsetsRequest, ListOffsetsResponse> call = channel.newCall(
                 FetchServiceGrpc.getListOffsetsMethod(),
                 CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS));
         ClientCalls.asyncUnaryCall(
                 call,
-                request.build(),
+                WireMapper.offsets(queries),
                 new Once<ListOffsetsResponse, List<Wire.OffsetResult>>(
                         answer,
                         r -> Reply.of(r.getResultsList().stream()

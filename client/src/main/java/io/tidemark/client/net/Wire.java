@@ -2,6 +2,7 @@ package io.tidemark.client.net;
 
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -12,8 +13,16 @@ import org.jspecify.annotations.Nullable;
 public final class Wire {
     private Wire() {}
 
-    /** @param timeoutMs how long the broker may wait for replicas */
-    public record ProduceCall(Acks acks, int timeoutMs, List<ProducePart> parts) {}
+    /**
+     * @param timeoutMs how long the broker may wait for replicas
+     * @param transactionalId empty unless the batches are transactional
+     */
+    public record ProduceCall(Acks acks, int timeoutMs, List<ProducePart> parts, String transactionalId) {
+        /** Outside transactions. */
+        public ProduceCall(Acks acks, int timeoutMs, List<ProducePart> parts) {
+            this(acks, timeoutMs, parts, "");
+        }
+    }
 
     /**
      * @param batches read by the transport after the call returns: must not change any more
@@ -31,7 +40,12 @@ public final class Wire {
             TopicPartition partition, ErrorCode error, String message, long baseOffset, int leader, int leaderEpoch) {}
 
     /** @param minBytes sum over all partitions */
-    public record FetchCall(int maxWaitMs, int minBytes, int maxBytes, List<FetchPart> parts) {}
+    public record FetchCall(int maxWaitMs, int minBytes, int maxBytes, List<FetchPart> parts, Isolation isolation) {
+        /** With READ_UNCOMMITTED. */
+        public FetchCall(int maxWaitMs, int minBytes, int maxBytes, List<FetchPart> parts) {
+            this(maxWaitMs, minBytes, maxBytes, parts, Isolation.READ_UNCOMMITTED);
+        }
+    }
 
     /**
      * @param lastFetchedEpoch epoch of the last record that the client has, or -1
@@ -61,7 +75,22 @@ public final class Wire {
             ByteBuffer batches,
             @Nullable Long divergingEnd,
             int leader,
-            int leaderEpoch) {}
+            int leaderEpoch,
+            long lastStableOffset) {
+        /** Of a partition without an open transaction. */
+        public FetchResult(
+                TopicPartition partition,
+                ErrorCode error,
+                String message,
+                long highWatermark,
+                long logStartOffset,
+                ByteBuffer batches,
+                @Nullable Long divergingEnd,
+                int leader,
+                int leaderEpoch) {
+            this(partition, error, message, highWatermark, logStartOffset, batches, divergingEnd, leader, leaderEpoch, highWatermark);
+        }
+    }
 
     /**
      * A place in a log that a broker can name the offset of.
@@ -72,7 +101,7 @@ public final class Wire {
         /** The log start offset. */
         public static final LogPosition EARLIEST = new LogPosition(Kind.EARLIEST, -1);
 
-        /** The high watermark. */
+        /** The high watermark; with READ_COMMITTED the last stable offset. */
         public static final LogPosition LATEST = new LogPosition(Kind.LATEST, -1);
 
         /** What a position is. */
@@ -92,8 +121,14 @@ public final class Wire {
      * A question for the offset of a place in a log.
      *
      * @param topicId empty to go by name alone
+     * @param isolation the same in all queries of a call
      */
-    public record OffsetQuery(TopicPartition partition, int leaderEpoch, LogPosition position, String topicId) {
+    public record OffsetQuery(TopicPartition partition, int leaderEpoch, LogPosition position, String topicId, Isolation isolation) {
+        /** With READ_UNCOMMITTED. */
+        public OffsetQuery(TopicPartition partition, int leaderEpoch, LogPosition position, String topicId) {
+            this(partition, leaderEpoch, position, topicId, Isolation.READ_UNCOMMITTED);
+        }
+
         /** By name alone. */
         public OffsetQuery(TopicPartition partition, int leaderEpoch, LogPosition position) {
             this(partition, leaderEpoch, position, "");

@@ -6,6 +6,7 @@ import io.tidemark.mapping.Received;
 import io.tidemark.model.Acks;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.wire.v1.BrokerNode;
 import io.tidemark.wire.v1.FetchPartition;
 import io.tidemark.wire.v1.FetchPartitionResult;
@@ -13,6 +14,7 @@ import io.tidemark.wire.v1.FetchRequest;
 import io.tidemark.wire.v1.FetchResponse;
 import io.tidemark.wire.v1.LeaderHint;
 import io.tidemark.wire.v1.ListOffsetsPartition;
+import io.tidemark.wire.v1.ListOffsetsRequest;
 import io.tidemark.wire.v1.MetadataRequest;
 import io.tidemark.wire.v1.MetadataResponse;
 import io.tidemark.wire.v1.PartitionMetadata;
@@ -43,7 +45,8 @@ final class WireMapper {
         ProduceRequest.Builder request = ProduceRequest.newBuilder()
                 .setCorrelationId(correlation)
                 .setAcks(acks(call.acks()))
-                .setTimeoutMs(call.timeoutMs());
+                .setTimeoutMs(call.timeoutMs())
+                .setTransactionalId(call.transactionalId());
         for (Wire.ProducePart part : call.parts()) {
             request.addPartitions(PartitionProduce.newBuilder()
                     .setTopic(part.partition().topic())
@@ -71,7 +74,8 @@ final class WireMapper {
                 .setCorrelationId(correlation)
                 .setMaxWaitMs(call.maxWaitMs())
                 .setMinBytes(call.minBytes())
-                .setMaxBytes(call.maxBytes());
+                .setMaxBytes(call.maxBytes())
+                .setIsolation(isolation(call.isolation()));
         for (Wire.FetchPart part : call.parts()) {
             request.addPartitions(FetchPartition.newBuilder()
                     .setTopic(part.partition().topic())
@@ -103,7 +107,14 @@ final class WireMapper {
                 batches,
                 result.hasDiverging() ? result.getDiverging().getEndOffset() : null,
                 leaderId(leader),
-                leaderEpoch(leader));
+                leaderEpoch(leader),
+                result.hasLastStableOffset() ? result.getLastStableOffset() : result.getHighWatermark());
+    }
+
+    static ListOffsetsRequest offsets(List<Wire.OffsetQuery> queries) {
+        ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder();
+        queries.forEach(query -> request.addPartitions(offsets(query)).setIsolation(isolation(query.isolation())));
+        return request.build();
     }
 
     static ListOffsetsPartition offsets(Wire.OffsetQuery query) {
@@ -192,6 +203,12 @@ final class WireMapper {
             case LEADER -> io.tidemark.wire.v1.Acks.ACKS_LEADER;
             case ALL -> io.tidemark.wire.v1.Acks.ACKS_ALL;
         };
+    }
+
+    private static io.tidemark.wire.v1.Isolation isolation(Isolation isolation) {
+        return isolation == Isolation.READ_COMMITTED
+                ? io.tidemark.wire.v1.Isolation.ISOLATION_READ_COMMITTED
+                : io.tidemark.wire.v1.Isolation.ISOLATION_UNSPECIFIED;
     }
 
     private static int leaderId(@Nullable LeaderHint hint) {

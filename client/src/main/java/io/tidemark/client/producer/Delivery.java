@@ -13,6 +13,7 @@ final class Delivery implements SendCallback {
 
     private volatile @Nullable SendCallback caller;
     private final Runnable onNoneLeft;
+    private final @Nullable Transactions transactions;
 
     /** Where the record is, under the producer's lock: null until it is in a batch. */
     private @Nullable PendingBatch batch;
@@ -20,14 +21,21 @@ final class Delivery implements SendCallback {
     /** How it is counted among what is not answered; set under the producer's lock, before anybody can answer. */
     private Unanswered.@Nullable Count countedIn;
 
-    /** @param onNoneLeft run after the callback, also if that is cancelled or throws, if this record was the last of its count */
-    Delivery(SendCallback caller, Runnable onNoneLeft) {
+    /**
+     * @param onNoneLeft run after the callback, also if that is cancelled or throws, if this record was the last of its count
+     * @param transactions notified of a failure before the callback
+     */
+    Delivery(SendCallback caller, Runnable onNoneLeft, @Nullable Transactions transactions) {
         this.caller = caller;
         this.onNoneLeft = onNoneLeft;
+        this.transactions = transactions;
     }
 
     @Override
     public void done(TopicPartition partition, long offset, @Nullable TidemarkException failure) {
+        if (failure != null && transactions != null) {
+            transactions.onSendFailed(failure);
+        }
         SendCallback told = takeCaller();
         try {
             if (told != null) {

@@ -227,6 +227,7 @@ final class PartitionWriter {
     private static boolean maySplit(PendingBatch batch, ErrorCode error) {
         boolean ofAllRecords = switch (error) {
             case INVALID_REQUEST, INVALID_TOPIC, INVALID_REQUIRED_ACKS -> true;
+            case INVALID_TXN_STATE, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, FORMAT_TOO_OLD -> true;
             default -> error.isDenial();
         };
         boolean certain = error.outcome() == ErrorCode.Outcome.FAILED && !batch.isDoubtful();

@@ -39,6 +39,7 @@ final class PendingBatch {
     private int attempts;
     private boolean doubtful;
     private boolean full;
+    private boolean transactional;
     private int abandoned;
     private ErrorCode lastRefusal = ErrorCode.REQUEST_TIMED_OUT;
 
@@ -68,6 +69,11 @@ final class PendingBatch {
 
     void markFull() {
         full = true;
+    }
+
+    /** Before its first {@link #stamp}. */
+    void markTransactional() {
+        transactional = true;
     }
 
     long reservedBytes() {
@@ -147,10 +153,14 @@ final class PendingBatch {
         ProducerStamp stamp = new ProducerStamp(producer.producerId(), producer.producerEpoch(), sequence);
         ByteBuffer bytes = built;
         if (bytes == null) {
-            built = builder.build(stamp);
+            built = transactional ? builder.buildTransactional(stamp) : builder.build(stamp);
         } else {
             ByteBuffer copy = ByteBuffer.allocate(bytes.limit()).put(0, bytes, 0, bytes.limit());
-            RecordBatch.at(copy, 0).stamp(stamp);
+            if (transactional) {
+                RecordBatch.at(copy, 0).stampTransactional(stamp);
+            } else {
+                RecordBatch.at(copy, 0).stamp(stamp);
+            }
             built = copy;
         }
     }
@@ -191,6 +201,7 @@ final class PendingBatch {
             }
             part.add(callbacks.get(from + i));
         }
+        part.transactional = transactional;
         part.place = wasPlaced() ? place + from : NO_PLACE;
         ProducerIdentity mine = identity;
         if (mine != null) {

@@ -1,6 +1,8 @@
 package io.tidemark.client.producer;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.group.GroupMembership;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.ClusterClient;
@@ -15,6 +17,7 @@ import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -34,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Added partitions and changed topic settings are noticed within a few seconds, and before a record is refused because of them.
  * If a topic is deleted and created again, the producer carries on in the new one; a record that may have been written to the
  * deleted topic fails with an unknown outcome.
+ *
+ * <p>With a transactional id, every send belongs to the one open transaction (docs/client.md). A call that the transaction's state does
+ * not allow throws {@link IllegalStateException}, or the failure that led to that state.
  */
 public final class Producer implements AutoCloseable {
     private static final Duration METADATA_MAX_AGE = Duration.ofSeconds(5);
@@ -46,11 +52,12 @@ public final class Producer implements AutoCloseable {
     private final Partitioner partitioner;
     private final TopicLookup topics;
     private final TopicQueue waiting = new TopicQueue();
+    private final @Nullable Transactions transactions;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Unanswered unanswered = new Unanswered();
-    private final Runnable signal = this::signalChange;
+    private final Runnable signal = this::onNoneLeft;
     private int flushesUnderWay;
     /** The partition of the last record that was offered. */
     private int lastChosen;
@@ -75,6 +82,9 @@ public final class Producer implements AutoCloseable {
         this.sender = new Sender(config, cluster, new LockedBuffer(accumulator, lock, changed));
         this.topics = new TopicLookup(cluster);
         this.partitioner = new Partitioner(runtime.randomness());
+        this.transactions = config.transactional().isPresent()
+                ? new Transactions(config, cluster, sender, lock, new TransactionHost())
+                : null;
         runtime.loop().execute(() -> {
             sender.start();
             cluster.onRefresh(this::signalChange);
@@ -104,17 +114,18 @@ public final class Producer implements AutoCloseable {
     public void send(ProducerRecord record, SendCallback callback) {
         long deadlineNs =
                 cluster.clock().monotonicNs() + config.times().maxBlock().toNanos();
+        long transaction = transactions == null ? 0 : transactions.read(transactions.machine()::requireOpen);
         int partitions = partitionCount(record.topic(), deadlineNs);
-        Delivery delivery = new Delivery(callback, signal);
+        Delivery delivery = new Delivery(callback, signal, transactions);
         Appended appended;
         try {
-            appended = append(record, partitions, delivery, deadlineNs);
+            appended = append(record, partitions, delivery, transaction, deadlineNs);
         } catch (TidemarkException refusal) {
             if (cluster.loop().inLoop() || !mayBeOutdated(refusal, record.topic())) {
                 throw refusal;
             }
             refreshTopic(record.topic());
-            appended = append(record, partitionCount(record.topic(), deadlineNs), delivery, deadlineNs);
+            appended = append(record, partitionCount(record.topic(), deadlineNs), delivery, transaction, deadlineNs);
         }
         if (appended == Appended.WAKE_SENDER) {
             sender.wake();
@@ -135,7 +146,7 @@ public final class Producer implements AutoCloseable {
      *     what waited for a topic need more room than there is, or a leader had none until the delivery's time was over
      */
     public Cancellable trySend(ProducerRecord record, SendCallback callback) {
-        Delivery delivery = new Delivery(callback, signal);
+        Delivery delivery = new Delivery(callback, signal, transactions);
         BatchAccumulator.Entry entry = entry(record, delivery);
         TopicQueue.Waiting parked = null;
         Appended appended;
@@ -143,6 +154,9 @@ public final class Producer implements AutoCloseable {
         lock.lock();
         try {
             requireOpen();
+            if (transactions != null) {
+                transactions.machine().requireOpen();
+            }
             appended = offerIfKnown(record, entry);
             if (appended != null) {
                 delivery.joined(accumulator.last(new TopicPartition(record.topic(), lastChosen)));
@@ -150,7 +164,7 @@ public final class Producer implements AutoCloseable {
                 parked = park(record, entry, delivery);
                 lookUp = waiting.add(parked);
             }
-            delivery.countedIn(unanswered.add());
+            accept(delivery);
         } finally {
             lock.unlock();
         }
@@ -162,6 +176,13 @@ public final class Producer implements AutoCloseable {
         }
         TopicQueue.Waiting left = parked;
         return () -> abandon(delivery, left);
+    }
+
+    private void accept(Delivery delivery) {
+        delivery.countedIn(unanswered.add());
+        if (transactions != null) {
+            transactions.machine().onRecordAccepted();
+        }
     }
 
     /** Null if the record has to wait for its topic's metadata. */
@@ -309,16 +330,18 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    private Appended append(ProducerRecord record, int partitions, Delivery delivery, long deadlineNs) {
+    private Appended append(ProducerRecord record, int partitions, Delivery delivery, long transaction, long deadlineNs) {
         BatchAccumulator.Entry entry = entry(record, delivery);
         lock.lock();
         try {
             while (true) {
                 requireOpen();
-
+                if (transactions != null) {
+                    transactions.machine().requireOpen(transaction);
+                }
                 Appended appended = offer(record, partitions, entry);
                 if (appended != Appended.NO_ROOM) {
-                    delivery.countedIn(unanswered.add());
+                    accept(delivery);
                     return appended;
                 }
                 await(deadlineNs, "the buffer of " + config.limits().bufferBytes() + " bytes is full");
@@ -391,10 +414,63 @@ public final class Producer implements AutoCloseable {
             }
         } finally {
             flushesUnderWay--;
-            // Somebody else's flush, or the close, still wants every batch to go at once.
-            accumulator.flushing(flushesUnderWay > 0 || closed);
+            updateFlushing();
             lock.unlock();
         }
+    }
+
+    private void updateFlushing() {
+        boolean committing = transactions != null && transactions.machine().isCommitting();
+        accumulator.flushing(flushesUnderWay > 0 || closed || committing);
+    }
+
+    /** The calls below in a form that never blocks; throws {@link IllegalStateException} without a transactional id. */
+    public Transactions transactions() {
+        if (transactions == null) {
+            throw new IllegalStateException("transactions need the setting transactional.id");
+        }
+        return transactions;
+    }
+
+    /** Fences earlier producers with this transactional id, and waits until their transaction has ended. Repeat it if it fails. */
+    public void initTransactions() {
+        transactions().await(transactions()::init, false);
+    }
+
+    /** Opens a transaction. Does not block. */
+    public void beginTransaction() {
+        transactions().begin();
+    }
+
+    /**
+     * Adds a group's offsets to the transaction: they take effect if it commits.
+     *
+     * @throws TransactionFailedException also if the member no longer has the partitions
+     */
+    public void sendOffsetsToTransaction(Map<TopicPartition, CommittedOffset> offsets, GroupMembership member) {
+        transactions().await(() -> transactions().sendOffsets(offsets, member), false);
+    }
+
+    /**
+     * Waits for all sends of the transaction, and commits it. A record whose send threw is not part of it.
+     *
+     * @throws TransactionFailedException if a record or offset failed, or the transaction timed out: abort it
+     * @throws CommitUnknownException if it may be committed: repeat this call
+     * @throws ProducerFencedException if it is not committed, and the producer must be closed
+     */
+    public void commitTransaction() {
+        transactions().await(transactions()::commit, true);
+    }
+
+    /**
+     * Fails the sends that have no result yet, and aborts the transaction.
+     *
+     * @throws TransactionFailedException if the coordinator did not confirm the abort: repeat this call
+     * @throws CommitUnknownException after a commit that threw it; nothing is aborted
+     * @throws ProducerFencedException if the producer must be closed
+     */
+    public void abortTransaction() {
+        transactions().await(transactions()::abort, false);
     }
 
     /** As {@link #close(Duration)}, with the delivery timeout. */
@@ -405,7 +481,7 @@ public final class Producer implements AutoCloseable {
 
     /**
      * Takes no more records, waits for answers at most {@code timeout}, and fails what is left. Idempotent. An interrupted
-     * thread does not wait, nor does a callback: there what is left fails after the callback has returned.
+     * thread does not wait, nor does a callback: there what is left fails after the callback has returned. An open transaction is aborted.
      */
     public void close(Duration timeout) {
         boolean mayWait = !cluster.loop().inLoop();
@@ -418,9 +494,12 @@ public final class Producer implements AutoCloseable {
             changed.signalAll();
             accumulator.flushing(true);
             sender.wake();
+            if (transactions != null && transactions.machine().canAbort()) {
+                var unused = transactions.abort();
+            }
             long deadlineNs = cluster.clock().monotonicNs() + timeout.toNanos();
             boolean inTime = mayWait;
-            while (unanswered.any() && inTime) {
+            while (inTime && (unanswered.any() || (transactions != null && transactions.machine().isEnding()))) {
                 inTime = changed.awaitNanos(deadlineNs - cluster.clock().monotonicNs()) > 0;
             }
         } catch (InterruptedException e) {
@@ -431,7 +510,10 @@ public final class Producer implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         cluster.loop().execute(() -> {
             topics.close();
-            failWaiting();
+            if (transactions != null) {
+                transactions.close();
+            }
+            failWaiting(new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, ErrorCode.Outcome.FAILED, "the producer was closed"));
             sender.close("the producer was closed");
             cluster.close();
             done.complete(null);
@@ -445,7 +527,7 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    private void failWaiting() {
+    private void failWaiting(TidemarkException why) {
         List<TopicQueue.Waiting> left;
         lock.lock();
         try {
@@ -454,8 +536,6 @@ public final class Producer implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        TidemarkException why =
-                new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, ErrorCode.Outcome.FAILED, "the producer was closed");
         left.forEach(each -> each.delivery().done(placeOf(each.record()), -1, why));
     }
 
@@ -509,6 +589,13 @@ public final class Producer implements AutoCloseable {
         }
     }
 
+    private void onNoneLeft() {
+        signalChange();
+        if (transactions != null) {
+            transactions.wake();
+        }
+    }
+
     /** Threads that wait for room, or for a topic, look again. */
     private void signalChange() {
         lock.lock();
@@ -555,6 +642,24 @@ public final class Producer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, ErrorCode.Outcome.FAILED, "interrupted");
+        }
+    }
+
+    private final class TransactionHost implements Transactions.Host {
+        @Override
+        public boolean hasOpenSends() {
+            return unanswered.any();
+        }
+
+        @Override
+        public void onChange() {
+            updateFlushing();
+            changed.signalAll();
+        }
+
+        @Override
+        public void failWaiting(TidemarkException why) {
+            Producer.this.failWaiting(why);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.model.Endpoint;
 import io.tidemark.record.Codec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How a producer works. Change single settings with the {@code with...} methods.
@@ -15,13 +16,42 @@ import java.util.List;
  * @param codec compression of batches
  * @param limits sizes
  * @param times waits
+ * @param transactional present if the producer writes in transactions, and only in those
  */
 public record ProducerConfig(
-        List<Endpoint> bootstrap, Acks acks, Idempotence idempotence, Codec codec, Limits limits, Times times) {
+        List<Endpoint> bootstrap, Acks acks, Idempotence idempotence, Codec codec, Limits limits, Times times, Optional<Transactional> transactional) {
     public ProducerConfig {
         bootstrap = List.copyOf(bootstrap);
         if (idempotence == Idempotence.ON && acks != Acks.ALL) {
             throw new IllegalArgumentException("idempotence needs acks=all");
+        }
+        if (transactional.isPresent() && idempotence != Idempotence.ON) {
+            throw new IllegalArgumentException("transactional.id needs acks=all and enable.idempotence=true");
+        }
+    }
+
+    /** Without transactions. */
+    public ProducerConfig(
+            List<Endpoint> bootstrap, Acks acks, Idempotence idempotence, Codec codec, Limits limits, Times times) {
+        this(bootstrap, acks, idempotence, codec, limits, times, Optional.empty());
+    }
+
+    /**
+     * The settings of transactions.
+     *
+     * @param id fences earlier producers with the same one ({@code transactional.id})
+     * @param timeout from a transaction's first write until the coordinator aborts it ({@code transaction.timeout.ms})
+     */
+    public record Transactional(String id, Duration timeout) {
+        public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+
+        public Transactional {
+            if (id.isEmpty()) {
+                throw new IllegalArgumentException("a transactional id must not be empty");
+            }
+            if (timeout.toMillis() <= 0 || timeout.toMillis() > Integer.MAX_VALUE) {
+                throw new IllegalArgumentException("the transaction timeout must be between 1 ms and 24 days");
+            }
         }
     }
 
@@ -69,18 +99,23 @@ public record ProducerConfig(
     /** The same with other acks; idempotence goes on with {@link Acks#ALL} and off with others. */
     public ProducerConfig withAcks(Acks other) {
         Idempotence fitting = other == Acks.ALL ? Idempotence.ON : Idempotence.OFF;
-        return new ProducerConfig(bootstrap, other, fitting, codec, limits, times);
+        return new ProducerConfig(bootstrap, other, fitting, codec, limits, times, transactional);
     }
 
     public ProducerConfig withCodec(Codec other) {
-        return new ProducerConfig(bootstrap, acks, idempotence, other, limits, times);
+        return new ProducerConfig(bootstrap, acks, idempotence, other, limits, times, transactional);
     }
 
     public ProducerConfig withLimits(Limits other) {
-        return new ProducerConfig(bootstrap, acks, idempotence, codec, other, times);
+        return new ProducerConfig(bootstrap, acks, idempotence, codec, other, times, transactional);
     }
 
     public ProducerConfig withTimes(Times other) {
-        return new ProducerConfig(bootstrap, acks, idempotence, codec, limits, other);
+        return new ProducerConfig(bootstrap, acks, idempotence, codec, limits, other, transactional);
+    }
+
+    public ProducerConfig withTransactions(String id, Duration timeout) {
+        return new ProducerConfig(
+                bootstrap, acks, idempotence, codec, limits, times, Optional.of(new Transactional(id, timeout)));
     }
 }

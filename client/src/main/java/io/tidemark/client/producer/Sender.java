@@ -35,11 +35,15 @@ final class Sender {
     private static final long MAX_REQUEST_BYTES = 32 << 20;
     private static final String GIVEN_UP =
             "an earlier batch of the partition failed, or the topic was deleted and created again";
+    private static final String SEQUENCE_LOST = "the leader has forgotten this producer, " + GIVEN_UP;
 
     private final ProducerConfig config;
     private final ClusterClient cluster;
     private final Buffer buffer;
     private final PartitionWriter.Policy policy;
+    /** Empty without transactions. With them the identity comes from {@link #beginEpoch} alone. */
+    private final String transactionalId;
+
     private final long startedNs;
     private final RetryWarnings warnings;
     private final SortedMap<TopicPartition, PartitionWriter> writers = new TreeMap<>();
@@ -79,6 +83,8 @@ final class Sender {
         this.config = config;
         this.cluster = cluster;
         this.buffer = buffer;
+        this.transactionalId =
+                config.transactional().map(ProducerConfig.Transactional::id).orElse("");
         this.startedNs = cluster.clock().monotonicNs();
         this.warnings = new RetryWarnings(startedNs);
         this.policy = config.idempotence() == ProducerConfig.Idempotence.ON
@@ -132,11 +138,28 @@ final class Sender {
         closed = true;
         lingerTimer.cancel();
         checkTimer.cancel();
-        List<PendingBatch> left = new ArrayList<>();
-        writers.values().forEach(writer -> left.addAll(writer.takeAll()));
-        left.addAll(buffer.takeAll());
-        left.forEach(batch -> fail(batch, unresolved(batch, why)));
+        takeAll().forEach(batch -> fail(batch, unresolved(batch, why)));
         attempts.clear();
+    }
+
+    /** Fails all batches, because their transaction will not commit. */
+    void discard(String why) {
+        for (PendingBatch batch : takeAll()) {
+            fail(batch, new TidemarkException(ErrorCode.INVALID_TXN_STATE, unresolved(batch, why).outcome(), why));
+        }
+    }
+
+    private List<PendingBatch> takeAll() {
+        List<PendingBatch> all = new ArrayList<>();
+        writers.values().forEach(writer -> all.addAll(writer.takeAll()));
+        all.addAll(buffer.takeAll());
+        return all;
+    }
+
+    /** Between two transactions, when there is no batch: all sequences start at 0 again. */
+    void beginEpoch(ProducerIdentity next) {
+        identity = next;
+        writers.clear();
     }
 
     private long nowNs() {
@@ -184,15 +207,24 @@ final class Sender {
         if (current == null) {
             return null;
         }
-        if (writer.needsOtherThan(current)) {
+        if (writer.needsOtherThan(current) && transactionalId.isEmpty()) {
             identity = null;
             askIdentity();
             return null;
         }
         PendingBatch batch = nextOf(writer, partition, nowNs);
-        if (batch != null) {
-            writer.assign(batch, current);
+        if (batch == null) {
+            return null;
         }
+        if (writer.needsOtherThan(current)) {
+            // Only the end of a transaction gives a new epoch.
+            fail(batch, new TidemarkException(ErrorCode.UNKNOWN_PRODUCER_ID, ErrorCode.Outcome.FAILED, SEQUENCE_LOST));
+            return null;
+        }
+        if (!transactionalId.isEmpty()) {
+            batch.markTransactional();
+        }
+        writer.assign(batch, current);
         return batch;
     }
 
@@ -220,7 +252,7 @@ final class Sender {
         BrokerConnection connection = cluster.broker(leader);
         int timeoutMs =
                 (int) Math.min(Integer.MAX_VALUE, config.times().request().toMillis());
-        Wire.ProduceCall call = new Wire.ProduceCall(config.acks(), timeoutMs, parts);
+        Wire.ProduceCall call = new Wire.ProduceCall(config.acks(), timeoutMs, parts, transactionalId);
         if (connection == null) {
             onReply(
                     byPartition,
@@ -423,7 +455,7 @@ final class Sender {
     }
 
     private void askIdentity() {
-        if (askingIdentity || closed) {
+        if (askingIdentity || closed || !transactionalId.isEmpty()) {
             return;
         }
         askingIdentity = true;

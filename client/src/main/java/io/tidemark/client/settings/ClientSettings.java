@@ -10,6 +10,7 @@ import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerConfig.Idempotence;
 import io.tidemark.client.producer.ProducerConfig.Limits;
 import io.tidemark.client.producer.ProducerConfig.Times;
+import io.tidemark.client.producer.ProducerConfig.Transactional;
 import io.tidemark.client.typed.TypedConsumer;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ClosestName;
@@ -154,8 +155,9 @@ public final class ClientSettings {
                 get(Key.MAX_BLOCK).orElse(Times.DEFAULT.maxBlock()));
         require(times.delivery().compareTo(times.linger()) > 0, "delivery.timeout.ms must be more than linger.ms");
         Codec codec = get(Key.CODEC).orElse(Codec.NONE);
+        Duration transactionTimeout = get(Key.TRANSACTION_TIMEOUT).orElse(Transactional.DEFAULT_TIMEOUT);
         return new ProducerConfig(
-                bootstrap(), acks, idempotent ? Idempotence.ON : Idempotence.OFF, codec, limits, times);
+                bootstrap(), acks, idempotent ? Idempotence.ON : Idempotence.OFF, codec, limits, times, get(Key.TRANSACTIONAL_ID).map(id -> new Transactional(id, transactionTimeout)));
     }
 
     public ConsumerConfig consumer() {
@@ -168,7 +170,8 @@ public final class ClientSettings {
                 get(Key.FETCH_BYTES, defaults.fetchMaxBytes()),
                 get(Key.PARTITION_FETCH_BYTES, defaults.partitionMaxBytes()),
                 get(Key.FETCH_WAIT).orElse(defaults.fetchMaxWait()),
-                get(Key.REQUEST_TIMEOUT).orElse(defaults.request()));
+                get(Key.REQUEST_TIMEOUT).orElse(defaults.request()),
+                get(Key.ISOLATION).orElse(defaults.isolation()));
     }
 
     public TypedConsumer.Settings typedConsumer() {

@@ -2,6 +2,7 @@ package io.tidemark.client.settings;
 
 import io.tidemark.model.Acks;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.Isolation;
 import io.tidemark.record.Codec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,6 +51,8 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
     static final Key<Duration> LINGER = millis("linger.ms", 0);
     static final Key<Duration> DELIVERY_TIMEOUT = millis("delivery.timeout.ms", 1);
     static final Key<Duration> MAX_BLOCK = millis("max.block.ms", 0);
+    static final Key<String> TRANSACTIONAL_ID = text("transactional.id");
+    static final Key<Duration> TRANSACTION_TIMEOUT = millis("transaction.timeout.ms", 1);
 
     static final Key<String> GROUP = text("group.id");
     static final Key<String> INSTANCE_ID = text("group.instance.id");
@@ -62,6 +65,9 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
     static final Key<Long> FETCH_BYTES = number("fetch.max.bytes", 1, Integer.MAX_VALUE);
     static final Key<Long> PARTITION_FETCH_BYTES = number("max.partition.fetch.bytes", 1, Integer.MAX_VALUE);
     static final Key<Duration> FETCH_WAIT = millis("fetch.max.wait.ms", 0);
+    static final Key<Isolation> ISOLATION = choice(
+            "isolation.level",
+            Map.of("read_uncommitted", Isolation.READ_UNCOMMITTED, "read_committed", Isolation.READ_COMMITTED));
 
     static final List<Key<?>> ALL = List.of(
             BOOTSTRAP,
@@ -84,6 +90,8 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
             LINGER,
             DELIVERY_TIMEOUT,
             MAX_BLOCK,
+            TRANSACTIONAL_ID,
+            TRANSACTION_TIMEOUT,
             GROUP,
             INSTANCE_ID,
             ASSIGNOR,
@@ -94,7 +102,8 @@ record Key<T>(String name, String expected, Function<String, T> parser) {
             MAX_POLL_RECORDS,
             FETCH_BYTES,
             PARTITION_FETCH_BYTES,
-            FETCH_WAIT);
+            FETCH_WAIT,
+            ISOLATION);
 
     /** The error has neither the value nor a cause that quotes it: a secret may have been put under the wrong key. */
     T parse(String text) {

@@ -5,6 +5,8 @@ import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.GroupConfig;
 import io.tidemark.client.consumer.RebalanceListener;
+import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.group.GroupMembership;
 import io.tidemark.client.metrics.ConsumerMeters;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.ErrorCode;
@@ -113,7 +115,7 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
 
     /**
      * Reads a topic, and no other, from its oldest record, outside any group. The stream is lazy. It ends once it has returned all
-     * records that were committed at this call; {@link #poll} then continues with later ones, also in added partitions.
+     * records before the {@linkplain Consumer#endOf ends} as of this call; {@link #poll} then continues with later ones, also in added partitions.
      *
      * @throws TidemarkException if there is no such topic. The stream throws what a poll throws, and REQUEST_TIMED_OUT after {@code
      *     default.api.timeout.ms} without progress
@@ -232,6 +234,16 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
     /** The group's offsets of those partitions that have one. */
     public SortedMap<TopicPartition, Long> committed(Collection<TopicPartition> partitions) {
         return consumer.committed(partitions);
+    }
+
+    /** See {@link Consumer#positions}. */
+    public SortedMap<TopicPartition, CommittedOffset> positions() {
+        return consumer.positions();
+    }
+
+    /** See {@link Consumer#groupMembership}. */
+    public GroupMembership groupMembership() {
+        return consumer.groupMembership();
     }
 
     /** The partitions that are read now. */

@@ -1,15 +1,19 @@
 package io.tidemark.client.typed;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.group.GroupMembership;
 import io.tidemark.client.metrics.ProducerMeters;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.RecordMetadata;
+import io.tidemark.client.producer.Transactions;
 import io.tidemark.record.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +77,36 @@ public final class TypedProducer<K, V> implements AutoCloseable {
         producer.flush();
     }
 
+    /** See {@link Producer#initTransactions}. */
+    public void initTransactions() {
+        producer.initTransactions();
+    }
+
+    /** See {@link Producer#beginTransaction}. */
+    public void beginTransaction() {
+        producer.beginTransaction();
+    }
+
+    /** See {@link Producer#sendOffsetsToTransaction}. */
+    public void sendOffsetsToTransaction(Map<TopicPartition, CommittedOffset> offsets, GroupMembership member) {
+        producer.sendOffsetsToTransaction(offsets, member);
+    }
+
+    /** See {@link Producer#commitTransaction}. */
+    public void commitTransaction() {
+        producer.commitTransaction();
+    }
+
+    /** See {@link Producer#abortTransaction}. */
+    public void abortTransaction() {
+        producer.abortTransaction();
+    }
+
+    /** See {@link Producer#transactions}. */
+    public Transactions transactions() {
+        return producer.transactions();
+    }
+
     /** As {@link #close(Duration)}, with {@code delivery.timeout.ms}. */
     @Override
     public void close() {
@@ -80,7 +114,7 @@ public final class TypedProducer<K, V> implements AutoCloseable {
         removeMeters();
     }
 
-    /** Waits for the open sends for at most {@code timeout}, and fails the rest. Idempotent. */
+    /** Waits for the open sends for at most {@code timeout}, and fails the rest. Aborts an open transaction. Idempotent. */
     public void close(Duration timeout) {
         producer.close(timeout);
         removeMeters();
