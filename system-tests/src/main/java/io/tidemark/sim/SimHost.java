@@ -125,7 +125,7 @@ public final class SimHost implements NetworkPeer {
     }
 
     /** Defers a response of its process until the checks have seen this event. The response is lost if the process ends in the event. */
-    public <A> Consumer<A> afterChecks(Consumer<A> reply) {
+    public <A extends @Nullable Object> Consumer<A> afterChecks(Consumer<A> reply) {
         ProcessThreads threads = running().threads();
         return response -> threads.schedule(Duration.ZERO, () -> reply.accept(response));
     }

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A broker process in the simulator: the shipped {@link BrokerAssembly} on simulated threads, messages, disk and ZooKeeper. */
 public final class SimProcess {
+    /** Never used: it would start its thread for the first comparison. */
+    private static final FileComparisons NO_FILE = FileComparisons.start(() -> BrokerConfig.parse(new TreeMap<>()));
+
     private final SimSurroundings around;
     private final ProcessThreads threads;
     private final Endpoint endpoint;
@@ -199,6 +202,16 @@ public final class SimProcess {
     /** Its view of the cluster. */
     public MetadataCache metadata() {
         return metadata;
+    }
+
+    /** The request layer's metadata, for the services that run without a transport. */
+    public MetadataApi metadataApi() {
+        return new MetadataApi(metadata::view, broker().identity().clusterId(), threads.id(), new TreeMap<>(), NO_FILE);
+    }
+
+    /** The same for groups. */
+    public GroupApi groupApi(GroupCoordinator coordinator) {
+        return new GroupApi(coordinator, metadata::view, Runnable::run, threads);
     }
 
     /** Sends a request to this broker's controller. */

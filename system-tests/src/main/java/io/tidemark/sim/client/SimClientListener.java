@@ -64,10 +64,11 @@ final class SimClientListener {
                 .map(part -> new Produce.Part(
                         part.partition(), part.leaderEpoch(), copy(part.batches()), topicId(part.topicId())))
                 .toList();
+        Produce.Transaction transaction = call.transactionalId().isEmpty() ? null : new Produce.Transaction(call.transactionalId(), TxnProtocol.V2);
         var unused = host.running()
-                .replication()
-                .produces()
-                .produce(new Produce.Request(call.acks(), call.timeoutMs(), parts), results -> {
+                .broker()
+                .transactions()
+                .produce(new Produce.Request(call.acks(), call.timeoutMs(), parts, Produce.Origin.NATIVE, transaction), results -> {
                     observe(call, results);
                     answer.accept(
                             results.stream().map(SimClientListener::toWire).toList());
@@ -122,6 +123,7 @@ final class SimClientListener {
                         part.maxBytes(),
                         topicId(part.topicId())))
                 .toList();
+        Consumer<@Nullable List<Wire.FetchResult>> reply = call.isolation() == Isolation.READ_COMMITTED ? host.afterChecks(answer) : answer;
         var unused = host.running()
                 .replication()
                 .fetches()
@@ -132,8 +134,8 @@ final class SimClientListener {
                                 call.maxBytes(),
                                 entries,
                                 false,
-                                host.readBuffers().lease()),
-                        results -> answer.accept(
+                                host.readBuffers().lease(), call.isolation()),
+                        results -> reply.accept(
                                 results.stream().map(SimClientListener::toWire).toList()));
     }
 
@@ -148,7 +150,7 @@ final class SimClientListener {
                 copy(result.batches()),
                 diverging == null ? null : diverging.endOffset(),
                 result.leader(),
-                result.leaderEpoch());
+                result.leaderEpoch(), result.lastStableOffset());
     }
 
     private static @Nullable TopicId topicId(String field) {

@@ -41,8 +41,6 @@ final class GroupClient implements GroupListener {
     /** Of a join or a sync, which wait for other members. */
     private static final Duration REBALANCE_TIMEOUT = TIMEOUT.plusMillis(Application.REBALANCE_TIMEOUT_MS);
 
-    /** Never used: it would start its thread for the first comparison. */
-    private static final FileComparisons NO_FILE = FileComparisons.start(() -> BrokerConfig.parse(new TreeMap<>()));
 
     final SimGroup group;
     final ClientLife life;
@@ -71,11 +69,7 @@ final class GroupClient implements GroupListener {
     }
 
     private static GroupMethods methods(SimHost host, GroupCoordinator coordinator) {
-        SimProcess process = host.running();
-        Supplier<ClusterView> view = process.metadata()::view;
-        return new GroupMethods(
-                new GroupApi(coordinator, view, Runnable::run, Objects.requireNonNull(host.threads())),
-                new MetadataApi(view, process.broker().identity().clusterId(), host.id(), new TreeMap<>(), NO_FILE),
+        return new GroupMethods(host.running().groupApi(coordinator), host.running().metadataApi(),
                 SimSettings.GROUP_SESSION_MS);
     }
 

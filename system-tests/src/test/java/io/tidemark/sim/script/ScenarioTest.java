@@ -27,6 +27,13 @@ final class ScenarioTest {
         return files().names();
     }
 
+    /** Without the known limits, which need no rule to be waived. */
+    static List<String> namesWithRule() throws URISyntaxException {
+        List<String> names = new ArrayList<>(names());
+        names.remove("v1-delayed-end");
+        return names;
+    }
+
     private static ScenarioFiles files() throws URISyntaxException {
         return new ScenarioFiles(Path.of(Objects.requireNonNull(ScenarioTest.class.getResource("/scenarios"))
                 .toURI()));
@@ -41,7 +48,7 @@ final class ScenarioTest {
     // Issue 5 (must show 1): I1, I2, I3, I4, I5, I6, I7, I8, I11, I12, I20.
     // Fails if: any rule of SafetyRule is not kept under SafetyRules.ALL at the place that a scenario is about
     @ParameterizedTest
-    @MethodSource("names")
+    @MethodSource("namesWithRule")
     void shouldBeSafeWhileAllRulesAreKept(String name) throws IOException, URISyntaxException {
         // given
         Trace trace = Trace.recording();
@@ -77,7 +84,7 @@ final class ScenarioTest {
 
     // Issue 5 (must show 1). Fails if: SimScript.Draft.finish() asks for no rule
     @ParameterizedTest
-    @MethodSource("names")
+    @MethodSource("namesWithRule")
     void shouldNameItsRule(String name) throws URISyntaxException {
         // when
         Waiver waiver = script(name).claim().waiver();
@@ -110,7 +117,7 @@ final class ScenarioTest {
                         "I11-wipe",
                         "I12",
                         "two-sets",
-                        "lowered-min-isr");
+                        "lowered-min-isr", "jepsen-duplicate", "jepsen-stable-offset-too-far", "jepsen-failed-commit", "jepsen-coordinator-returns", "jepsen-offset-beside-error", "jepsen-stale-stable-offset", "jepsen-end-of-another-epoch", "jepsen-size-limit");
     }
 
     /** Compares with what is kept; writes that anew if asked to, for a person to read before it is committed. */

@@ -1,0 +1,58 @@
+package io.tidemark.sim.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs of the ordinary mix that all have transactions. The other planted faults of transactions have scenarios. */
+final class TransactionRunTest {
+    private static final Mix TRANSACTIONS = new Mix(Mix.ORDINARY.families(), Mix.ORDINARY.steps(), SafetyRules.ALL, TruncationMode.LEADER_EPOCH, Mix.ORDINARY.groupsOneIn(), 1);
+
+    // Fails if: TxnMix.over() adds no clients; MarkerRoute.send() reports a partition without a leader as done
+    @Test
+    void shouldViolateNothingAndShowAllThatIsCounted() {
+        RunReport report = new SeedPool(new SystemClock(), new SeedPool.Limits(2, 1)).run(Seeds.from(1, 40), seed -> run(seed, TRANSACTIONS, Trace.OFF), result -> {});
+
+        assertThat(report.violations()).as("replay with ./tidemark-sim replay SEED --transactions-one-in 1").isEmpty();
+        assertThat(report.sum().transactions().keySet()).containsAll(Stream.of(TxnCoverage.values()).filter(what -> !what.needsDisaster()).toList());
+    }
+
+    // Fails if: the named check is removed. The search goes on from the recorded seed, since any change of timing moves it.
+    @ParameterizedTest
+    @CsvSource({
+        "STABLE_WHEN_MARKER_COMMITTED, CommittedReads, 1",
+        "MARKER_APPLIED_ONCE, WholeTransactions, 1",
+        "MARKERS_AFTER_DECISION, WholeTransactions, 1",
+        "LOAD_RESUMES_MARKERS, TransactionsSettle, 1",
+        "OFFSETS_PENDING_UNTIL_MARKER, OffsetsWithCommit, 1"
+    })
+    void shouldFindAPlantedFault(SafetyRule waived, String check, long recorded) {
+        Mix planted = TRANSACTIONS.with(SafetyRules.without(waived));
+
+        boolean isFound = LongStream.range(recorded, recorded + 200).anyMatch(seed -> run(seed, planted, Trace.OFF).violated().equals(Optional.of(check)));
+
+        assertThat(isFound).as("%s in 200 seeds from %d", check, recorded).isTrue();
+    }
+
+    // Fails if: a client of transactions draws from anything but the run's randomness
+    @Test
+    void shouldRepeatARunWithAndWithoutATrace() {
+        assertThat(run(3, TRANSACTIONS, Trace.lastLines(1))).isEqualTo(run(3, TRANSACTIONS, Trace.OFF));
+    }
+
+    // Fails if: TxnMix draws from the randomness of another part; PlanText leaves out the clients of transactions
+    @Test
+    void shouldOnlyAddToAPlan() {
+        Mix without = new Mix(Mix.ORDINARY.families(), Mix.ORDINARY.steps(), SafetyRules.ALL, TruncationMode.LEADER_EPOCH, Mix.ORDINARY.groupsOneIn(), 0);
+        for (long seed = 1; seed <= 20; seed++) {
+            SimPlan plain = FaultMix.draw(seed, without);
+            SimPlan plan = FaultMix.draw(seed, TRANSACTIONS);
+
+            assertThat(plan.faults()).containsAll(plain.faults());
+            assertThat(plan.withFaults(plain.faults()).withTransactions(List.of())).isEqualTo(plain);
+            assertThat(PlanText.parse(PlanText.write(plan))).isEqualTo(new PlanText.Parsed.Plan(plan));
+        }
+    }
+
+    private static RunResult run(long seed, Mix mix, Trace trace) {
+        return new SimRun(FaultMix.draw(seed, mix), trace).run();
+    }
+}
