@@ -29,6 +29,7 @@ final class Bans {
         "io.tidemark.replication..",
         "io.tidemark.coordination..",
         "io.tidemark.groups..",
+        "io.tidemark.txn..",
         "io.tidemark.core.testkit..",
         SIMULATOR_PACKAGE
     };

@@ -10,7 +10,7 @@ public interface TxnCoordinator {
     /** Gives {@link TxnResponse.Located}, or FORMAT_TOO_OLD. Creates the transaction topic if there is none. */
     void find(String transactionalId, Consumer<TxnResponse> callback);
 
-    /** Runs a request. Requests of one thread for one id are applied in order. */
+    /** Runs a request. Requests of one thread for one id are applied in order, but Describe and Abort pass those that wait. */
     void submit(TxnRequest request, Consumer<TxnResponse> callback);
 
     /** Gives {@link TxnResponse.Listed}, with the ids of all partitions of the transaction topic that this broker leads. */

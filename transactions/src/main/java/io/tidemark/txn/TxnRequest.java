@@ -29,9 +29,9 @@ public sealed interface TxnRequest {
     record End(String transactionalId, ProducerIdAndEpoch producer, boolean commit, TxnProtocol protocol)
             implements TxnRequest {}
 
-    /** Gets {@link TxnResponse.Described}. */
+    /** Gets {@link TxnResponse.Described}. A decided transaction shows only the partitions that may lack its marker. */
     record Describe(String transactionalId) implements TxnRequest {}
 
-    /** An operator aborts the ongoing transaction and fences its producer. Gets {@link TxnResponse.Described}, with the state before. */
+    /** An operator aborts the ongoing transaction and fences its producer. Gets {@link TxnResponse.Described}, with the state before: unless that is ONGOING, nothing has changed. */
     record Abort(String transactionalId, boolean validateOnly) implements TxnRequest {}
 }

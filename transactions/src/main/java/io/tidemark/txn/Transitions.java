@@ -1,0 +1,198 @@
+package io.tidemark.txn;
+
+import static io.tidemark.model.ErrorCode.INVALID_PRODUCER_EPOCH;
+import static io.tidemark.model.ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+import static io.tidemark.model.ErrorCode.INVALID_TXN_STATE;
+import static io.tidemark.model.ErrorCode.POLICY_VIOLATION;
+import static io.tidemark.model.ErrorCode.PRODUCER_FENCED;
+
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.TxnProtocol;
+import io.tidemark.model.TxnState;
+import io.tidemark.txn.StoredTxn.Cause;
+import io.tidemark.txn.StoredTxn.Outcome;
+import io.tidemark.txn.TxnRequest.Add;
+import io.tidemark.txn.TxnRequest.End;
+import io.tidemark.txn.TxnRequest.Init;
+import io.tidemark.txn.TxnRequest.Verify;
+import io.tidemark.txn.TxnResponse.Added;
+import io.tidemark.txn.TxnResponse.Failed;
+import io.tidemark.txn.TxnResponse.Granted;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The protocol between a producer and its coordinator: what one request does to the state of its id.
+ *
+ * @param freeHeapBytes may be negative
+ * @param newProducerId one that the request may use
+ */
+record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapBytes, OptionalLong newProducerId) {
+    private static final Step WAIT = new Step(null, null);
+
+    /**
+     * @param next null if the state stays
+     * @param response null if the request must be tried again: when the prepared transaction is complete, or else with a new producer id
+     */
+    record Step(@Nullable StoredTxn next, @Nullable TxnResponse response) {}
+
+    Step apply(TxnRequest request, @Nullable StoredTxn txn) {
+        if (request instanceof Init init) {
+            return txn == null ? create(init) : init(init, txn);
+        } else if (txn == null) {
+            return fail(INVALID_PRODUCER_ID_MAPPING, "the transactional id has expired, or was never initialized");
+        } else if (request instanceof Add add) {
+            return add(add, txn);
+        }
+        return request instanceof Verify verify ? verify(verify, txn) : end((End) request, txn);
+    }
+
+    private Step create(Init request) {
+        // The last quarter is left to the ids that exist, which need room for their partitions.
+        if (freeHeapBytes <= environment.settings().maxHeapBytes() / 4) {
+            return fail(POLICY_VIOLATION, "the coordinator takes no new transactional ids: its ids use three quarters of " + TxnSettings.MEMORY_SETTING);
+        }
+        ProducerIdAndEpoch next = fresh();
+        if (next == null) {
+            return WAIT;
+        }
+        ProducerIdAndEpoch expired = request.current();
+        List<Outcome> history = expired == null ? List.of() : List.of(new Outcome(expired, Cause.REINITIALIZED, false, next));
+        return new Step(
+                new StoredTxn(next, TxnState.EMPTY, 0, request.timeoutMs(), wallMs, Collections.emptySortedSet(), history),
+                new Granted(next));
+    }
+
+    private Step init(Init request, StoredTxn txn) {
+        ProducerIdAndEpoch sender = request.current();
+        if (sender != null && !txn.isHeldBy(sender)) {
+            Outcome outcome = txn.latestOutcome(sender);
+            if (outcome != null && outcome.cause() == Cause.REINITIALIZED) {
+                return respond(new Granted(outcome.successor()));
+            } else if (outcome == null || outcome.cause() == Cause.FENCED || txn.state() == TxnState.ONGOING) {
+                return fenced();
+            }
+        }
+        if (txn.state() == TxnState.ONGOING) {
+            return new Step(txn.aborted(sender == null ? Cause.FENCED : Cause.INTERRUPTED), null);
+        }
+        ProducerIdAndEpoch next = successor(txn);
+        return txn.isPrepared() || next == null
+                ? WAIT
+                : new Step(txn.initialized(next, sender, request.timeoutMs(), wallMs), new Granted(next));
+    }
+
+    private Step add(Add request, StoredTxn txn) {
+        if (!txn.isHeldBy(request.producer())) {
+            return replaced(request.producer(), txn, request.protocol() == TxnProtocol.V2);
+        } else if (txn.isPrepared()) {
+            return WAIT;
+        } else if (txn.state() == TxnState.ONGOING && txn.partitions().containsAll(request.partitions())) {
+            return respond(new Added(txn.number()));
+        } else if (!request.partitions().stream().allMatch(environment.exists())) {
+            return fail(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the coordinator does not know one of the partitions");
+        }
+        StoredTxn next = txn.adding(request.partitions(), wallMs);
+        if (next.partitions().size() > TxnSettings.MAX_PARTITIONS) {
+            return fail(POLICY_VIOLATION, "a transaction may have at most " + TxnSettings.MAX_PARTITIONS + " partitions");
+        } else if (next.maxRecordBytes() > environment.maxRecordBytes()) {
+            return fail(POLICY_VIOLATION, "the transaction's list of partitions exceeds max.message.bytes of the transaction topic");
+        } else if (StoredTxn.heapBytes(next.partitions()) - StoredTxn.heapBytes(txn.partitions()) > freeHeapBytes) {
+            return fail(POLICY_VIOLATION, "the coordinator's transactions have reached " + TxnSettings.MEMORY_SETTING);
+        }
+        return new Step(next, new Added(next.number()));
+    }
+
+    private static Step verify(Verify request, StoredTxn txn) {
+        if (!txn.isHeldBy(request.producer())) {
+            return replaced(request.producer(), txn, true);
+        }
+        return txn.state() == TxnState.ONGOING && txn.partitions().containsAll(request.partitions())
+                ? respond(new Added(txn.number()))
+                : fail(INVALID_TXN_STATE, "the partition is not part of an ongoing transaction");
+    }
+
+    private Step end(End request, StoredTxn txn) {
+        ProducerIdAndEpoch sender = request.producer();
+        if (txn.state() == TxnState.ONGOING && (txn.isHeldBy(sender) || !environment.rules().keeps(SafetyRule.END_CHECKS_EPOCH))) {
+            return prepare(request, txn.producer(), txn);
+        }
+        Outcome latest = txn.latestOutcome(sender);
+        boolean isInterrupted = latest != null && latest.cause() == Cause.INTERRUPTED;
+        if (request.protocol() == TxnProtocol.V1 || !(txn.isHeldBy(sender) || isInterrupted)) {
+            return repeatedEnd(request, txn);
+        } else if (request.commit()) {
+            return fail(INVALID_TXN_STATE, isInterrupted ? "the transaction timed out, and was aborted" : "the producer has no open transaction");
+        }
+        // The producer cannot know whether a write of its own is still on the way, so the new epoch fences it.
+        return txn.isPrepared() ? WAIT : prepare(request, sender, txn);
+    }
+
+    private Step prepare(End request, ProducerIdAndEpoch ending, StoredTxn txn) {
+        ProducerIdAndEpoch next = request.protocol() == TxnProtocol.V2 ? successor(txn) : ending;
+        return next == null
+                ? WAIT
+                : new Step(txn.prepared(next, new Outcome(ending, Cause.ENDED, request.commit(), next)), new Granted(next));
+    }
+
+    /** For an End that has no transaction to decide. A commit fails only if no copy of it can have succeeded. */
+    private static Step repeatedEnd(End request, StoredTxn txn) {
+        ProducerIdAndEpoch sender = request.producer();
+        Outcome outcome = txn.outcomeOf(sender);
+        boolean hasEnded = outcome != null && outcome.cause() == Cause.ENDED;
+        if (outcome != null && outcome.committed() == request.commit() && (request.commit() || hasEnded)) {
+            return respond(new Granted(request.protocol() == TxnProtocol.V2 ? outcome.successor() : sender));
+        } else if (hasEnded) {
+            return fail(INVALID_TXN_STATE, request.commit() ? "the transaction was aborted" : "the transaction was committed");
+        } else if (txn.isHeldBy(sender)) {
+            return fail(INVALID_TXN_STATE, "the producer has no open transaction");
+        } else if (outcome == null && request.commit() && isEarlier(sender, txn)) {
+            return fail(ErrorCode.UNKNOWN_SERVER_ERROR, "the producer's epoch was replaced, and the coordinator no longer knows whether its transaction committed");
+        }
+        return replaced(sender, txn, false);
+    }
+
+    private static boolean isEarlier(ProducerIdAndEpoch sender, StoredTxn txn) {
+        return sender.id() == txn.producer().id()
+                ? sender.epoch() < txn.producer().epoch()
+                : txn.history().stream().anyMatch(each -> each.producer().id() == sender.id());
+    }
+
+    /** @param isWrite whether a leader asks for a batch; the producer can recover from its INVALID_PRODUCER_EPOCH, and from no other of these */
+    private static Step replaced(ProducerIdAndEpoch sender, StoredTxn txn, boolean isWrite) {
+        Outcome latest = txn.latestOutcome(sender);
+        if (latest != null && latest.cause() != Cause.FENCED) {
+            return fail(
+                    isWrite ? INVALID_PRODUCER_EPOCH : PRODUCER_FENCED,
+                    latest.cause() == Cause.INTERRUPTED ? "the transaction timed out, and was aborted" : "the producer has been given a newer epoch");
+        }
+        return sender.id() == txn.producer().id() || txn.outcomeOf(sender) != null
+                ? fenced()
+                : fail(INVALID_PRODUCER_ID_MAPPING, "the transactional id has another producer id");
+    }
+
+    /** Null if that needs a new producer id, and there is none. */
+    private @Nullable ProducerIdAndEpoch successor(StoredTxn txn) {
+        return txn.isExhausted() ? fresh() : txn.raised();
+    }
+
+    private @Nullable ProducerIdAndEpoch fresh() {
+        return newProducerId.isEmpty() ? null : new ProducerIdAndEpoch(newProducerId.getAsLong(), (short) 0);
+    }
+
+    private static Step fenced() {
+        return fail(PRODUCER_FENCED, "another producer has taken over the transactional id, or an operator aborted the transaction");
+    }
+
+    private static Step fail(ErrorCode error, String message) {
+        return respond(new Failed(error, message));
+    }
+
+    private static Step respond(TxnResponse response) {
+        return new Step(null, response);
+    }
+}

@@ -1,0 +1,27 @@
+package io.tidemark.txn;
+
+/**
+ * The limits of a transaction coordinator.
+ *
+ * @param maxTimeoutMs the longest transaction timeout that a producer may ask for
+ * @param idExpirationMs how long an id without an open transaction is kept after its last change
+ * @param maxHeapBytes of all shards of a broker, by {@link StoredTxn#heapBytes}
+ */
+public record TxnSettings(int maxTimeoutMs, long idExpirationMs, long maxHeapBytes) {
+    /** Of a transactional id, in characters. */
+    public static final int MAX_ID_LENGTH = 1024;
+
+    /** Of one transaction. */
+    public static final int MAX_PARTITIONS = 10_000;
+
+    /** The broker setting behind {@link #maxHeapBytes}, for messages. */
+    public static final String MEMORY_SETTING = "transaction.memory.max.bytes";
+
+    public TxnSettings {
+        if (maxTimeoutMs <= 0 || idExpirationMs <= 0 || maxHeapBytes <= 0) {
+            throw new IllegalArgumentException("the limits of transactions must be positive");
+        }
+        // A century, so that a deadline fits into a long even in nanoseconds.
+        idExpirationMs = Math.min(idExpirationMs, 36_500 * 86_400_000L);
+    }
+}

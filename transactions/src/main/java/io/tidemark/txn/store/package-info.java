@@ -1,0 +1,2 @@
+/** The format of the records in the transaction topic. */
+package io.tidemark.txn.store;
