@@ -63,7 +63,8 @@ public interface Log {
      * sequences (a duplicate is answered with its original offsets and writes nothing).
      *
      * <p>An append of several batches is a duplicate if every one of them is; a mix is refused. An epoch below that of the last
-     * batch is refused (FENCED_LEADER_EPOCH).
+     * batch is refused (FENCED_LEADER_EPOCH), and so is a batch of a producer that has a transaction open (INVALID_TXN_STATE).
+     * Transactional batches go through {@link #transactions()}.
      *
      * @param batches position to limit, which are not moved: whole batches that a {@code BatchValidator} has accepted;
      *     writable

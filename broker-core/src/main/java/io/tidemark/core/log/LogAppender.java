@@ -4,12 +4,14 @@ import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.AppendResult.Appended;
 import io.tidemark.core.log.AppendResult.Duplicate;
 import io.tidemark.core.log.AppendResult.Refused;
+import io.tidemark.core.log.segment.AbortIndex;
 import io.tidemark.core.log.segment.RollPolicy;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.Segments;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.record.BatchValidation;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.InvalidBatchException;
@@ -18,6 +20,8 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +34,7 @@ final class LogAppender {
     private final LogRoller roller;
     private final SegmentAges ages;
     private final RollBrake brake;
+    private final TransactionCheck transactions;
     private final SafetyRules rules;
 
     LogAppender(LogState state, LogRoller roller, SegmentAges ages, SafetyRules rules) {
@@ -37,6 +42,7 @@ final class LogAppender {
         this.roller = roller;
         this.ages = ages;
         this.brake = new RollBrake(state);
+        this.transactions = new TransactionCheck(state.producers, rules);
         this.rules = rules;
     }
 
@@ -44,10 +50,39 @@ final class LogAppender {
     AppendResult asLeader(ByteBuffer batches, int leaderEpoch, UnknownProducers unknown) throws IOException {
         RecordBatches view = RecordBatches.of(batches);
         Refused malformed = refuseUnlessWhole(view, batches);
+        return malformed != null ? malformed : apply(state.producers.check(view, unknown), batches, view, leaderEpoch);
+    }
+
+    /** As {@link LogTransactions#append}. */
+    AppendResult inTransaction(ByteBuffer batches, int leaderEpoch, UnknownProducers unknown, long number)
+            throws IOException {
+        RecordBatches view = RecordBatches.of(batches);
+        Refused malformed = refuseUnlessWhole(view, batches);
         if (malformed != null) {
             return malformed;
         }
-        ProducerStates.Verdict verdict = state.producers.check(view, unknown);
+        AppendResult result = apply(transactions.batches(view, unknown, number), batches, view, leaderEpoch);
+        if (result instanceof Appended appended) {
+            state.producers.onVerified(view.iterator().next().producerId(), appended.firstOffset(), number);
+        }
+        return result;
+    }
+
+    /** As {@link LogTransactions#appendMarker}; the batch holds the marker. */
+    AppendResult marker(TxnMarker marker, ByteBuffer batch, int leaderEpoch) throws IOException {
+        LogEnd end = state.view().end();
+        return transactions.isDuplicate(marker)
+                ? new Duplicate(end.offset() - 1, end.offset() - 1, end)
+                : unchecked(batch, leaderEpoch);
+    }
+
+    /** Appends a batch that the log has built itself. */
+    AppendResult unchecked(ByteBuffer batch, int leaderEpoch) throws IOException {
+        return apply(ProducerStates.Verdict.Take.ALL, batch, RecordBatches.of(batch), leaderEpoch);
+    }
+
+    private AppendResult apply(ProducerStates.Verdict verdict, ByteBuffer batches, RecordBatches view, int leaderEpoch)
+            throws IOException {
         if (verdict instanceof ProducerStates.Verdict.Refused refused) {
             return new Refused(refused.error(), refused.message());
         }
@@ -176,6 +211,7 @@ final class LogAppender {
         }
         writeRun(segments.active(), batches.slice(runStart, at - runStart), config);
         LogEnd end = endOf(segments.active(), nextOffset, lastEpoch);
+        state.producers.unstable().publish();
         state.publishEnd(new LogView(segments, end, before.startOffset(), epochs, recent));
     }
 
@@ -183,9 +219,20 @@ final class LogAppender {
         if (!run.hasRemaining()) {
             return;
         }
+        long position = active.startPosition() + active.sizeBytes();
         active.append(run, config);
+        state.producers.onCommitted(state.committedBound());
+        List<AbortIndex.Entry> aborted = null;
         for (RecordBatch batch : RecordBatches.of(run)) {
-            state.producers.onAppended(batch);
+            AbortIndex.Entry entry = state.producers.onAppended(batch, position);
+            if (entry != null) {
+                aborted = aborted == null ? new ArrayList<>() : aborted;
+                aborted.add(entry);
+            }
+            position += batch.sizeBytes();
+        }
+        if (aborted != null) {
+            active.aborts().append(aborted);
         }
     }
 

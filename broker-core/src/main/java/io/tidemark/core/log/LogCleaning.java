@@ -150,7 +150,7 @@ final class LogCleaning implements CleanableLog {
     @Override
     public Replaced replace(Replacement replacement) {
         try {
-            if (state.isClosed()) {
+            if (state.isClosed() || !prepare(replacement)) {
                 return Replaced.ABORTED;
             }
             if (parts.snapshots.prepareGapBefore(replacement.endBase())) {
@@ -165,6 +165,19 @@ final class LogCleaning implements CleanableLog {
                 return Replaced.ABORTED;
             }
             throw state.fenceUnlocked("swap a cleaned segment into", e);
+        }
+    }
+
+    /** Returns false if it failed because the log has changed. */
+    private boolean prepare(Replacement replacement) throws IOException {
+        try {
+            parts.swap.prepare(replacement);
+            return true;
+        } catch (IOException e) {
+            if (isCurrent(replacement)) {
+                throw e;
+            }
+            return false;
         }
     }
 

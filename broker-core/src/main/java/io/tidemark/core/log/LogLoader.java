@@ -17,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,7 @@ final class LogLoader {
     private final ProducerSnapshots snapshots;
     private final LeaderEpochCheckpoint epochFile;
     private final GapBound gaps;
+    private Set<Long> abortFiles = Set.of();
 
     /** How the log was left. */
     enum Stop {
@@ -111,8 +113,10 @@ final class LogLoader {
         }
         context.recoveryPoints().afterLoad(context.partition(), view.end().offset());
         snapshots.deleteAbove(view.end().offset());
-        ProducerStates producers = new ProducerStates(context.limits().producers());
-        new ProducerRebuild(snapshots).run(view, producers);
+        ProducerStates producers = new ProducerStates(context.limits());
+        ProducerRebuild rebuild = new ProducerRebuild(snapshots);
+        rebuild.run(view, producers);
+        AbortIndexes.load(view, abortFiles, producers.firstAbortOffset(), rebuild);
         return new SegmentedLog(context, view, producers, view.epochs(), snapshots, gaps);
     }
 
@@ -193,10 +197,13 @@ final class LogLoader {
         snapshots.known(names);
         NavigableSet<Long> bases = SegmentFiles.offsetsIn(names, SegmentFiles.LOG_SUFFIX);
         removeBelowStart(bases);
+        abortFiles = SegmentFiles.offsetsIn(names, SegmentFiles.ABORTS_SUFFIX);
+        abortFiles.retainAll(bases);
         for (String name : names) {
             Path file = space.directory().resolve(name);
             if (isOrphan(name, SegmentFiles.INDEX_SUFFIX, bases)
-                    || isOrphan(name, SegmentFiles.TIME_INDEX_SUFFIX, bases)) {
+                    || isOrphan(name, SegmentFiles.TIME_INDEX_SUFFIX, bases)
+                    || isOrphan(name, SegmentFiles.ABORTS_SUFFIX, bases)) {
                 // A live name: unlike what follows, somebody may take it for his.
                 io.delete(file);
             } else if (name.endsWith(SegmentFiles.DELETED_SUFFIX) || name.endsWith(SegmentFiles.TEMPORARY_SUFFIX)) {

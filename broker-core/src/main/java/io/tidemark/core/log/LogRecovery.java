@@ -335,5 +335,8 @@ final class LogRecovery {
     private void deleteIndexes(SegmentFiles files) throws IOException {
         io.deleteIfThere(files.index());
         io.deleteIfThere(files.timeIndex());
+        if (io.exists(files.aborts())) {
+            io.delete(files.aborts());
+        }
     }
 }

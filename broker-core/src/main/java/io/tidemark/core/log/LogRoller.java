@@ -44,6 +44,9 @@ final class LogRoller {
         if (active.sizeBytes() == 0) {
             deletion.discard(List.of(active));
         } else {
+            if (state.needsAbortIndex(active)) {
+                active.aborts().seal(base);
+            }
             active.seal();
         }
         forcer.onRolled();
@@ -60,6 +63,7 @@ final class LogRoller {
         deletion.discardFromTheEnd(view.segments().all());
         snapshots.deleteAll();
         state.producers.clear();
+        state.producers.unstable().publish();
         Segment active = Segment.create(state.space, base, 0);
         LogEnd end = new LogEnd(view.end().offset(), 0, view.end().lastEpoch());
         state.publish(new LogView(Segments.of(List.of(active)), end, view.startOffset(), view.epochs()));

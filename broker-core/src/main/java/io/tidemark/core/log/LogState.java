@@ -148,6 +148,11 @@ final class LogState {
         committedBound = offset;
     }
 
+    /** Whether the active segment must get a complete abort index before it is sealed or closed: see {@link AbortIndexes}. */
+    boolean needsAbortIndex(Segment active) {
+        return active.aborts().hasFile() || (producers.hasAborts() && active.sizeBytes() > 0);
+    }
+
     LogConfig config() {
         return config;
     }

@@ -16,7 +16,7 @@ public interface LogTransactions {
     /**
      * As {@link Log#appendAsLeader}, for transactional batches of one producer. Unless it has a transaction open in the batches' epoch, they
      * open one: that is refused with CONCURRENT_TRANSACTIONS without a number, and with INVALID_TXN_STATE if the number is not above
-     * that of the producer's last marker.
+     * that of the producer's last marker or an earlier epoch still has a transaction open. At the limit of open transactions it is THROTTLED.
      *
      * @param number of the transaction, from its coordinator; or {@link TxnMarker#NO_NUMBER}
      */
@@ -37,12 +37,16 @@ public interface LogTransactions {
     /**
      * The start of the oldest transaction that has no marker below the high watermark; it may lie below the log start offset. Takes no lock
      * and reads no file. The owner calls it with each high watermark that it publishes.
+     *
+     * <p>A marker that has once been below {@link Log#committedBound()} may count as committed even if the high watermark is lower after a
+     * restart. With hundreds of markers above the high watermark, the result may be the start of an earlier transaction.
      */
     Optional<Start> firstUnstable(long highWatermark);
 
     /**
      * The aborted transactions that begin below {@code toOffset} and have their marker at or above {@code fromOffset}, by first offset.
-     * Complete if {@code toOffset} is not above the last stable offset.
+     * Complete if {@code toOffset} is not above the last stable offset, and the log start offset has not passed {@code fromOffset}: a
+     * caller that has read batches checks that <em>after</em> this call, because retention may have deleted their markers meanwhile.
      */
     List<AbortedTxn> aborted(long fromOffset, long toOffset);
 

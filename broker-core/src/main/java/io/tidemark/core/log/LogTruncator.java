@@ -244,6 +244,7 @@ final class LogTruncator {
         state.gaps.raiseTo(offset);
         parts.snapshots.deleteAll();
         state.producers.clear();
+        state.producers.unstable().publish();
         publishEmpty(Segment.create(state.space, offset, 0), offset);
         state.space.io().forceDirectory(state.space.directory());
     }

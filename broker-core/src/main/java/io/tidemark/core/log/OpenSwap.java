@@ -3,11 +3,13 @@ package io.tidemark.core.log;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.cleaner.CleanableLog.Replacement;
 import io.tidemark.core.log.cleaner.SegmentSwap;
+import io.tidemark.core.log.segment.AbortIndex;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentFiles;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,10 +27,16 @@ final class OpenSwap {
     private @Nullable SegmentFiles files;
     private @Nullable Segment interim;
     private List<DoomedSegment> old = List.of();
+    private volatile @Nullable AbortIndex aborts;
 
     OpenSwap(LogState state, DelayedDeletion deletion) {
         this.state = state;
         this.deletion = deletion;
+    }
+
+    /** Completes step 1 with the abort index; without the lock, so it may fail because an old segment has gone meanwhile. */
+    void prepare(Replacement next) throws IOException {
+        aborts = AbortIndexes.ofCleaned(state.space, next);
     }
 
     /** Step 2, but for the force. */
@@ -50,6 +58,7 @@ final class OpenSwap {
             return false;
         }
         Segment opened = Segment.open(state.space, swap, begun.first().startPosition(), state.config());
+        opened.aborts().continueFrom(Objects.requireNonNull(aborts));
         publish(begun.segments(), opened);
         old = deletion.rename(begun.segments());
         interim = opened;
@@ -63,7 +72,9 @@ final class OpenSwap {
             return;
         }
         opened.moveTo(new SegmentFiles(state.space.directory(), opened.base()));
-        publish(List.of(opened), Segment.open(state.space, opened.base(), opened.startPosition(), state.config()));
+        Segment moved = Segment.open(state.space, opened.base(), opened.startPosition(), state.config());
+        moved.aborts().continueFrom(opened.aborts());
+        publish(List.of(opened), moved);
         // Not earlier: an unlink may fill the disk's queue, and appends would wait with this step for whatever it has
         // to read.
         deletion.unlinkLater(old);

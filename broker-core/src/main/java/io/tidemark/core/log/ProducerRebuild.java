@@ -1,14 +1,12 @@
 package io.tidemark.core.log;
 
 import io.tidemark.core.log.LeaderEpochs.EpochStart;
-import io.tidemark.core.log.segment.BatchScan;
 import io.tidemark.core.log.segment.Segment;
-import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Works out the producer states of a log from its newest usable snapshot and the batch headers behind it. */
+/** Works out the producer states of a log from its newest usable snapshot and the batches behind it. */
 final class ProducerRebuild {
     private final ProducerSnapshots snapshots;
 
@@ -18,42 +16,34 @@ final class ProducerRebuild {
 
     /** Makes {@code producers} what the log's batches say, up to the end of {@code view}. */
     void run(LogView view, ProducerStates producers) throws IOException {
-        producers.clear();
-        long from = restore(view, producers);
-        if (from >= view.end().offset()) {
-            return;
-        }
-        Segment segment = view.segments().startFor(from);
-        while (segment != null) {
-            long firstOffset = from;
-            segment.scanSound(
-                    segment.scanStart(from),
-                    scan -> replay(scan, firstOffset, view.end().offset(), producers));
-            segment = view.segments().after(segment.base());
-        }
+        ProducerReplay replay = new ProducerReplay(view, producers, newest(view, Long.MAX_VALUE));
+        replay.upTo(view.end().offset(), entry -> {});
+        producers.unstable().locate(offset -> positionOf(view, offset));
+        producers.unstable().publish();
     }
 
-    private static boolean replay(BatchScan scan, long firstOffset, long endOffset, ProducerStates producers)
-            throws IOException {
-        while (scan.next()) {
-            RecordBatch batch = scan.header();
-            if (batch.baseOffset() >= firstOffset && batch.lastOffset() < endOffset) {
-                producers.onAppended(batch);
-            }
-        }
-        return true;
-    }
-
-    /** Takes the newest snapshot that belongs to this history; answers the offset from which batches are missing. */
-    private long restore(LogView view, ProducerStates producers) throws IOException {
-        for (long name : snapshots.offsets().descendingSet()) {
+    /** The newest snapshot that belongs to this history and is not named above {@code maxOffset}. */
+    Optional<ProducerSnapshot> newest(LogView view, long maxOffset) throws IOException {
+        for (long name : snapshots.offsets().headSet(maxOffset, true).descendingSet()) {
             Optional<ProducerSnapshot> snapshot = snapshots.read(name);
             if (snapshot.isPresent() && belongsTo(view, snapshot.get())) {
-                producers.restore(snapshot.get());
-                return snapshot.get().endOffset();
+                return snapshot;
             }
         }
-        return view.segments().first().base();
+        return Optional.empty();
+    }
+
+    private static long positionOf(LogView view, long offset) throws IOException {
+        Segment segment = view.segments().startFor(offset);
+        Integer position = segment.scan(segment.scanStart(offset), Segment.CHECK_WINDOW_BYTES, scan -> {
+            while (scan.next()) {
+                if (scan.lastOffset() >= offset) {
+                    return scan.position();
+                }
+            }
+            return scan.end();
+        });
+        return segment.startPosition() + (position == null ? 0 : position);
     }
 
     private static boolean belongsTo(LogView view, ProducerSnapshot snapshot) {

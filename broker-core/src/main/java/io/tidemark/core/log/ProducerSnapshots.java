@@ -87,9 +87,7 @@ final class ProducerSnapshots {
         if (found.isEmpty() || found.get().precedingBytes() == 0) {
             return false;
         }
-        ProducerSnapshot known = found.get();
-        ProducerSnapshot allowing =
-                new ProducerSnapshot(known.endOffset(), known.lastEpoch(), 0, known.producers(), known.evicted());
+        ProducerSnapshot allowing = found.get().withPrecedingBytes(0);
         try (FileHandle handle = io.openForAppend(gapFile(nameOffset))) {
             handle.truncate(0);
             handle.append(ByteBuffer.wrap(allowing.encode()));
@@ -173,8 +171,12 @@ final class ProducerSnapshots {
         deleteAbove(-1);
     }
 
-    /** Deletes those that a start from the recorded {@code recoveryPoint}, or a later one, has no use for. */
-    void prune(long recoveryPoint) throws IOException {
+    /**
+     * Deletes those that a start from the recorded {@code recoveryPoint}, or a later one, has no use for.
+     *
+     * @param replayFrom the newest one at or below this stays too
+     */
+    void prune(long recoveryPoint, long replayFrom) throws IOException {
         if (!prunable) {
             return;
         }
@@ -183,7 +185,11 @@ final class ProducerSnapshots {
         Long needed = offsets.floor(recoveryPoint);
         if (needed != null && offsets.size() > KEPT) {
             int most = offsets.size() - KEPT;
-            delete(offsets.headSet(needed, false).stream().limit(most).toList());
+            Long alsoNeeded = offsets.floor(replayFrom);
+            delete(offsets.headSet(needed, false).stream()
+                    .limit(most)
+                    .filter(offset -> !offset.equals(alsoNeeded))
+                    .toList());
         }
         prunable = offsets.size() > KEPT;
     }

@@ -1,5 +1,8 @@
 package io.tidemark.core.log;
 
+import io.tidemark.model.ActiveProducer;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.record.RecordBatch;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -8,7 +11,7 @@ import java.util.Iterator;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** One producer's epoch and last batches in a log. Guarded by the log's lock. */
+/** One producer's epoch, last batches and transactions in a log. Guarded by the log's lock. */
 final class ProducerState {
     /** Batches that are remembered: as many as a producer may have in flight. */
     static final int WINDOW = 5;
@@ -20,6 +23,28 @@ final class ProducerState {
     private short epoch;
     private boolean hadMore;
     private long silentSinceMs = NOT_SILENT;
+    private long lastTimestampMs = -1;
+    private Txn txn = Txn.NONE;
+
+    /**
+     * A producer's transactions in the log. Offsets and the epoch are -1 where there is none.
+     *
+     * @param firstOffset of the open transaction
+     * @param lastNumber the transactions up to this one have ended
+     * @param markerOffset of the last marker
+     * @param coordinatorEpoch of the last marker
+     */
+    record Txn(long firstOffset, long lastNumber, long markerOffset, int coordinatorEpoch) {
+        static final Txn NONE = new Txn(-1, TxnMarker.NO_NUMBER, -1, -1);
+
+        Txn openAt(long offset) {
+            return new Txn(offset, lastNumber, markerOffset, coordinatorEpoch);
+        }
+
+        Txn endedThrough(long number) {
+            return new Txn(firstOffset, Math.max(lastNumber, number), markerOffset, coordinatorEpoch);
+        }
+    }
 
     /** A batch in the log, by its sequence numbers and its offsets. */
     record Written(int firstSequence, int lastSequence, long firstOffset, long lastOffset) {}
@@ -44,14 +69,59 @@ final class ProducerState {
         return epoch;
     }
 
+    Txn txn() {
+        return txn;
+    }
+
+    void txn(Txn changed) {
+        txn = changed;
+    }
+
+    boolean hasOpenTransaction() {
+        return txn.firstOffset() >= 0;
+    }
+
+    boolean hasMarker() {
+        return txn.markerOffset() >= 0;
+    }
+
+    /** Of the last batch or marker; -1 if unknown. */
+    long lastTimestampMs() {
+        return lastTimestampMs;
+    }
+
+    void lastTimestampMs(long stored) {
+        lastTimestampMs = stored;
+    }
+
+    ActiveProducer describe() {
+        return new ActiveProducer(
+                new ProducerIdAndEpoch(producerId, epoch),
+                lastSequence(),
+                lastTimestampMs,
+                txn.coordinatorEpoch(),
+                txn.firstOffset());
+    }
+
+    /** False if the log knows the producer only from markers of one epoch, which have no sequence. */
+    boolean knowsSequence() {
+        return hadMore || !window.isEmpty();
+    }
+
     /** Sequence of the last record; -1 if nothing is remembered. */
     int lastSequence() {
         Written last = window.peekLast();
         return last == null ? -1 : last.lastSequence();
     }
 
-    /** Offset of the last record of the last remembered batch that ends below {@code bound}; empty if none does. */
+    /**
+     * Offset of the last record of the last remembered batch that ends below {@code bound}; empty if none does. Without batches in the
+     * present epoch, the last marker counts as one.
+     */
     OptionalLong lastOffsetBelow(long bound) {
+        if (window.isEmpty() && hasMarker() && txn.markerOffset() < bound) {
+            return OptionalLong.of(txn.markerOffset());
+        }
         return window.stream()
                 .mapToLong(Written::lastOffset)
                 .filter(offset -> offset < bound)
@@ -92,11 +162,28 @@ final class ProducerState {
             silentSinceMs = nowMs;
             return false;
         }
-        return nowMs - silentSinceMs >= limitMs;
+        return wasSilentAt(nowMs, limitMs);
+    }
+
+    /** What {@link #hasBeenSilent} returned at that time, unless something was added since. */
+    boolean wasSilentAt(long nowMs, long limitMs) {
+        return silentSinceMs != NOT_SILENT && nowMs - silentSinceMs >= limitMs;
+    }
+
+    /** A higher epoch fences the earlier ones, and sequences begin at 0 again; in the same epoch they go on. */
+    void addControl(RecordBatch batch) {
+        silentSinceMs = NOT_SILENT;
+        lastTimestampMs = batch.maxTimestampMs();
+        if (batch.producerEpoch() > epoch) {
+            epoch = batch.producerEpoch();
+            hadMore = true;
+            window.clear();
+        }
     }
 
     void add(RecordBatch batch) {
         silentSinceMs = NOT_SILENT;
+        lastTimestampMs = batch.maxTimestampMs();
         if (batch.producerEpoch() != epoch || goesBack(batch)) {
             epoch = batch.producerEpoch();
             hadMore |= !window.isEmpty();
@@ -118,9 +205,12 @@ final class ProducerState {
         return skipped > Integer.MAX_VALUE / 2;
     }
 
-    /** Forgets batches at or above {@code offset}; false if none is left. */
+    /** Forgets batches at or above {@code offset}; false if that took the last one. */
     boolean truncateTo(long offset) {
         Written last = window.peekLast();
+        if (last == null) {
+            return true;
+        }
         while (last != null && last.lastOffset() >= offset) {
             window.removeLast();
             last = window.peekLast();

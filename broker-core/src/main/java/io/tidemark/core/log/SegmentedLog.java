@@ -33,6 +33,7 @@ final class SegmentedLog implements Log {
     private final EpochWriter epochWriter;
     private final ProducerSnapshots snapshots;
     private final LogCleaning cleaning;
+    private final LogTransactions transactions;
     private final LeaderEpochs epochs = new LiveEpochs();
 
     // Guarded by the log's lock.
@@ -46,7 +47,7 @@ final class SegmentedLog implements Log {
     }
 
     /** An append once the role was checked. */
-    private interface Append {
+    interface Append {
         AppendResult run() throws IOException;
     }
 
@@ -79,6 +80,7 @@ final class SegmentedLog implements Log {
         LogRoller roller = new LogRoller(state, swap, deletion, snapshots, forcer);
         SegmentAges ages = new SegmentAges(context.randomness());
         this.appender = new LogAppender(state, roller, ages, context.rules());
+        this.transactions = new SegmentedTransactions(this, state, appender, context.rules());
         this.head = new LogHead(
                 state, new LogHead.Parts(context.recoveryPoints(), roller, swap, deletion, epochWriter, forcer, ages));
         this.cleaning = new LogCleaning(context, state, new LogCleaning.Parts(swap, snapshots, forcer, head));
@@ -223,6 +225,11 @@ final class SegmentedLog implements Log {
     }
 
     @Override
+    public LogTransactions transactions() {
+        return transactions;
+    }
+
+    @Override
     public LogEnd truncateTo(long offset) {
         return truncator.truncateTo(offset);
     }
@@ -257,6 +264,8 @@ final class SegmentedLog implements Log {
         state.lock();
         try {
             state.requireUsable();
+            state.producers.onCommitted(state.committedBound());
+            state.producers.unstable().publish();
             return state.producers.expire(nowMs, state.config().producerIdExpiration());
         } finally {
             state.unlock();
@@ -318,7 +327,7 @@ final class SegmentedLog implements Log {
         state.lock();
         try {
             if (!state.isClosed()) {
-                snapshots.prune(recorded);
+                pruneSnapshots(recorded);
             }
         } catch (IOException e) {
             throw state.fence("prune", e);
@@ -348,8 +357,13 @@ final class SegmentedLog implements Log {
             LogEnd end = view.end();
             Invariant.check(end.equals(forcedEnd()), "nothing is appended while the log is closed");
             snapshots.writeUnlessThere(state.producers.snapshot(end, 0));
-            snapshots.prune(end.offset());
-            view.segments().active().forceIndex();
+            pruneSnapshots(end.offset());
+            Segment active = view.segments().active();
+            active.forceIndex();
+            if (state.needsAbortIndex(active)) {
+                active.aborts().seal(end.offset());
+                active.aborts().force();
+            }
             state.markClosed();
             flushes.onForcing();
             view.segments().all().forEach(Segment::release);
@@ -383,6 +397,17 @@ final class SegmentedLog implements Log {
             throw new KafkaStorageException(
                     "clear the recorded log end of", context.space().directory(), e);
         }
+    }
+
+    /** Runs an append under the lock, if the log leads in that epoch. */
+    AppendResult asLeader(int leaderEpoch, ByteBuffer batches, Append append) {
+        return append(Role.LEADER, leaderEpoch, batches, append);
+    }
+
+    /** A crash leaves the abort index of the recovery point's segment incomplete; without a snapshot its rebuild reads the whole log. */
+    private void pruneSnapshots(long recoveryPoint) throws IOException {
+        long base = state.lastView().segments().startFor(recoveryPoint).base();
+        snapshots.prune(recoveryPoint, Math.max(base, state.producers.firstAbortOffset()));
     }
 
     private AppendResult append(Role required, int leaderEpoch, ByteBuffer batches, Append append) {

@@ -30,7 +30,7 @@ final class ProducerStatesTest {
 
     private void append(ByteBuffer batch) {
         RecordBatch stored = RecordBatch.at(Batches.at(end, 0, batch), 0);
-        states.onAppended(stored);
+        states.onAppended(stored, 0);
         end = stored.nextOffset();
     }
 

@@ -34,7 +34,7 @@ public final class SegmentSwap {
     private SegmentSwap() {}
 
     /** The files to write what takes the place of the segments from {@code base} to below {@code endBase}. */
-    static SegmentFiles cleaned(Path directory, long base, long endBase) {
+    public static SegmentFiles cleaned(Path directory, long base, long endBase) {
         return SegmentFiles.staged(directory, base, stage(endBase, CLEANED_SUFFIX));
     }
 
@@ -58,7 +58,7 @@ public final class SegmentSwap {
 
     /** Deletes files that were not swapped; what fails is left to the next start. */
     static void discard(Files io, SegmentFiles cleaned) {
-        cleaned.all().forEach(file -> unlink(io, file));
+        cleaned.withAborts(io).forEach(file -> unlink(io, file));
     }
 
     private static void unlink(Files io, Path file) {
@@ -119,7 +119,7 @@ public final class SegmentSwap {
     }
 
     private static void deleteAll(Files io, SegmentFiles files) throws IOException {
-        for (Path file : files.all()) {
+        for (Path file : files.withAborts(io)) {
             io.deleteIfThere(file);
         }
     }

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -44,6 +43,11 @@ public final class AbortIndex {
      * @param stableOffset no transaction with a later marker begins below it, so a search can stop here
      */
     public record Entry(AbortedTxn txn, long stableOffset) {}
+
+    /** Takes entries. */
+    public interface Sink {
+        void accept(Entry entry) throws IOException;
+    }
 
     /**
      * What a file holds.
@@ -85,13 +89,14 @@ public final class AbortIndex {
             while (cursor.next() && cursor.isSound()) {
                 Entry entry = cursor.entry();
                 AbortedTxn txn = entry.txn();
-                if (txn.equals(trailer(base, txn.markerOffset(), entries).txn())) {
-                    boolean fits = entry.stableOffset() == entries
+                if (txn.producerId() == TRAILER) {
+                    boolean fits = txn.firstOffset() == base
+                            && entry.stableOffset() == entries
                             && sizeBytes == (entries + 1) * ENTRY_BYTES
                             && txn.markerOffset() > lastMarker;
                     return new Content(entries, fits ? OptionalLong.of(txn.markerOffset()) : OptionalLong.empty(), !fits);
                 }
-                if (txn.producerId() < 0 || txn.markerOffset() <= lastMarker) {
+                if (txn.markerOffset() <= lastMarker) {
                     break;
                 }
                 each.accept(entry);
@@ -134,7 +139,7 @@ public final class AbortIndex {
 
     /** Writes the trailer: the segment has no other aborts below {@code endOffset}. */
     public void seal(long endOffset) throws IOException {
-        write(List.of(trailer(files.base(), endOffset, summary.entries())));
+        write(List.of(new Entry(new AbortedTxn(TRAILER, files.base(), endOffset), summary.entries())));
         summary = hasFile() ? summary : Summary.EMPTY;
     }
 
@@ -160,12 +165,12 @@ public final class AbortIndex {
     }
 
     /**
-     * Passes on the entries that begin below {@code toOffset} and have their marker at or above {@code fromOffset}, until {@code each}
-     * returns false. Opens no file if the summary rules them out.
+     * Passes on the entries that begin below {@code toOffset} and have their marker at or above {@code fromOffset}. Opens no file
+     * if the summary rules them out.
      *
      * @throws IOException also if an entry is damaged
      */
-    public void search(long fromOffset, long toOffset, Predicate<Entry> each) throws IOException {
+    public void search(long fromOffset, long toOffset, Sink each) throws IOException {
         Summary known = summary;
         if (known.maxMarkerOffset() < fromOffset || known.minFirstOffset() >= toOffset) {
             return;
@@ -174,7 +179,10 @@ public final class AbortIndex {
             Cursor cursor = new Cursor(file, indexOf(file, known, fromOffset), known.entries());
             while (cursor.next()) {
                 Entry entry = soundEntry(cursor);
-                if ((entry.txn().firstOffset() < toOffset && !each.test(entry)) || entry.stableOffset() >= toOffset) {
+                if (entry.txn().firstOffset() < toOffset) {
+                    each.accept(entry);
+                }
+                if (entry.stableOffset() >= toOffset) {
                     return;
                 }
             }
@@ -217,10 +225,6 @@ public final class AbortIndex {
             file.truncate(summary.entries() * ENTRY_BYTES);
             file.append(bytes.flip());
         }
-    }
-
-    private static Entry trailer(long base, long endOffset, long entries) {
-        return new Entry(new AbortedTxn(TRAILER, base, endOffset), entries);
     }
 
     private static int crcOf(ByteBuffer bytes, int start) {

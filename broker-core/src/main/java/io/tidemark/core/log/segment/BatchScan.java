@@ -78,6 +78,18 @@ public final class BatchScan {
         return Objects.requireNonNull(header);
     }
 
+    /** A copy of that batch with its records; for one whose size the caller has checked. */
+    public RecordBatch whole() throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(nextPosition - position);
+        int offset = position - windowStart;
+        if (offset >= 0 && offset + bytes.limit() <= window.limit()) {
+            bytes.put(0, window, offset, bytes.limit());
+        } else {
+            file.readFully(bytes, position);
+        }
+        return RecordBatch.at(bytes.clear(), 0);
+    }
+
     /** Where that batch starts. */
     public int position() {
         return position;

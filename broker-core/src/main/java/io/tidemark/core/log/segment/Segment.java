@@ -33,6 +33,7 @@ public final class Segment {
     private final SegmentFiles files;
     private final long startPosition;
     private final SegmentIndexes indexes;
+    private final AbortIndex aborts;
     private final OnDemand<FileHandle> log;
     private final SegmentTimes times;
     private volatile int sizeBytes;
@@ -47,6 +48,7 @@ public final class Segment {
         this.files = files;
         this.startPosition = startPosition;
         this.indexes = new SegmentIndexes(space, files);
+        this.aborts = new AbortIndex(space.io(), files);
         this.times = new SegmentTimes(this, space.io());
         this.log = new OnDemand<>(space.descriptors(), () -> space.io().openForRead(files.log()));
     }
@@ -186,6 +188,11 @@ public final class Segment {
         return indexes.largest().timestampMs();
     }
 
+    /** The aborted transactions whose markers are in it. The log fills, seals and loads the index; the segment does the rest. */
+    public AbortIndex aborts() {
+        return aborts;
+    }
+
     /** The age of its records, whatever their timestamps are. */
     public SegmentTimes times() {
         return times;
@@ -305,6 +312,7 @@ public final class Segment {
      */
     public void truncateTo(long offset, int position) throws IOException {
         TimeIndex.Entry largest = indexes.truncateTo(offset);
+        aborts.truncateTo(offset);
         writer().truncate(position);
         sizeBytes = position;
         bad = bad.stream().filter(stretch -> stretch.position() < position).toList();
@@ -490,6 +498,9 @@ public final class Segment {
             handle.force();
         } else {
             indexes.force(this::forceFile);
+            if (aborts.hasFile()) {
+                forceFile(files.aborts());
+            }
             forceFile(files.log());
         }
     }

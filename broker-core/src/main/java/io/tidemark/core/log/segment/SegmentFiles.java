@@ -116,6 +116,15 @@ public final class SegmentFiles {
         return SUFFIXES.stream().map(this::path).toList();
     }
 
+    /** {@link #all()}, and the abort index if there is one. */
+    public List<Path> withAborts(Files io) {
+        List<Path> files = new ArrayList<>(all());
+        if (io.exists(aborts())) {
+            files.add(aborts());
+        }
+        return files;
+    }
+
     /** Gives the files the names of {@code target}, the log file, without which the others are nothing, last. */
     public void renameTo(Files io, SegmentFiles target) throws IOException {
         for (String suffix : SUFFIXES) {
@@ -138,11 +147,8 @@ public final class SegmentFiles {
     List<Path> markDeleted(Files io) {
         List<Path> renamed = new ArrayList<>();
         KafkaStorageException failure = null;
-        for (String suffix : SUFFIXES) {
-            failure = markDeleted(io, path(suffix), renamed, failure);
-        }
-        if (io.exists(aborts())) {
-            failure = markDeleted(io, aborts(), renamed, failure);
+        for (Path file : withAborts(io)) {
+            failure = markDeleted(io, file, renamed, failure);
         }
         if (failure != null) {
             throw failure;

@@ -1,0 +1,101 @@
+package io.tidemark.core.log;
+
+import io.tidemark.core.log.segment.AbortIndex;
+import io.tidemark.core.log.segment.BatchScan;
+import io.tidemark.core.log.segment.Segment;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TxnMarker;
+import io.tidemark.record.MarkerBatch;
+import io.tidemark.record.RecordBatch;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies a log's stored batches to producer states, from a snapshot on. It reads headers; only a batch that opens or ends a transaction is
+ * read whole and checked, because a flipped bit there would block or mislead readers.
+ */
+final class ProducerReplay {
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerReplay.class);
+
+    private final LogView view;
+    private final ProducerStates producers;
+    private long nextOffset;
+
+    /** Sets the states to the snapshot; without one, the replay begins with the first segment. */
+    ProducerReplay(LogView view, ProducerStates producers, Optional<ProducerSnapshot> snapshot) {
+        this.view = view;
+        this.producers = producers;
+        this.nextOffset = snapshot.map(ProducerSnapshot::endOffset)
+                .orElse(view.segments().first().base());
+        producers.clear();
+        snapshot.ifPresent(producers::restore);
+    }
+
+    /** The batches below this are applied. */
+    long nextOffset() {
+        return nextOffset;
+    }
+
+    /** Goes on to {@code endOffset}, the base of a segment or the end of the log, and passes on each aborted transaction. */
+    void upTo(long endOffset, AbortIndex.Sink aborted) throws IOException {
+        Segment segment = nextOffset < endOffset ? view.segments().startFor(nextOffset) : null;
+        while (segment != null && segment.base() < endOffset) {
+            Segment current = segment;
+            segment.scanSound(segment.scanStart(nextOffset), scan -> replay(current, scan, endOffset, aborted));
+            segment = view.segments().after(segment.base());
+        }
+        skipTo(endOffset);
+    }
+
+    private boolean replay(Segment segment, BatchScan scan, long endOffset, AbortIndex.Sink aborted)
+            throws IOException {
+        long fromOffset = nextOffset;
+        while (scan.next()) {
+            RecordBatch batch = scan.header();
+            if (batch.lastOffset() >= endOffset) {
+                continue;
+            }
+            skipTo(batch.baseOffset());
+            nextOffset = Math.max(nextOffset, batch.nextOffset());
+            AbortIndex.Entry entry = batch.baseOffset() >= fromOffset ? apply(segment, scan) : null;
+            if (entry != null) {
+                aborted.accept(entry);
+            }
+        }
+        return true;
+    }
+
+    /**
+     * A power loss can take the end of a log whose start offset had already passed it. The markers in that gap are never fetched again,
+     * and no record in front of it is read.
+     */
+    private void skipTo(long offset) {
+        if (offset > nextOffset && offset <= view.startOffset()) {
+            producers.forgetOpenTransactions();
+        }
+        nextOffset = Math.max(nextOffset, offset);
+    }
+
+    private AbortIndex.@Nullable Entry apply(Segment segment, BatchScan scan) throws IOException {
+        RecordBatch batch = scan.header();
+        long position = segment.startPosition() + scan.position();
+        boolean isOpen = batch.isTransactional() && producers.hasOpenTransaction(batch.producerId());
+        if (!batch.isControl()) {
+            boolean opens = batch.isTransactional() && !isOpen;
+            return !opens || scan.isCrcValid() ? producers.onAppended(batch, position) : null;
+        }
+        if (scan.isCrcValid()) {
+            return batch.sizeBytes() <= MarkerBatch.MAX_BYTES ? producers.onAppended(scan.whole(), position) : null;
+        }
+        if (!isOpen) {
+            return null;
+        }
+        // Left open, the transaction would share the outcome of the producer's next one.
+        LOG.error("the marker at offset {} of {} is damaged; treating it as an abort", batch.baseOffset(), segment);
+        ProducerIdAndEpoch producer = new ProducerIdAndEpoch(batch.producerId(), batch.producerEpoch());
+        return producers.onMarker(batch, new TxnMarker(producer, false, -1, TxnMarker.NO_NUMBER));
+    }
+}
