@@ -22,7 +22,7 @@ final class LogCleaning implements CleanableLog {
     private final Parts parts;
 
     /** What a pass and a swap need of the log. */
-    record Parts(OpenSwap swap, ProducerSnapshots snapshots, LogForcer forcer, LogHead head) {}
+    record Parts(OpenSwap swap, ProducerSnapshots snapshots, LogForcer forcer, LogHead head, LogTransactions transactions) {}
 
     LogCleaning(LogContext context, LogState state, Parts parts) {
         this.context = context;
@@ -89,7 +89,8 @@ final class LogCleaning implements CleanableLog {
     }
 
     /**
-     * The active segment is not forced: a file system has appends to a file wait while much of it is written back.
+     * The active segment is not forced: a file system has appends to a file wait while much of it is written back. Markers are the
+     * exception: the records of a transaction replace older ones, so its outcome must survive a power loss.
      *
      * @return empty if a segment was begun or cut meanwhile
      */
@@ -97,20 +98,33 @@ final class LogCleaning implements CleanableLog {
         parts.forcer.forceSealed();
         long activeBase = state.view().segments().active().base();
         Optional<ProducerSnapshot> whenRolled = parts.snapshots.read(activeBase);
+        Source source;
+        boolean hasUnforcedMarker;
         state.lock();
         try {
             if (state.view().segments().active().base() != activeBase) {
                 return Optional.empty();
             }
             // A segment that was sealed while the others were forced may yet be lost: its keys supersede nothing.
-            Snapshot snapshot = snapshotNow(parts.forcer.forcedEnd().offset());
+            long forcedEnd = parts.forcer.forcedEnd().offset();
+            Snapshot snapshot = snapshotNow(forcedEnd);
             List<ProducerState> producers = new ArrayList<>(state.producers.all());
             whenRolled.ifPresent(rolled -> producers.addAll(rolled.producers()));
-            long certainBelow = Math.min(activeBase, snapshot.committedBound());
-            return Optional.of(new Source(snapshot, keptFrom(producers, certainBelow)));
+            long certainBelow = Math.min(activeBase, Math.min(cleanableBound(), forcedEnd));
+            source = new Source(snapshot, keptFrom(producers, certainBelow), transactions());
+            hasUnforcedMarker = producers.stream().anyMatch(each -> each.txn().markerOffset() >= forcedEnd);
         } finally {
             state.unlock();
         }
+        if (hasUnforcedMarker) {
+            parts.forcer.force();
+        }
+        return Optional.of(source);
+    }
+
+    private Transactions transactions() {
+        boolean waits = context.rules().keeps(SafetyRule.MARKER_OUTLIVES_ABSENT_REPLICA);
+        return new Transactions(parts.transactions::aborted, waits ? parts.transactions.replicatedBound() : Long.MAX_VALUE);
     }
 
     /**
@@ -131,7 +145,9 @@ final class LogCleaning implements CleanableLog {
     /** The count of truncations first: a truncation in between shows when the swap is checked. */
     private Snapshot snapshotNow(long maxBound) {
         long truncations = state.truncations();
-        long committedBound = Math.min(cleanableBound(), maxBound);
+        long bound = cleanableBound();
+        long stableOffset = parts.transactions.firstUnstable(bound).map(LogTransactions.Start::offset).orElse(bound);
+        long committedBound = Math.min(Math.min(bound, stableOffset), maxBound);
         LogView view = state.lastView();
         return new Snapshot(
                 List.copyOf(view.segments().all()),

@@ -66,7 +66,7 @@ final class LogDump implements Callable<Integer> {
                 StoredBatch batch = next.get();
                 damaged |= !batch.isCrcValid();
                 out.entry(() -> LogText.json(batch), () -> LogText.line(batch));
-                if (records && batch.isCrcValid()) {
+                if (records && batch.isCrcValid() && batch.marker().isEmpty()) {
                     for (LogRecord record : reader.records(batch)) {
                         out.entry(() -> LogText.json(record), () -> LogText.line(record));
                     }

@@ -1,5 +1,6 @@
 package io.tidemark.cli.log;
 
+import io.tidemark.model.TxnMarker;
 import com.google.gson.JsonObject;
 import io.tidemark.core.log.offline.IndexEntry;
 import io.tidemark.core.log.offline.StoredBatch;
@@ -30,6 +31,18 @@ final class LogText {
         json.addProperty("maxTimestampMs", batch.maxTimestampMs());
         json.addProperty("crc", batch.crc());
         json.addProperty("valid", batch.isCrcValid());
+        if (batch.kind() == StoredBatch.Kind.TRANSACTIONAL) {
+            json.addProperty("transactional", true);
+            json.addProperty("producerId", batch.producer().producerId());
+            json.addProperty("producerEpoch", batch.producer().producerEpoch());
+        }
+        batch.marker().ifPresent(marker -> {
+            json.addProperty("marker", outcome(marker));
+            json.addProperty("producerId", marker.producer().id());
+            json.addProperty("producerEpoch", marker.producer().epoch());
+            json.addProperty("coordinatorEpoch", marker.coordinatorEpoch());
+            json.addProperty("transactionNumber", marker.number());
+        });
         return json;
     }
 
@@ -37,7 +50,20 @@ final class LogText {
         return "base " + batch.baseOffset() + " last " + batch.lastOffset() + " epoch " + batch.leaderEpoch()
                 + " crc " + batch.crc() + (batch.isCrcValid() ? "" : " (DAMAGED)") + " records "
                 + batch.recordCount() + " bytes " + batch.sizeBytes() + " position " + batch.position()
-                + " producer " + batch.producer();
+                + " " + origin(batch);
+    }
+
+    private static String origin(StoredBatch batch) {
+        if (batch.marker().isEmpty()) {
+            return "producer " + batch.producer() + (batch.kind() == StoredBatch.Kind.TRANSACTIONAL ? " transactional" : "");
+        }
+        TxnMarker marker = batch.marker().get();
+        return outcome(marker) + " marker of producer " + marker.producer().id() + " epoch " + marker.producer().epoch()
+                + " transaction " + marker.number() + " coordinator epoch " + marker.coordinatorEpoch();
+    }
+
+    private static String outcome(TxnMarker marker) {
+        return marker.commit() ? "COMMIT" : "ABORT";
     }
 
     static JsonObject json(LogRecord record) {

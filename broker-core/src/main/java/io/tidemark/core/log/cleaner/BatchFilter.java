@@ -1,5 +1,6 @@
 package io.tidemark.core.log.cleaner;
 
+import io.tidemark.record.MarkerBatch;
 import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.record.BatchCompactor;
 import io.tidemark.record.LogRecord;
@@ -19,12 +20,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A batch without any record left stays, empty, if it may end up as its producer's last one: it holds the sequence number that the
  * producer goes on from. For one thread.
+ *
+ * <p>The records of aborted transactions go. A marker is treated like a tombstone, whose time begins when it is no longer {@linkplain
+ * CleanedTransactions#end needed} and its producer has a later batch.
  */
 final class BatchFilter {
     private final CleanableLog.Source source;
     private final OffsetMap map;
     private final Bounds bounds;
     private final CleaningStats stats;
+    private final CleanedTransactions transactions;
 
     /**
      * Where and when.
@@ -59,16 +64,20 @@ final class BatchFilter {
         this.map = map;
         this.bounds = bounds;
         this.stats = stats;
+        this.transactions = new CleanedTransactions(source.transactions());
     }
 
-    /** What is left of the batch. */
+    /** What is left of the batch. Batches come in the order of the log. */
     Filtered filter(RecordBatch batch) {
         if (batch.baseOffset() >= bounds.endOffset()) {
             return Filtered.asIs(batch);
         }
+        if (batch.isControl()) {
+            return filterMarker(batch);
+        }
         List<LogRecord> kept = new ArrayList<>();
         boolean hasTombstone = false;
-        for (LogRecord record : batch.select(this::isLatest)) {
+        for (LogRecord record : transactions.isAborted(batch) ? List.<LogRecord>of() : batch.select(this::isLatest)) {
             if (keeps(batch, record)) {
                 kept.add(record);
                 hasTombstone |= record.value() == null && record.offset() < bounds.endOffset();
@@ -78,6 +87,7 @@ final class BatchFilter {
         if (kept.isEmpty()) {
             return isProducersLast(batch) ? emptied(batch) : Filtered.NOTHING;
         }
+        transactions.onKept(batch);
         OptionalLong horizonMs = hasTombstone ? OptionalLong.of(horizonMs(batch)) : OptionalLong.empty();
         horizonMs.ifPresent(stats::tombstonesUntil);
         boolean isSame = kept.size() == batch.recordCount()
@@ -85,6 +95,23 @@ final class BatchFilter {
         return isSame
                 ? Filtered.asIs(batch)
                 : new Filtered(Fate.CHANGED, BatchCompactor.retain(batch, kept, horizonMs));
+    }
+
+    private Filtered filterMarker(RecordBatch batch) {
+        if (transactions.end(batch) || isProducersLast(batch) || MarkerBatch.in(batch).isEmpty()) {
+            return Filtered.asIs(batch);
+        }
+        boolean hasHorizon = batch.deleteHorizonMs().isPresent();
+        long horizonMs = horizonMs(batch);
+        if (hasHorizon && bounds.now().wallMs() >= horizonMs) {
+            return Filtered.NOTHING;
+        }
+        stats.tombstonesUntil(horizonMs);
+        return hasHorizon
+                ? Filtered.asIs(batch)
+                : new Filtered(
+                        Fate.CHANGED,
+                        BatchCompactor.retain(batch, batch.select((key, offset) -> true), OptionalLong.of(horizonMs)));
     }
 
     private boolean isLatest(@Nullable ByteBuffer key, long offset) {

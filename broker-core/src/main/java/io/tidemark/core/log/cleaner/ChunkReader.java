@@ -158,7 +158,7 @@ final class ChunkReader {
                 throw new InvalidBatchException("CRC mismatch in " + batch);
             }
             if (!batch.hasOnlyKnownAttributes()) {
-                // Its keys may not replace others, as those of an aborted transaction would not.
+                // The attribute may mean that its keys replace no others.
                 throw new InvalidBatchException(
                         "a newer version wrote the attributes " + batch.attributes() + " of " + batch);
             }

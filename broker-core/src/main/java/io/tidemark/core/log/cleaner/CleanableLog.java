@@ -1,5 +1,6 @@
 package io.tidemark.core.log.cleaner;
 
+import io.tidemark.model.AbortedTxn;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentSpace;
@@ -60,6 +61,7 @@ public interface CleanableLog {
      * A log at one moment.
      *
      * @param segments in order; the last one is active
+     * @param committedBound not above the last stable offset
      * @param truncations so far
      */
     record Snapshot(
@@ -81,7 +83,24 @@ public interface CleanableLog {
      * @param keptFrom by the id of each live producer, the last offset of its last batch that is committed and durable; 0 if
      *     that is not known
      */
-    record Source(Snapshot snapshot, Map<Long, Long> keptFrom) {}
+    record Source(Snapshot snapshot, Map<Long, Long> keptFrom, Transactions transactions) {
+        /** Of a log without transactions. */
+        public Source(Snapshot snapshot, Map<Long, Long> keptFrom) {
+            this(snapshot, keptFrom, new Transactions((from, to) -> List.of(), 0));
+        }
+    }
+
+    /**
+     * The transactions below a snapshot's committed bound, which have all ended.
+     *
+     * @param replicatedBound every replica has the markers below it
+     */
+    record Transactions(Aborted aborted, long replicatedBound) {}
+
+    /** As {@link io.tidemark.core.log.LogTransactions#aborted}. */
+    interface Aborted {
+        List<AbortedTxn> between(long fromOffset, long toOffset);
+    }
 
     /**
      * What takes whose place.

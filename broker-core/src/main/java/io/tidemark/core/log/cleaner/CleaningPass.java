@@ -135,7 +135,7 @@ final class CleaningPass implements CleanerWork {
         tools.map().clear();
         if (made.hasDirtyPart()) {
             List<Segment> dirty = LogStatsReader.segments(snapshot, made.cleanEnd(), made.firstUncleanable());
-            mapper = new DirtyMapper(dirty, made, tools, stats);
+            mapper = new DirtyMapper(dirty, made, tools, stats, begun().transactions());
         } else {
             planGroups(made.cleanEnd());
         }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Puts the last offset of each key of the dirty part into the map. For one thread.
+ * Puts the last offset of each key of the dirty part into the map, without markers and aborted records. For one thread.
  *
  * <p>If the map gets full, the dirty part ends behind the last batch that fitted whole; if not even the first one does, inside
  * that one: there is always some progress. A map that is empty at the end says that there is no key, and nothing about
@@ -16,6 +16,7 @@ final class DirtyMapper {
     private final OffsetMap map;
     private final ChunkReader reader;
     private final CleaningStats stats;
+    private final CleanedTransactions transactions;
     private final long firstDirty;
     private final long firstUncleanable;
     private long endOffset;
@@ -27,7 +28,8 @@ final class DirtyMapper {
      *
      * @param segments that hold the part from {@code plan}'s first dirty to its first uncleanable offset
      */
-    DirtyMapper(List<Segment> segments, CleaningPlan plan, CleaningTools tools, CleaningStats stats) {
+    DirtyMapper(List<Segment> segments, CleaningPlan plan, CleaningTools tools, CleaningStats stats, CleanableLog.Transactions transactions) {
+        this.transactions = new CleanedTransactions(transactions);
         this.map = tools.map();
         this.reader = new ChunkReader(segments, plan.firstUncleanable(), tools.ioBufferBytes());
         this.stats = stats;
@@ -76,6 +78,9 @@ final class DirtyMapper {
     /** Puts the batch's keys; answers the offset of the first that did not fit, or -1. */
     private long put(RecordBatch batch) {
         missed = -1;
+        if (batch.isControl() || transactions.isAborted(batch)) {
+            return missed;
+        }
         batch.select((key, offset) -> {
             if (missed < 0 && key != null && offset >= firstDirty && !map.put(key, offset)) {
                 missed = offset;

@@ -1,5 +1,7 @@
 package io.tidemark.core.log.offline;
 
+import io.tidemark.record.MarkerBatch;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.segment.BatchScan;
@@ -43,8 +45,10 @@ public final class LogFileReader implements Closeable {
         if (!scan.next()) {
             return Optional.empty();
         }
+        boolean isCrcValid = scan.isCrcValid();
+        boolean mayBeMarker = isCrcValid && scan.header().isControl() && scan.header().sizeBytes() <= MarkerBatch.MAX_BYTES;
+        Optional<TxnMarker> marker = mayBeMarker ? MarkerBatch.in(scan.whole()) : Optional.empty();
         RecordBatch header = scan.header();
-        ProducerStamp producer = stampOf(header);
         return Optional.of(new StoredBatch(
                 scan.position(),
                 header.sizeBytes(),
@@ -54,9 +58,11 @@ public final class LogFileReader implements Closeable {
                 header.partitionLeaderEpoch(),
                 header.maxTimestampMs(),
                 header.attributes() & CODEC_MASK,
-                producer,
+                stampOf(header),
                 header.crc(),
-                scan.isCrcValid()));
+                isCrcValid,
+                kindOf(header),
+                marker));
     }
 
     /** Why reading ended before the end of the file, and where. */
@@ -91,6 +97,13 @@ public final class LogFileReader implements Closeable {
     @Override
     public void close() throws IOException {
         file.close();
+    }
+
+    private static StoredBatch.Kind kindOf(RecordBatch header) {
+        if (header.isControl()) {
+            return StoredBatch.Kind.CONTROL;
+        }
+        return header.isTransactional() ? StoredBatch.Kind.TRANSACTIONAL : StoredBatch.Kind.PLAIN;
     }
 
     private static ProducerStamp stampOf(RecordBatch header) {

@@ -73,6 +73,9 @@ public final class LogFinder {
         if (sought instanceof Sought.AtOffset at) {
             return batch.lastOffset() >= at.offset() && (batch.recordCount() > 0 || !batch.isCrcValid());
         }
+        if (batch.marker().isPresent()) {
+            return false;
+        }
         return !(sought instanceof Sought.AtTime at) || batch.maxTimestampMs() >= at.timestampMs();
     }
 

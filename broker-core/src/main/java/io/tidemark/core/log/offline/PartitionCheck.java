@@ -37,6 +37,7 @@ final class PartitionCheck {
         NavigableSet<Long> bases = OfflineTarget.bases(run.io(), directory);
         tellOrphans(directory, bases);
         List<CrossCheck> epochs = epochCheck(directory);
+        MarkerCheck markers = new MarkerCheck(run);
         long denseFrom = denseFrom(directory);
         Extent extent = new Extent(0, NO_EPOCH);
         for (long base : bases) {
@@ -52,10 +53,11 @@ final class PartitionCheck {
             }
             Place place = new Place(
                     base, Math.max(base, extent.nextOffset()), extent.lastEpoch(), base == bases.last(), denseFrom);
-            extent = segment(files.log(), OptionalLong.of(base), place, epochs);
+            extent = segment(files.log(), OptionalLong.of(base), place, epochs, markers);
         }
         long end = extent.nextOffset();
         epochs.forEach(check -> check.onEnd(end));
+        markers.onEnd(end);
         return new Range(bases.isEmpty() ? 0 : bases.first(), end);
     }
 
@@ -68,7 +70,9 @@ final class PartitionCheck {
         run.cannotKnow(
                 "whether the file agrees with the partition's epochs and other segments: it was checked alone; verify the directory for that");
         long first = base.orElse(0);
-        segment(log, base, new Place(first, first, NO_EPOCH, true, Long.MAX_VALUE), List.of());
+        MarkerCheck markers = new MarkerCheck(run);
+        Place place = new Place(first, first, NO_EPOCH, true, Long.MAX_VALUE);
+        markers.onEnd(segment(log, base, place, List.of(), markers).nextOffset());
     }
 
     /** In the middle of a cleaner's swap some offsets are in a file that is no segment yet. */
@@ -86,15 +90,17 @@ final class PartitionCheck {
         }
     }
 
-    private Extent segment(Path log, OptionalLong base, Place place, List<CrossCheck> epochs) throws IOException {
+    private Extent segment(Path log, OptionalLong base, Place place, List<CrossCheck> epochs, MarkerCheck markers) throws IOException {
         List<CrossCheck> own = new ArrayList<>();
         if (base.isPresent()) {
             SegmentFiles files = new SegmentFiles(OfflineTarget.directoryOf(log), base.getAsLong());
             addIndexCheck(files, own);
             addTimeIndexCheck(files, own);
+            markers.beginSegment(files);
         }
         List<CrossCheck> all = new ArrayList<>(own);
         all.addAll(epochs);
+        all.add(markers);
         Extent extent = new SegmentCheck(run, log, place, all).run();
         own.forEach(check -> check.onEnd(extent.nextOffset()));
         return extent;

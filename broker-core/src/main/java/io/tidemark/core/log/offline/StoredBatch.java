@@ -1,5 +1,7 @@
 package io.tidemark.core.log.offline;
 
+import java.util.Optional;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.record.ProducerStamp;
 
 /**
@@ -16,6 +18,8 @@ import io.tidemark.record.ProducerStamp;
  * @param producer who sent it
  * @param crc stored CRC-32C
  * @param isCrcValid whether the bytes match it
+ * @param kind by its attributes
+ * @param marker of a control batch whose CRC is valid and whose record is one
  */
 public record StoredBatch(
         int position,
@@ -28,4 +32,18 @@ public record StoredBatch(
         int codec,
         ProducerStamp producer,
         long crc,
-        boolean isCrcValid) {}
+        boolean isCrcValid,
+        Kind kind,
+        Optional<TxnMarker> marker) {
+    /** What a batch holds. */
+    public enum Kind {
+        PLAIN,
+        TRANSACTIONAL,
+        CONTROL
+    }
+
+    /** A plain batch. */
+    public StoredBatch(int position, int sizeBytes, long baseOffset, long lastOffset, int recordCount, int leaderEpoch, long maxTimestampMs, int codec, ProducerStamp producer, long crc, boolean isCrcValid) {
+        this(position, sizeBytes, baseOffset, lastOffset, recordCount, leaderEpoch, maxTimestampMs, codec, producer, crc, isCrcValid, Kind.PLAIN, Optional.empty());
+    }
+}
