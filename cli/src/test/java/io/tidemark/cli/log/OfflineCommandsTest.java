@@ -1,5 +1,9 @@
 package io.tidemark.cli.log;
 
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TxnMarker;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.MarkerBatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
@@ -93,6 +97,19 @@ final class OfflineCommandsTest {
         byte[] bytes = Files.readAllBytes(file);
         bytes[position] = (byte) ~bytes[position];
         Files.write(file, bytes);
+    }
+
+    @Test
+    void shouldDumpAMarkerInsteadOfItsRecord() throws IOException {
+        ByteBuffer marker = MarkerBatch.of(new TxnMarker(new ProducerIdAndEpoch(7, (short) 2), false, 5, 11), TIME_MS);
+        RecordBatch.at(marker, 0).assign(3, 3);
+        byte[] bytes = new byte[marker.remaining()];
+        marker.get(bytes);
+        Files.write(log, bytes, StandardOpenOption.APPEND);
+
+        assertThat(run("dump", log, "--records")).isZero();
+
+        assertThat(out.toString().strip()).endsWith("ABORT marker of producer 7 epoch 2 transaction 11 coordinator epoch 5");
     }
 
     @Test
