@@ -63,7 +63,12 @@ public final class Caller {
 
     /** Whether it has the right. For describing rights, not for enforcing them: it reports no refusal. */
     public boolean may(Access access) {
-        return policy == null || policy.get().objection(principal, access).isEmpty();
+        return objection(access).isEmpty();
+    }
+
+    /** Why it lacks the right, if it does. Like {@link #may}, it reports no refusal. */
+    public Optional<String> objection(Access access) {
+        return policy == null ? Optional.empty() : policy.get().objection(principal, access);
     }
 
     /** Why the operation on the topic is refused, if it is. Like those below, it reports the refusal. */

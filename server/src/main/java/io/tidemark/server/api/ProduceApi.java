@@ -81,13 +81,9 @@ public final class ProduceApi {
         if (transaction == null) {
             return null;
         }
-        Optional<TxnResponse.Failed> refusal = TransactionApi.refusal(caller, Access.Operation.WRITE, transaction.id());
-        if (refusal.isPresent()) {
-            return new PartError(refusal.get().error(), refusal.get().message());
-        }
-        return request.acks() == Acks.ALL
-                ? null
-                : new PartError(ErrorCode.INVALID_REQUIRED_ACKS, "a transactional produce needs acks=all");
+        return TransactionApi.refusal(caller, Access.Operation.WRITE, transaction.id())
+                .map(refusal -> new PartError(refusal.error(), refusal.message()))
+                .orElse(null);
     }
 
     private static @Nullable PartError check(Caller caller, Produce.Request request, Produce.Part part) {

@@ -1,5 +1,6 @@
 package io.tidemark.server.txn;
 
+import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicPartition;
@@ -73,7 +74,8 @@ public final class TxnProduces {
     /** Implements {@link TxnService#produce}. */
     public Cancellable produce(Produce.Request request, Consumer<List<Produce.Result>> callback) {
         Produce.Transaction transaction = request.transaction();
-        if (transaction == null || (!isWaiting(transaction.id()) && opening(request.parts()) == null)) {
+        // The leader refuses a transactional produce with other acks.
+        if (transaction == null || request.acks() != Acks.ALL || (!isWaiting(transaction.id()) && opening(request.parts()) == null)) {
             return leader.produce(request, callback);
         }
         HeldProduce held = new HeldProduce(leader, request, transaction, callback);
@@ -189,7 +191,7 @@ public final class TxnProduces {
     private static @Nullable ProducerIdAndEpoch producerOf(Produce.Part part) {
         try {
             RecordBatch first = RecordBatch.at(part.batches(), part.batches().position());
-            return first.isTransactional() && first.hasProducerId() && first.producerEpoch() >= 0
+            return first.isTransactional() && first.hasProducerId()
                     ? new ProducerIdAndEpoch(first.producerId(), first.producerEpoch())
                     : null;
         } catch (InvalidBatchException e) {

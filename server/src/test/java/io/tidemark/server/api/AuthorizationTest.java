@@ -86,7 +86,8 @@ final class AuthorizationTest {
             new GroupApi(spy(GroupCoordinator.class), spy(Supplier.class), spy(Executor.class), spy(Scheduler.class)),
             new LagApi(
                     spy(GroupCoordinator.class),
-                    new ClusterLags(spy(Supplier.class), spy(LagRoute.class), spy(EventLoop.class))));
+                    new ClusterLags(spy(Supplier.class), spy(LagRoute.class), spy(EventLoop.class))),
+            new TransactionApi(spy(TxnService.class), spy(Supplier.class)));
 
     @FunctionalInterface
     private interface Call {
@@ -99,8 +100,8 @@ final class AuthorizationTest {
                 .flatMap(part -> Stream.of(part.getType().getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .map(AuthorizationTest::name)
-                // A token or a lease reveals nothing, and a listing is filtered instead of refused: see GroupApiTest.
-                .filter(name -> !List.of("FetchApi.lease", "GroupApi.newToken", "GroupApi.list")
+                // A token, a lease or the format reveals nothing, and a listing is filtered instead of refused.
+                .filter(name -> !List.of("FetchApi.lease", "GroupApi.newToken", "GroupApi.list", "TransactionApi.isEnabled", "TransactionApi.list")
                         .contains(name));
     }
 
@@ -279,6 +280,21 @@ final class AuthorizationTest {
                 () -> GroupApiTest.RIGHTS
                         .keySet()
                         .forEach(each -> api.groups().call(caller, each, this::noteGroupRefusal));
+            default -> transactionCall(operation);
+        };
+    }
+
+    private Call transactionCall(String operation) {
+        TransactionApi transactions = api.transactions();
+        ProducerIdAndEpoch producer = new ProducerIdAndEpoch(1, (short) 0);
+        var transaction = new Produce.Transaction("secret", TxnProtocol.V2);
+        return switch (operation) {
+            case "TransactionApi.find" -> () -> transactions.find(caller, "secret", this::noteIdRefusal);
+            case "TransactionApi.call" -> () -> transactions.call(caller, new TxnRequest.Describe("secret"), this::noteIdRefusal);
+            case "TransactionApi.addGroup" -> () -> transactions.addGroup(caller, "secret", producer, "g", this::noteIdRefusal);
+            case "TransactionApi.commitOffsets" -> () -> transactions.commitOffsets(caller, transaction, producer, null, this::noteIdRefusal, null);
+            case "TransactionApi.producers" -> () -> errors.add(transactions.producers(caller, SECRET).error());
+            case "TransactionApi.abortOpenAt" -> () -> transactions.abortOpenAt(caller, SECRET, 0, errors::add);
             default -> throw new AssertionError(operation + " needs a case in this test");
         };
     }
@@ -327,6 +343,11 @@ final class AuthorizationTest {
 
     private void noteGroupRefusal(Response response) {
         assertThat(((Response.Failed) response).error()).isEqualTo(GroupError.GROUP_AUTHORIZATION_FAILED);
+        errors.add(ErrorCode.AUTHORIZATION_FAILED);
+    }
+
+    private void noteIdRefusal(TxnResponse response) {
+        assertThat(((TxnResponse.Failed) response).error()).isEqualTo(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         errors.add(ErrorCode.AUTHORIZATION_FAILED);
     }
 

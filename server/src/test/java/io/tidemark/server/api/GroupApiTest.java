@@ -60,6 +60,7 @@ final class GroupApiTest {
     private static final GroupRecord.Client CLIENT = new GroupRecord.Client("client", "host");
     private static final TopicPartition OPEN = new TopicPartition("open", 0);
     private static final TopicPartition SECRET = new TopicPartition("secret", 0);
+    private static final GroupRequest IN_TRANSACTION = new GroupEvent.CommitInTransaction(commit(OPEN), 7, 1);
 
     /** A request of each kind, with what it needs on its group. */
     static final Map<GroupRequest, Operation> RIGHTS = Map.of(
@@ -98,7 +99,7 @@ final class GroupApiTest {
     // Fails if: a request kind needs another right than in Kafka, or a new kind has no case here
     @Test
     void shouldNeedExactlyKafkasRightOnTheGroup() {
-        assertThat(RIGHTS.keySet().stream().<Class<?>>map(Object::getClass))
+        assertThat(Stream.concat(RIGHTS.keySet().stream(), Stream.of(IN_TRANSACTION)).<Class<?>>map(Object::getClass))
                 .containsExactlyInAnyOrder(GroupRequest.class.getPermittedSubclasses());
         for (Operation granted : List.of(READ, DESCRIBE, DELETE)) {
             allow(Access.toGroup(granted, "g"), Access.toGroup(Operation.ALL, "h"));
@@ -159,6 +160,25 @@ final class GroupApiTest {
 
         next = new Response.Fetched(new TreeMap<>(Map.of(OPEN, offset, SECRET, offset)));
         assertThat(call(new FetchOffsets(1, "g", MEMBER, 1, null))).isEqualTo(new Response.Fetched(open));
+    }
+
+    // Fails if: the copy of a request or response for a restricted caller loses what concerns transactions
+    @Test
+    void shouldReportTheUnstablePartitionsThatTheCallerMayDescribe() {
+        allow(Access.toGroup(DESCRIBE, "g"), Access.toTopic(DESCRIBE, "open"));
+        next = new Response.Fetched(new TreeMap<>(), sorted(), sorted(OPEN, SECRET));
+        FetchOffsets stable = new FetchOffsets(1, "g", MEMBER, 1, null, true);
+
+        assertThat(call(stable)).isEqualTo(new Response.Fetched(new TreeMap<>(), sorted(), sorted(OPEN)));
+        assertThat(submitted).containsExactly(stable);
+    }
+
+    @Test
+    void shouldLeaveOffsetsOfTransactionsToTheirOwnApi() {
+        caller = Caller.ANONYMOUS;
+
+        assertThat(error(call(IN_TRANSACTION))).isEqualTo(GroupError.INVALID_REQUEST);
+        assertThat(submitted).isEmpty();
     }
 
     @Test

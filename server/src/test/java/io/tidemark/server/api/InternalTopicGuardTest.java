@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class InternalTopicGuardTest {
     private final List<ErrorCode> outcomes = new ArrayList<>();
     private final SortedMap<String, TopicState> topics = new TreeMap<>();
+    private int format = StorageFormat.TRANSACTIONS;
     private final AdminRoute guard = new InternalTopicGuard(
             new AdminRoute() {
                 @Override
@@ -34,9 +35,9 @@ final class InternalTopicGuardTest {
                     outcomes.add(ErrorCode.NONE);
                 }
             },
-            () -> new ClusterView(1, 1, new TreeMap<>(), topics, BrokerPolicy.NONE));
+            () -> new ClusterView(1, 1, new TreeMap<>(), topics, BrokerPolicy.NONE).withFormat(format));
 
-    /** In a request, $ names the offsets topic and @ the key cleanup.policy. */
+    /** In a request, $ names the internal topic and @ the key cleanup.policy. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     # policy of the topic, if it exists | call | request | is refused
@@ -61,23 +62,39 @@ final class InternalTopicGuardTest {
                     compact | TransferLeader   | partition {topic: "__consumer_offsets"} | false
                     compact | MovePartitions   | targets {partition {topic: "__consumer_offsets"}} | false
                     """)
-    void shouldRefuseOnlyWhatWouldDamageTheOffsets(String policy, String call, String request, boolean isRefused)
+    void shouldRefuseOnlyWhatWouldDamageAnInternalTopic(String policy, String call, String request, boolean isRefused)
             throws TextFormat.ParseException {
-        if (policy != null) {
-            SortedMap<String, String> configs = new TreeMap<>(Map.of("cleanup.policy", policy));
-            topics.put(
-                    TopicNames.OFFSETS,
-                    new TopicState(TopicNames.OFFSETS, new TopicId(1, 2), configs, new TreeMap<>()));
+        for (String name : List.of(TopicNames.OFFSETS, TopicNames.TRANSACTIONS)) {
+            topics.clear();
+            if (policy != null) {
+                add(name, policy);
+            }
+
+            forward(
+                    ControllerCalls.ALL.stream()
+                            .filter(each -> each.kind().name().equals(call))
+                            .findFirst()
+                            .orElseThrow(),
+                    request.replace("$", "name: '" + name + "'").replace("@", "key: 'cleanup.policy'"));
         }
 
-        forward(
-                ControllerCalls.ALL.stream()
-                        .filter(each -> each.kind().name().equals(call))
-                        .findFirst()
-                        .orElseThrow(),
-                request.replace("$", "name: '__consumer_offsets'").replace("@", "key: 'cleanup.policy'"));
+        assertThat(outcomes).hasSize(2).containsOnly(isRefused ? ErrorCode.POLICY_VIOLATION : ErrorCode.NONE);
+    }
 
-        assertThat(outcomes).containsExactly(isRefused ? ErrorCode.POLICY_VIOLATION : ErrorCode.NONE);
+    @Test
+    void shouldLetUsersDeleteTheirOwnTransactionTopicUntilTheFormatIsRaised() throws TextFormat.ParseException {
+        format = StorageFormat.FIRST;
+        add(TopicNames.OFFSETS, "compact");
+        add(TopicNames.TRANSACTIONS, "compact");
+
+        forward(ControllerCalls.DELETE_TOPIC, "name: '__transaction_state'");
+        forward(ControllerCalls.DELETE_TOPIC, "name: '__consumer_offsets'");
+
+        assertThat(outcomes).containsExactly(ErrorCode.NONE, ErrorCode.POLICY_VIOLATION);
+    }
+
+    private void add(String name, String policy) {
+        topics.put(name, new TopicState(name, new TopicId(1, name.length()), new TreeMap<>(Map.of("cleanup.policy", policy)), new TreeMap<>()));
     }
 
     @SuppressWarnings("unchecked") // The rpc's marshaller knows the type of its request.

@@ -70,6 +70,19 @@ final class PeersIT extends TwoBrokers {
         assertThat(next(lags)).containsExactly(Lag.unknown(ErrorCode.BROKER_NOT_AVAILABLE));
     }
 
+    @Test
+    void shouldFailCallsOfTransactionsRetriablyIfTheBrokerLacksTheRpc() throws InterruptedException {
+        BlockingQueue<ErrorCode> errors = new LinkedBlockingQueue<>();
+        ProducerIdAndEpoch producer = new ProducerIdAndEpoch(7, (short) 0);
+        TxnPeers peers = new GrpcTxnPeers(one.connections);
+
+        peers.writeMarkers(two.registration(), List.of(new TxnPeers.MarkerWrite(PARTITION, new TxnMarker(producer, true, 0, 1))), errors::addAll);
+        assertThat(next(errors).isRetriable()).isTrue();
+
+        peers.submit(two.registration(), new TxnRequest.Verify("id", producer, new TreeSet<>(List.of(PARTITION))), response -> errors.add(((TxnResponse.Failed) response).error()));
+        assertThat(next(errors)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldReachARestartedBrokerSoon(boolean withNews) throws Exception {

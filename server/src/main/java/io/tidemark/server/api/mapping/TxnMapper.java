@@ -31,9 +31,8 @@ public final class TxnMapper {
     }
 
     public static ProducerIdAndEpoch fromWire(TransactionProducer wire) {
-        if (wire.getId() < 0 || wire.getEpoch() < 0 || wire.getEpoch() > Short.MAX_VALUE) {
-            throw new IllegalArgumentException(
-                    "a producer needs an id that is not negative, and an epoch from 0 to " + Short.MAX_VALUE);
+        if (wire.getEpoch() != (short) wire.getEpoch()) {
+            throw new IllegalArgumentException("a producer epoch must fit in 16 bits");
         }
         return new ProducerIdAndEpoch(wire.getId(), (short) wire.getEpoch());
     }

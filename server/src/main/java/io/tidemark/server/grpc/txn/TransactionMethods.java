@@ -95,7 +95,7 @@ public final class TransactionMethods implements UnaryService.Methods {
                     caller, transaction, producer, commit, fail, response -> succeed.accept(toWire(response)));
         } else if (request instanceof DescribeProducersRequest describe) {
             TopicPartition partition = AdminMapper.fromWire(describe.getPartition());
-            return () -> succeed.accept(toWire(partition, api.producers(caller, partition)));
+            return () -> succeed.accept(toWire(caller, partition, api.producers(caller, partition)));
         } else if (request instanceof AbortHangingTransactionRequest abort) {
             TopicPartition partition = AdminMapper.fromWire(abort.getPartition());
             return () -> api.abortOpenAt(
@@ -106,7 +106,7 @@ public final class TransactionMethods implements UnaryService.Methods {
                             AbortHangingTransactionResponse.getDefaultInstance(),
                             error,
                             partition,
-                            Access.toCluster(Access.Operation.ALTER))));
+                            caller.objection(Access.toCluster(Access.Operation.ALTER)))));
         }
         TxnRequest parsed = fromWire(request);
         return () -> api.call(caller, parsed, respond);
@@ -178,7 +178,7 @@ public final class TransactionMethods implements UnaryService.Methods {
                         .build();
     }
 
-    private static DescribeProducersResponse toWire(TopicPartition partition, MarkerHandler.Producers found) {
+    private static DescribeProducersResponse toWire(Caller caller, TopicPartition partition, MarkerHandler.Producers found) {
         DescribeProducersResponse.Builder wire = DescribeProducersResponse.newBuilder();
         found.producers().forEach(each -> wire.addProducersBuilder()
                 .setProducer(TxnMapper.toWire(each.producer()))
@@ -187,13 +187,13 @@ public final class TransactionMethods implements UnaryService.Methods {
                 .setCoordinatorEpoch(each.coordinatorEpoch())
                 .setOpenTransactionFirstOffset(each.openTxnFirstOffset()));
         return withError(
-                wire.build(), found.error(), partition, Access.toTopic(Access.Operation.READ, partition.topic()));
+                wire.build(), found.error(), partition, caller.objection(Access.toTopic(Access.Operation.READ, partition.topic())));
     }
 
-    private static <A extends Message> A withError(A response, ErrorCode error, TopicPartition partition, Access needed) {
+    private static <A extends Message> A withError(A response, ErrorCode error, TopicPartition partition, Optional<String> denial) {
         String message = switch (error) {
             case NONE -> "";
-            case AUTHORIZATION_FAILED -> "the ACLs do not allow " + needed;
+            case AUTHORIZATION_FAILED -> denial.orElse("the ACLs did not allow the call");
             case INVALID_TXN_STATE -> "no open transaction begins at that offset of " + partition;
             case NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION -> "this broker does not lead " + partition;
             default -> error + " for " + partition;
