@@ -71,7 +71,7 @@ final class ArchitectureTest extends ArchitectureContract {
     void shouldAssembleABrokerWithoutATransportOrAThread() {
         check(noClasses()
                 .that()
-                .resideInAPackage("io.tidemark.server.broker..")
+                .resideInAnyPackage("io.tidemark.server.broker..", "io.tidemark.server.txn..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(

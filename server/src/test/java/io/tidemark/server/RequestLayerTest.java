@@ -51,6 +51,8 @@ import io.tidemark.server.lag.LagRoute;
 import io.tidemark.server.lag.LeaderLags;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
+import io.tidemark.server.txn.TxnService;
+import io.tidemark.txn.TxnCoordinator;
 import org.junit.jupiter.api.Test;
 
 /** No transport can get around {@code server.api}, and so around the ACLs. */
@@ -124,6 +126,8 @@ final class RequestLayerTest {
         onlyTransportOf(LocalController.class, ControllerService.class);
         onlyTransportOf(LocalLeader.class, LeaderService.class);
         onlyTransportOf(LeaderLags.class, LeaderService.class);
+        onlyTransportOf(TxnService.class, LeaderService.class);
+        onlyTransportOf(TxnCoordinator.class, LeaderService.class);
         onlyTransportOf(ReplicaFetchPort.class, ReplicaFetchService.class);
         onlyTransportOf(PushTarget.class, BrokerCommandService.class);
     }

@@ -2,16 +2,13 @@ package io.tidemark.server.api;
 
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.model.Access;
-import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicNames;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
-import io.tidemark.txn.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

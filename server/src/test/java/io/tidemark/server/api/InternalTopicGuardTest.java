@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicState;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

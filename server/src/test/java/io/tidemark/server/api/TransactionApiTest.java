@@ -11,11 +11,41 @@ import static io.tidemark.model.ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 import static io.tidemark.server.txn.TxnFixtures.sorted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.groups.GroupError;
+import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.Response;
+import io.tidemark.model.Access;
 import io.tidemark.model.Acks;
 import io.tidemark.model.Acl;
+import io.tidemark.model.AclPolicy;
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.StorageFormat;
+import io.tidemark.model.TopicNames;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnDescription;
+import io.tidemark.model.TxnProtocol;
+import io.tidemark.model.TxnState;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.txn.TxnService;
+import io.tidemark.txn.TxnCoordinator;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.txn.TxnResponse;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** The rights of each request about a transaction, and the check of the format. */
 final class TransactionApiTest {

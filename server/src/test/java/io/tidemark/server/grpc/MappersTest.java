@@ -17,15 +17,22 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.TxnMarker;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.fetch.ReplicaFetch;
 import io.tidemark.replication.partition.Follower;
 import io.tidemark.server.api.mapping.ErrorCodes;
+import io.tidemark.server.api.mapping.TxnMapper;
 import io.tidemark.server.grpc.control.CommandMapper;
 import io.tidemark.server.grpc.data.ReplicaFetchMapper;
+import io.tidemark.server.txn.TxnPeers;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.txn.TxnResponse;
 import io.tidemark.wire.internal.v1.DescribeLogEndsRequest;
 import io.tidemark.wire.internal.v1.LogEndQuery;
 import io.tidemark.wire.internal.v1.PushResponse;
@@ -33,7 +40,9 @@ import io.tidemark.wire.internal.v1.ReplicaFetchPartition;
 import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -95,6 +104,22 @@ final class MappersTest {
         assertThat(ErrorCodes.toWire(code).getNumber())
                 .isEqualTo(List.of(ErrorCode.values()).indexOf(code));
         assertThat(ErrorCodes.fromWire(ErrorCodes.toWire(code))).isEqualTo(code);
+    }
+
+    @Test
+    void shouldKeepWhatBrokersSendForTransactions() {
+        ProducerIdAndEpoch producer = new ProducerIdAndEpoch(7, Short.MAX_VALUE);
+        TopicPartition partition = new TopicPartition("a", 2);
+        SortedSet<TopicPartition> partitions = new TreeSet<>(List.of(partition));
+        List<TxnPeers.MarkerWrite> writes = List.of(new TxnPeers.MarkerWrite(partition, new TxnMarker(producer, true, 4, 9)));
+
+        assertThat(TxnMapper.fromWire(TxnMapper.toWire(writes))).isEqualTo(writes);
+        for (TxnRequest request : List.of(new TxnRequest.Verify("id", producer, partitions), new TxnRequest.Add("id", producer, partitions, TxnProtocol.V2))) {
+            assertThat(TxnMapper.fromWire(TxnMapper.toWire(request))).isEqualTo(request);
+        }
+        for (TxnResponse response : List.of(new TxnResponse.Added(9), new TxnResponse.Failed(io.tidemark.model.ErrorCode.PRODUCER_FENCED, "why"))) {
+            assertThat(TxnMapper.fromWire(TxnMapper.toWire(response))).isEqualTo(response);
+        }
     }
 
     @Test

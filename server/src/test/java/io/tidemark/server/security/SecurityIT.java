@@ -64,7 +64,7 @@ import org.slf4j.LoggerFactory;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SecurityIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Pattern RIGHT = Pattern.compile("^\\| (\\w+) on (?:a|the) (topic|group|cluster) \\|(.*)");
+    private static final Pattern RIGHT = Pattern.compile("^\\| (\\w+) on (?:a|the) (topic|group|transactional id|cluster) \\|(.*)");
 
     private SecuredBrokers cluster;
     private TestAuthority foreign;
@@ -120,8 +120,8 @@ final class SecurityIT {
         List<String> page = Files.readAllLines(Path.of("..", "docs", "security.md"));
         List<MethodDescriptor<?, ?>> all = EveryRpc.of(root);
         all.removeIf(method -> method.getFullMethodName().startsWith("grpc."));
-        // It filters instead of refusing, which GroupApiTest checks.
-        all.removeIf(method -> method.getBareMethodName().equals("ListGroups"));
+        // They filter instead of refusing, which GroupApiTest and TransactionApiTest check.
+        all.removeIf(method -> List.of("ListGroups", "ListTransactions").contains(method.getBareMethodName()));
         assertThat(all).hasSizeGreaterThanOrEqualTo(27);
 
         for (MethodDescriptor<?, ?> method : all) {
@@ -178,7 +178,7 @@ final class SecurityIT {
             case "SubscribeGroup" -> "start { group: 'secret' topics: 'secret' }";
             case "Subscribe" -> "start { topic: 'secret' from { offset: 0 } }";
             case "CreateTopic", "AddPartitions", "AlterTopic", "ReconfigureTopic", "DeleteTopic" -> "name: 'secret'";
-            case "DeleteRecords" -> "partition { topic: 'secret' }";
+            case "DeleteRecords", "DescribeProducers", "AbortHangingTransaction" -> "partition { topic: 'secret' }";
             case "FindCoordinator",
                     "CommitOffsets",
                     "FetchOffsets",
@@ -187,6 +187,8 @@ final class SecurityIT {
                     "DeleteGroup",
                     "DescribeLag" -> "group: 'secret'";
             case "Heartbeat" -> "group: 'secret' member_id: 'm'";
+            case "FindTransactionCoordinator", "InitTransactions", "DescribeTransaction" -> "transactional_id: 'secret'";
+            case "EndTransaction", "CommitTransactionOffsets" -> "transactional_id: 'secret' producer {}";
             default -> "";
         };
     }
@@ -388,6 +390,8 @@ final class SecurityIT {
                         "Metadata",
                         "DescribeConfigs",
                         "MeasureLag",
+                        "WriteMarkers",
+                        "ConfirmPartitions",
                         "FindCoordinator",
                         "Heartbeat",
                         "CommitOffsets",

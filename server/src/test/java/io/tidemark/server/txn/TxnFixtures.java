@@ -1,10 +1,26 @@
 package io.tidemark.server.txn;
 
+import io.tidemark.model.BrokerPolicy;
+import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.Endpoint;
 import io.tidemark.model.Movement;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TopicState;
 import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatchBuilder;
+import io.tidemark.server.metadata.ClusterView;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Batches and cluster states for the tests of transactions. */
 public final class TxnFixtures {

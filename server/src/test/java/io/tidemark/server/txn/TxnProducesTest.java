@@ -8,6 +8,27 @@ import static io.tidemark.server.txn.TxnFixtures.sorted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.model.Acks;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
+import io.tidemark.model.TxnProtocol;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.txn.TxnResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class TxnProducesTest {
     private static final ProducerIdAndEpoch PRODUCER = new ProducerIdAndEpoch(7, (short) 3);

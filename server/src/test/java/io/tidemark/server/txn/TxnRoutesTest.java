@@ -3,8 +3,37 @@ package io.tidemark.server.txn;
 import static io.tidemark.server.txn.TxnFixtures.sorted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupError;
+import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.Response;
+import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.PartitionState;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TopicNames;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
+import io.tidemark.model.TxnProtocol;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.txn.TxnPeers.MarkerWrite;
+import io.tidemark.txn.TxnCoordinator;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.txn.TxnResponse;
 import io.tidemark.txn.TxnResponse.Failed;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How broker 1 reaches leaders with markers, and coordinators with partitions and groups. */
 final class TxnRoutesTest {

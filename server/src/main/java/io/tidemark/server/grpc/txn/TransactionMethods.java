@@ -44,6 +44,7 @@ import io.tidemark.wire.v1.Transaction;
 import io.tidemark.wire.v1.TransactionProducer;
 import io.tidemark.wire.v1.TransactionProducerResponse;
 import io.tidemark.wire.v1.TransactionState;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The methods of TransactionService over {@link TransactionApi}, without a transport, so that the simulator runs them too. Thread-safe. */
