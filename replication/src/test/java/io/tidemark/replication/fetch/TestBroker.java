@@ -27,6 +27,7 @@ import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.IsrProposal;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
+import io.tidemark.replication.produce.MarkerHandler;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.replication.produce.ProduceHandler;
 import io.tidemark.replication.space.DiskLevels;
@@ -64,6 +65,7 @@ public final class TestBroker {
     private final PurgatorySignals signals;
     private final DiskLevels disks = new DiskLevels();
     private final ProduceHandler produceHandler;
+    private final MarkerHandler markers;
     private final FetchHandler fetchHandler;
     private final DeleteRecordsHandler deleteHandler;
     private MessageConfig messages = MessageConfig.DEFAULTS.withMaxBytes(MAX_MESSAGE_BYTES);
@@ -90,6 +92,7 @@ public final class TestBroker {
         LocalReplicas replicas = new LocalReplicas(this::find, signals, storageLatch);
         this.produceHandler = new ProduceHandler(
                 replicas, this::config, produces, loops.scheduler().clock(), SafetyRules.ALL, disks);
+        this.markers = new MarkerHandler(replicas, produces, loops.scheduler().clock(), SafetyRules.ALL);
         live.listen(() -> partitions.keySet().forEach(deletions::signal));
         this.deleteHandler =
                 new DeleteRecordsHandler(replicas, this::config, deletions, live, loops.open("delete-records"));
@@ -166,6 +169,10 @@ public final class TestBroker {
 
     public Cancellable produce(Produce.Request request, List<List<Produce.Result>> answers) {
         return produceHandler.produce(request, answers::add);
+    }
+
+    public MarkerHandler markers() {
+        return markers;
     }
 
     public DeleteRecordsHandler deleteHandler() {

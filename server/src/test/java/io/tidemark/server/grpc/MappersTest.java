@@ -170,7 +170,7 @@ final class MappersTest {
                 1,
                 1 << 20,
                 List.of(
-                        new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19),
+                        new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19, 1L << 34),
                         new FetchEntry(TOPIC_ID, new TopicPartition("orders", 8), 1, 2, 1, 0, 100),
                         new FetchEntry(new TopicId(5, 6), new TopicPartition("other", 0), 1, 2, 1, 0, 100)),
                 List.of(new TopicPartition("orders", 9)));
@@ -188,7 +188,7 @@ final class MappersTest {
                 5,
                 List.of(
                         new ReplicaFetch.Result(
-                                PARTITION, ErrorCode.NONE, 7, 1, ByteBuffer.wrap(new byte[] {1, 2}), null),
+                                PARTITION, ErrorCode.NONE, 7, 1, ByteBuffer.wrap(new byte[] {1, 2}), null, 6),
                         new ReplicaFetch.Result(
                                 new TopicPartition("orders", 4),
                                 ErrorCode.NONE,

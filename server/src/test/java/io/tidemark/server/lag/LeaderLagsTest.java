@@ -12,10 +12,13 @@ import io.tidemark.core.runtime.StorageLatch;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.record.BatchCompactor;
 import io.tidemark.record.Codec;
+import io.tidemark.record.MarkerBatch;
 import io.tidemark.record.Placeholder;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
@@ -99,6 +102,20 @@ final class LeaderLagsTest {
                 new Placeholder(11, 19, 0, NOW_MS - 40).bytes());
 
         assertThat(measure(0, 1, 5, 11)).containsExactly(lag(20, 900), lag(19, 50), lag(15, 50), lag(9, 0));
+    }
+
+    // Fails if: a marker has an age, so that a group that has read every record looks further behind each day
+    @Test
+    void shouldCountAMarkerAsKafkaDoesButGiveItNoAge() {
+        lead(batch(Codec.NONE, 0, 900), marker(1), batch(Codec.NONE, 2, 50), marker(3));
+
+        assertThat(measure(1, 3, 4)).containsExactly(lag(3, 50), lag(1, 0), lag(0, 0));
+    }
+
+    private static ByteBuffer marker(long offset) {
+        ByteBuffer bytes = MarkerBatch.of(new TxnMarker(new ProducerIdAndEpoch(7, (short) 0), true, 0, offset), NOW_MS - 800);
+        RecordBatch.at(bytes, 0).assign(offset, 0);
+        return bytes;
     }
 
     @Test

@@ -17,9 +17,13 @@ import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatchBuilder;
+import io.tidemark.replication.fetch.FetchEntry;
+import io.tidemark.replication.partition.Follower;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.ReplicaSettings;
 import io.tidemark.server.metadata.ClusterView;
@@ -110,6 +114,27 @@ final class BrokerMetersTest {
         assertThat(value("tidemark_replica_at_min_isr_partitions")).isEqualTo(1);
         assertThat(value("tidemark_log_dir_bytes{dir=\"/data\"}")).isZero();
         assertThat(value("tidemark_log_dir_free_bytes{dir=\"/data\"}")).isEqualTo(12_345);
+    }
+
+    @Test
+    void shouldShowTheLargestLagOfAStableOffset() {
+        told(States.partition(0, 1, 1, 1, 2), States.partition(1, 1, 1, 1, 2));
+        assertThat(value("tidemark_replica_stable_offset_lag_max")).isZero();
+
+        openTransaction(replicas.get(0), 3);
+        openTransaction(replicas.get(1), 2);
+
+        assertThat(value("tidemark_replica_stable_offset_lag_max")).isEqualTo(3);
+    }
+
+    private static void openTransaction(Partition leader, int records) {
+        for (int sequence = 0; sequence < records; sequence++) {
+            ByteBuffer batch = batch();
+            RecordBatch.at(batch, 0).stampTransactional(new ProducerStamp(7, (short) 0, sequence));
+            leader.appendTransactional(batch, -1, TxnProtocol.V2, 1, 0);
+        }
+        FetchEntry all = new FetchEntry(leader.topicId(), leader.partition(), leader.view().leaderEpoch(), records, -1, 0, 100);
+        leader.countFollowerFetch(all, new Follower(2, 102), 0);
     }
 
     // Fails if: Census.count does not ask the logs

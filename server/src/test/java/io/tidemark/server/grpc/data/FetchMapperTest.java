@@ -1,5 +1,6 @@
 package io.tidemark.server.grpc.data;
 
+import static io.tidemark.wire.v1.Isolation.ISOLATION_READ_COMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
@@ -205,6 +206,43 @@ final class FetchMapperTest {
         assertThat(response.getResults(6).getErrorMessage()).contains("timestamp_ms");
         assertThat(response.getResults(7).getErrorMessage()).isNotEmpty();
         assertThat(OffsetsMapper.firstError(response)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
+    void shouldCarryTheIsolationAndTheLastStableOffset() {
+        FetchRequest.Builder wire = FetchRequest.newBuilder().addPartitions(part("a", 0));
+        ConsumerFetch.Result open = new ConsumerFetch.Result(
+                new TopicPartition("a", 0), ErrorCode.NONE, "", 9, 0, ByteBuffer.allocate(0), null, -1, -1, 0, List.of());
+
+        assertThat(fetch(wire.build(), empty(0)).getResults(0).hasLastStableOffset()).isFalse();
+        FetchPartitionResult result = fetch(wire.setIsolation(ISOLATION_READ_COMMITTED).build(), open).getResults(0);
+        assertThat(result.hasLastStableOffset()).isTrue();
+        assertThat(result.getLastStableOffset()).isZero();
+
+        fetch(wire.setIsolationValue(99).build());
+        assertThat(firstError).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(handled).extracting(ConsumerFetch.Request::isolation).containsExactly(Isolation.READ_UNCOMMITTED, Isolation.READ_COMMITTED);
+    }
+
+    @Test
+    void shouldListOffsetsUnderTheIsolationOfTheRequest() {
+        ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder()
+                .addPartitions(position("a", 0, Position.POSITION_LATEST))
+                .addPartitions(position("a", 0, Position.POSITION_TIMESTAMP))
+                .setIsolation(ISOLATION_READ_COMMITTED);
+        List<Object> asked = new ArrayList<>();
+        OffsetsApi api = new OffsetsApi(
+                (partition, topicId, which, epoch) -> {
+                    asked.add(which);
+                    return new OffsetLookup.Found(0, epoch);
+                },
+                (questions, isWanted, callback) -> asked.add(questions.get(0).isolation()),
+                null);
+
+        api.list(Caller.ANONYMOUS, new OffsetsMapper(request.build()).queries(), () -> true, lookups -> {});
+
+        assertThat(asked).containsExactly(OffsetLookup.Which.LAST_STABLE, Isolation.READ_COMMITTED);
+        assertThat(new OffsetsMapper(request.setIsolationValue(99).build()).queries()).isEmpty();
     }
 
     private static OffsetLookup lookup(TopicPartition partition, TopicId topicId, OffsetLookup.Which which, int epoch) {
