@@ -50,6 +50,12 @@ public interface LogTransactions {
      */
     List<AbortedTxn> aborted(long fromOffset, long toOffset);
 
+    /**
+     * Equal in two calls only if no segment was added, replaced or deleted in between. Compaction removes an aborted transaction with its
+     * marker, so the result of {@link #aborted} matches batches only if this was the same before they were read and after the lookup.
+     */
+    Object segmentsVersion();
+
     /** All producers that the log knows. */
     List<ActiveProducer> producers();
 

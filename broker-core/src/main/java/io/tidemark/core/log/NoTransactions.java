@@ -47,6 +47,11 @@ enum NoTransactions implements LogTransactions {
     }
 
     @Override
+    public Object segmentsVersion() {
+        return this;
+    }
+
+    @Override
     public List<ActiveProducer> producers() {
         return List.of();
     }

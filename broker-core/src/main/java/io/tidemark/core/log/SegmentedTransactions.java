@@ -105,6 +105,11 @@ final class SegmentedTransactions implements LogTransactions {
     }
 
     @Override
+    public Object segmentsVersion() {
+        return state.lastView().segments();
+    }
+
+    @Override
     public List<ActiveProducer> producers() {
         return locked(
                 () -> state.producers.all().stream().map(ProducerState::describe).toList());
