@@ -11,6 +11,8 @@ import io.tidemark.model.TxnProtocol;
 import io.tidemark.replication.partition.LocalReplicaState.Published;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,10 @@ final class LeaderAppends {
 
     /** For how long a batch that was refused is expected to come again. */
     private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
+
+    /** Refusals after which a client sends the batch again, perhaps behind a later one that is in flight already. */
+    private static final Set<ErrorCode> RETRIED =
+            EnumSet.of(ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.THROTTLED);
 
     private final Log log;
     private final LogReads reads;
@@ -59,8 +65,7 @@ final class LeaderAppends {
         UnknownProducers unknown =
                 nowNs - retriesUntilNs < 0 ? UnknownProducers.FROM_SEQUENCE_ZERO : UnknownProducers.ANY_SEQUENCE;
         LeaderAppend outcome = append(now, batches, clientLeaderEpoch, acks, unknown, number);
-        if (outcome instanceof LeaderAppend.Refused refused
-                && (refused.error() == ErrorCode.NOT_ENOUGH_REPLICAS || refused.error() == ErrorCode.CONCURRENT_TRANSACTIONS)) {
+        if (outcome instanceof LeaderAppend.Refused refused && RETRIED.contains(refused.error())) {
             expectRetries(nowNs);
         }
         return outcome;

@@ -96,7 +96,7 @@ final class LogReads {
     /** Null if compaction or retention came between the read and the lookup of aborted transactions, so that the two may not match. */
     private @Nullable ConsumerRead tryRead(
             ReadRequest request, PartitionView view, Isolation isolation, @Nullable EmptyBatchSkipper skipper) {
-        long rewrites = log.transactions().rewrites();
+        Object segments = log.transactions().segmentsVersion();
         EmptyBatchSkipper.Read read =
                 skipper == null ? new EmptyBatchSkipper.Read(log.read(request), false) : skipper.read(log, request);
         if (!(read.result() instanceof ReadResult.Data found)) {
@@ -111,7 +111,7 @@ final class LogReads {
         if ((isCommittedOnly || skipper == null) && TransactionalBatches.anyIn(batches)) {
             if (isCommittedOnly) {
                 aborted = abortedIn(batches, request.offset());
-                if (log.transactions().rewrites() != rewrites || log.startOffset() > request.offset()) {
+                if (!segments.equals(log.transactions().segmentsVersion()) || log.startOffset() > request.offset()) {
                     return null;
                 }
             }

@@ -13,8 +13,6 @@ import io.tidemark.record.BatchValidation;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.DecompressionWork;
 import io.tidemark.record.ProducedLimits;
-import io.tidemark.record.RecordBatch;
-import io.tidemark.record.RecordBatches;
 import io.tidemark.replication.LocalReplicas;
 import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.partition.LeaderAppend;
@@ -24,7 +22,6 @@ import io.tidemark.replication.space.DiskLevel;
 import io.tidemark.replication.space.DiskLevels;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.Clock;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -170,21 +167,8 @@ public final class ProduceHandler {
         if (!validation.isValid()) {
             return refused(part, validation.error(), "topic " + part.partition().topic() + ": " + validation.message());
         }
-        if (request.transaction() != null && !hasOneProducer(part.batches())) {
-            return refused(part, ErrorCode.INVALID_RECORD, "transactional batches for one partition must have one producer id and epoch");
-        }
         timestamps.stamp(part.batches());
         return write(found.get(), part, request);
-    }
-
-    private static boolean hasOneProducer(ByteBuffer batches) {
-        RecordBatch first = RecordBatch.at(batches, batches.position());
-        for (RecordBatch batch : RecordBatches.of(batches)) {
-            if (batch.producerId() != first.producerId() || batch.producerEpoch() != first.producerEpoch()) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private Written write(Partition partition, Produce.Part part, Produce.Request request) {

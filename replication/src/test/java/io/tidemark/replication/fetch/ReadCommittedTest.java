@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
-import io.tidemark.core.log.LogTransactions;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
@@ -281,25 +280,17 @@ final class ReadCommittedTest {
         assertThat(read(0, READ_COMMITTED, KAFKA).batches).containsExactly("-");
     }
 
-    /** Leads a log that passes calls to the current one and runs the step after each read. A change of the log counts as a rewrite. */
+    /** Leads a log that passes calls to the current one and runs the step after each read. */
     private void interpose(AtomicReference<Log> current, Runnable afterRead) {
-        LogTransactions transactions = proxy(LogTransactions.class, (self, method, arguments) ->
-                method.getName().equals("rewrites")
-                        ? Long.valueOf(current.get() == log ? 0 : 1)
-                        : method.invoke(current.get().transactions(), arguments));
-        Log passing = proxy(Log.class, (self, method, arguments) -> {
-            Object result = method.getName().equals("transactions") ? transactions : method.invoke(current.get(), arguments);
+        InvocationHandler passing = (self, method, arguments) -> {
+            Object result = method.invoke(current.get(), arguments);
             if (method.getName().equals("read")) {
                 afterRead.run();
             }
             return result;
-        });
-        broker.add(passing, log.end().offset());
+        };
+        broker.add((Log) Proxy.newProxyInstance(Log.class.getClassLoader(), new Class<?>[] {Log.class}, passing), log.end().offset());
         broker.become(TestStates.led(P0, 1, 1, 1, 1));
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private Partition lead(Log led) {
