@@ -70,6 +70,7 @@ final class KafkaGroupsIT {
         }
         Map<String, String> settings = new HashMap<>(Map.of(
                 "offsets.topic.num.partitions", "3",
+                "transaction.state.log.num.partitions", "3",
                 "group.initial.rebalance.delay.ms", "0",
                 "group.consumer.heartbeat.interval.ms", "100",
                 "group.consumer.session.timeout.ms", "120000"));

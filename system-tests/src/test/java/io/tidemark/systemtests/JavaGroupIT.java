@@ -99,6 +99,7 @@ final class JavaGroupIT {
                 "--brokers=3",
                 "--dir=" + cluster,
                 "--config=offsets.topic.num.partitions=3",
+                "--config=transaction.state.log.num.partitions=3",
                 "--config=group.consumer.heartbeat.interval.ms=200");
         String addresses = CommandLine.bootstrapOf(cluster);
         bootstrap = Arrays.stream(addresses.split(",")).map(Endpoint::parse).toList();

@@ -60,6 +60,7 @@ final class PythonExampleIT {
                 "--dir",
                 cluster.toString(),
                 "--config=offsets.topic.num.partitions=3",
+                "--config=transaction.state.log.num.partitions=3",
                 "--config=group.consumer.heartbeat.interval.ms=250");
     }
 

@@ -57,7 +57,7 @@ record Settings(int brokers, Map<String, String> own) {
 
     private Map<String, String> defaults() {
         String replicas = Integer.toString(Math.min(3, brokers));
-        return new TreeMap<>(Map.of(
+        Map<String, String> defaults = new TreeMap<>(Map.of(
                 "default.replication.factor", replicas,
                 "min.insync.replicas", brokers < 3 ? "1" : "2",
                 "offsets.topic.replication.factor", replicas,
@@ -69,5 +69,8 @@ record Settings(int brokers, Map<String, String> own) {
                 "log.dir.min.free.bytes", "0",
                 // A test that rests at a breakpoint must not look like a stalled broker.
                 "broker.unresponsive.timeout.ms", "0"));
+        defaults.put("transaction.state.log.replication.factor", replicas);
+        defaults.put("transaction.state.log.num.partitions", "3");
+        return defaults;
     }
 }

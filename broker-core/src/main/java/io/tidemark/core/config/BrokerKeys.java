@@ -333,6 +333,7 @@ final class BrokerKeys {
             TransactionKeys.SEGMENT_BYTES,
             TransactionKeys.MAX_TIMEOUT,
             TransactionKeys.ID_EXPIRATION,
+            TransactionKeys.MEMORY_BYTES,
             NUM_PARTITIONS,
             DEFAULT_REPLICATION_FACTOR,
             MIN_INSYNC_REPLICAS,

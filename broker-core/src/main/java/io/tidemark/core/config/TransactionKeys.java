@@ -24,6 +24,9 @@ final class TransactionKeys {
     static final ConfigKey<Duration> ID_EXPIRATION = ConfigKey.millis("transactional.id.expiration.ms", 1)
             .withDefault("604800000")
             .doc("How long the coordinator keeps a transactional id that is unused and has no open transaction.");
+    static final ConfigKey<Long> MEMORY_BYTES = ConfigKey.longInteger("transaction.memory.max.bytes", 0, Long.MAX_VALUE)
+            .withDefault("0")
+            .doc("The heap that the transactional ids and their transactions on this broker may take; 0 means 1/16 of the heap.");
 
     private TransactionKeys() {}
 
@@ -34,6 +37,7 @@ final class TransactionKeys {
                 config.value(MIN_ISR),
                 config.value(SEGMENT_BYTES),
                 config.value(MAX_TIMEOUT),
-                config.value(ID_EXPIRATION));
+                config.value(ID_EXPIRATION),
+                config.value(MEMORY_BYTES));
     }
 }

@@ -147,7 +147,9 @@ public final class LocalCluster {
         settings.put("peer.listeners", "peer://" + broker.peerAddress);
         settings.put("http.listeners", "http://" + broker.httpAddress);
         settings.put("kafka.listeners", "kafka://" + broker.kafkaAddress);
-        settings.put("offsets.topic.replication.factor", Integer.toString(Math.min(3, file.brokers.size())));
+        String replicas = Integer.toString(Math.min(3, file.brokers.size()));
+        settings.put("offsets.topic.replication.factor", replicas);
+        settings.put("transaction.state.log.replication.factor", replicas);
         overrides.forEach((key, value) -> settings.put(key, value.replace("{id}", Integer.toString(broker.id))));
         Path brokerDirectory = brokerDirectory(directory, broker.id);
         Files.createDirectories(brokerDirectory);

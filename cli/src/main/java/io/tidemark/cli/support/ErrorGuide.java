@@ -215,12 +215,13 @@ public final class ErrorGuide {
                     "Clients find the new coordinator automatically; if it persists, see tidemark cluster health."),
             entry(
                     ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                    "the group's partition of __consumer_offsets has no leader or too few in-sync replicas, or the "
-                            + "topic cannot be created",
-                    "Restore the missing brokers; a small cluster needs a lower offsets.topic.replication.factor."),
+                    "the coordinator's partition of __consumer_offsets or __transaction_state has no leader or too few "
+                            + "in-sync replicas, or the topic cannot be created",
+                    "Restore the missing brokers; a small cluster needs a lower offsets.topic.replication.factor and "
+                            + "transaction.state.log.replication.factor."),
             entry(
                     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                    "the coordinator is loading its groups after a leader change",
+                    "the coordinator is loading its state after a leader change",
                     "Retry shortly, or increase --timeout."),
             entry(
                     ErrorCode.INVALID_GROUP_ID,

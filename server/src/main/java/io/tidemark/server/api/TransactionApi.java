@@ -16,6 +16,7 @@ import io.tidemark.server.txn.TxnService;
 import io.tidemark.txn.TxnRequest;
 import io.tidemark.txn.TxnResponse;
 import io.tidemark.txn.TxnResponse.Failed;
+import io.tidemark.txn.TxnSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +32,6 @@ import java.util.stream.Stream;
  * is AUTHORIZATION_FAILED. Each callback runs exactly once, on any thread.
  */
 public final class TransactionApi {
-    private static final int MAX_ID_LENGTH = 1024;
-
     private final TxnService service;
     private final Supplier<ClusterView> view;
 
@@ -139,9 +138,9 @@ public final class TransactionApi {
     }
 
     private static Optional<Failed> malformed(String id) {
-        return id.isEmpty() || id.length() > MAX_ID_LENGTH
+        return id.isEmpty() || id.length() > TxnSettings.MAX_ID_LENGTH
                 ? Optional.of(new Failed(
-                        ErrorCode.INVALID_REQUEST, "a transactional id must have 1 to " + MAX_ID_LENGTH + " characters"))
+                        ErrorCode.INVALID_REQUEST, "a transactional id must have 1 to " + TxnSettings.MAX_ID_LENGTH + " characters"))
                 : Optional.empty();
     }
 

@@ -41,11 +41,12 @@ final class CoordinatorTopic {
     private volatile long nextAttemptNs;
 
     /**
+     * @param format from which the brokers create it
      * @param feature what depends on the topic, for the log
      * @param factorKey the setting that {@code factor} comes from
      */
     record Spec(
-            String name, String feature, String factorKey, int partitions, int factor, int minIsr, int segmentBytes) {}
+            String name, int format, String feature, String factorKey, int partitions, int factor, int minIsr, int segmentBytes) {}
 
     /**
      * @param partitions of the topic; 0 if there is no usable one
@@ -77,14 +78,19 @@ final class CoordinatorTopic {
                 environment.rules());
     }
 
-    boolean isUsableIn(ClusterView view) {
-        TopicState topic = view.topics().get(spec.name());
+    boolean isUsable() {
+        TopicState topic = metadata.view().topics().get(spec.name());
         return topic != null && isUsable(topic);
     }
 
-    /** Retention by time or size would delete the state of quiet clients. */
+    /**
+     * Retention by time or size would delete the state of quiet clients. Below the topic's format, one without the settings that brokers give
+     * it is a user's, and is left alone. One that has them is served, because what has begun must end even if the cluster's format was lost.
+     */
     private boolean isUsable(TopicState topic) {
-        return settings.of(topic.configs()).compaction().policy() == CleanupPolicy.COMPACT;
+        return settings.of(topic.configs()).compaction().policy() == CleanupPolicy.COMPACT
+                && (metadata.view().format() >= spec.format()
+                        || topic.configs().keySet().containsAll(configs().keySet()));
     }
 
     /** Runs one of the consumers at once: {@code found} gets the partition that stores the key, which has a leader. */
@@ -135,13 +141,7 @@ final class CoordinatorTopic {
         if (clock.monotonicNs() - nextAttemptNs < 0 || !isCreating.compareAndSet(false, true)) {
             return;
         }
-        SortedMap<String, String> configs = new TreeMap<>();
-        configs.put("cleanup.policy", "compact");
-        configs.put("segment.bytes", String.valueOf(spec.segmentBytes()));
-        configs.put("max.message.bytes", String.valueOf(GroupSettings.DEFAULTS.maxBatchBytes()));
-        configs.put("min.insync.replicas", String.valueOf(Math.min(spec.minIsr(), spec.factor())));
-        configs.put("unclean.leader.election.enable", "false");
-        peers.createTopic(new TopicSpec(spec.name(), spec.partitions(), spec.factor(), configs), (error, message) -> {
+        peers.createTopic(new TopicSpec(spec.name(), spec.partitions(), spec.factor(), configs()), (error, message) -> {
             if (error == ErrorCode.NONE || error == ErrorCode.TOPIC_ALREADY_EXISTS) {
                 problem.set(creating);
             } else {
@@ -151,6 +151,16 @@ final class CoordinatorTopic {
             nextAttemptNs = clock.monotonicNs() + RETRY_NS;
             isCreating.set(false);
         });
+    }
+
+    private SortedMap<String, String> configs() {
+        SortedMap<String, String> configs = new TreeMap<>();
+        configs.put("cleanup.policy", "compact");
+        configs.put("segment.bytes", String.valueOf(spec.segmentBytes()));
+        configs.put("max.message.bytes", String.valueOf(GroupSettings.DEFAULTS.maxBatchBytes()));
+        configs.put("min.insync.replicas", String.valueOf(Math.min(spec.minIsr(), spec.factor())));
+        configs.put("unclean.leader.election.enable", "false");
+        return configs;
     }
 
     private void report(String reason) {

@@ -7,6 +7,7 @@ import io.tidemark.groups.GroupSettings;
 import io.tidemark.groups.Response;
 import io.tidemark.groups.shell.ShardLoop;
 import io.tidemark.model.ClusterUpdate;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicNames;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.metadata.MetadataCache;
@@ -36,6 +37,7 @@ final class Groups {
     private static CoordinatorTopic.Spec spec(GroupsConfig config) {
         return new CoordinatorTopic.Spec(
                 TopicNames.OFFSETS,
+                StorageFormat.FIRST,
                 "consumer groups",
                 "offsets.topic.replication.factor",
                 config.topicPartitions(),

@@ -6,6 +6,7 @@ import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.Response;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
@@ -60,7 +61,7 @@ final class Transactions implements TxnService {
         BrokerEnvironment environment = context.environment();
         TransactionsConfig config = context.config().transactions();
         int brokerId = context.config().brokerId();
-        long memoryBytes = environment.budget().heapBytes() / 16;
+        long heapShare = environment.budget().heapBytes() / 16;
         metadata = context.metadata();
         markers = replicas.replication().markers();
         topic = new CoordinatorTopic(spec(config), context, replicas, peers);
@@ -68,18 +69,18 @@ final class Transactions implements TxnService {
                 brokerId, metadata::view, markers::write, groups.coordinator()::endTransaction, peers.transactions());
         coordinator = new TxnLoop(
                 CoordinatorTopic.host(environment, "transactions"),
-                new TxnSettings(config.maxTimeoutMs(), config.idExpiration().toMillis(), memoryBytes),
+                new TxnSettings(config.maxTimeoutMs(), config.idExpiration().toMillis(), config.maxMemoryBytes() > 0 ? config.maxMemoryBytes() : heapShare),
                 context.config().groups().commitTimeout(),
                 new Ports(producerIds));
         CoordinatorRoute route = new CoordinatorRoute(brokerId, metadata::view, coordinator, peers.transactions());
         appends = environment.loops().open("tidemark-txn-appends");
         produces = new TxnProduces(
-                new Leader(replicas.replication(), environment.clock()), route, appends, memoryBytes);
+                new Leader(replicas.replication(), environment.clock()), route, appends, heapShare);
         offsets = new TxnOffsets(brokerId, groups.topic()::find, groups.coordinator(), coordinator, route);
         LimitMeters.register(
                 environment.registry(),
                 "txn_produce_bytes",
-                memoryBytes,
+                heapShare,
                 produces,
                 TxnProduces::heldBytes,
                 TxnProduces::refusals);
@@ -88,6 +89,7 @@ final class Transactions implements TxnService {
     private static CoordinatorTopic.Spec spec(TransactionsConfig config) {
         return new CoordinatorTopic.Spec(
                 TopicNames.TRANSACTIONS,
+                StorageFormat.TRANSACTIONS,
                 "transactions",
                 "transaction.state.log.replication.factor",
                 config.topicPartitions(),
@@ -96,7 +98,7 @@ final class Transactions implements TxnService {
                 config.topicSegmentBytes());
     }
 
-    /** Called after each push, once the replicas have their roles. It ignores the format: a transaction that has begun must end. */
+    /** Called after each push, once the replicas have their roles. */
     void onApplied(ClusterView before) {
         topic.leaderships(before).ifPresent(now -> coordinator.update(now.partitions(), now.led()));
     }
@@ -155,8 +157,7 @@ final class Transactions implements TxnService {
 
         @Override
         public void find(String transactionalId, Consumer<TxnResponse> callback) {
-            ClusterView view = metadata.view();
-            Optional<Failed> refusal = topic.isUsableIn(view) ? Optional.empty() : TxnFormat.refusal(view);
+            Optional<Failed> refusal = TxnFormat.refusal(metadata.view()).filter(unused -> !topic.isUsable());
             refusal.ifPresentOrElse(
                     callback,
                     () -> topic.find(

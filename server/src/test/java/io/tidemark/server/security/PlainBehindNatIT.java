@@ -39,6 +39,8 @@ final class PlainBehindNatIT {
                             "advertised.listeners",
                             advertised,
                             "offsets.topic.num.partitions",
+                            "3",
+                "transaction.state.log.num.partitions",
                             "3"));
             await().atMost(Duration.ofSeconds(30))
                     .until(() ->

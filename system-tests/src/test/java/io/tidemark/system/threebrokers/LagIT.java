@@ -33,6 +33,8 @@ final class LagIT extends CommandsIT {
                         "100",
                         "offsets.topic.num.partitions",
                         "1",
+                "transaction.state.log.num.partitions",
+                        "1",
                         "controlled.shutdown.enable",
                         "false"));
     }

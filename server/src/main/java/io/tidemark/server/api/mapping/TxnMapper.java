@@ -19,7 +19,7 @@ import java.util.TreeSet;
 
 /** What brokers send each other for transactions, between values and messages. A malformed request is an {@link IllegalArgumentException}. */
 public final class TxnMapper {
-    static final int MAX_PARTITIONS = 100_000;
+    private static final int MAX_PARTITIONS = 100_000;
 
     private TxnMapper() {}
 

@@ -89,6 +89,7 @@ final class AdminRig {
             new AclApi(this::store, this::aclPolicy),
             null,
             null,
+            null,
             null);
 
     @SuppressWarnings("unchecked") // The test scripts the response that belongs to the request.

@@ -97,6 +97,7 @@ final class DataRig {
                 null,
                 null,
                 null,
+                null,
                 null);
         routes = DataRoutes.routes(api, scheduler, autoCreate);
     }
