@@ -2,6 +2,7 @@ package io.tidemark.core.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -67,6 +68,15 @@ final class KafkaFileTest {
                 .filter(key -> !key.name.equals("sasl.enabled.mechanisms"))
                 .forEach(key -> file.putIfAbsent(key.name, text(key.defaultValue)));
         assertThat(valid("").log().retention().maxAgeMs()).isEqualTo(604_800_000);
+    }
+
+    @Test
+    void shouldTakeTheTransactionKeysOfKafkasStockFile() {
+        BrokerConfig config = valid("transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1");
+
+        assertThat(config.transactions())
+                .isEqualTo(new TransactionsConfig(50, 1, 1, 16 << 20, 900_000, Duration.ofDays(7), 0));
+        assertThat(warnings).noneMatch(warning -> warning.contains("transaction"));
     }
 
     @Test
