@@ -99,7 +99,7 @@ final class TransactionTopicSimTest {
     }
 
     private void raiseFormat() {
-        cluster.ask(token -> new ClusterEvent.FormatUpgradeRequested(token, StorageFormat.TRANSACTIONS, ClusterEvent.Effect.APPLY));
+        cluster.ask(token -> new ClusterEvent.FormatUpgradeRequested(token, StorageFormat.TRANSACTIONS, ClusterEvent.Effect.APPLIED));
         cluster.run(Duration.ofSeconds(1));
     }
 
