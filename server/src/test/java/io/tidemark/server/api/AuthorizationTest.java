@@ -20,9 +20,11 @@ import io.tidemark.model.AclPolicy;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Principal;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.replication.produce.Produce;
@@ -33,6 +35,9 @@ import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.server.lag.ClusterLags;
 import io.tidemark.server.lag.LagRoute;
 import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.txn.TxnService;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.txn.TxnResponse;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -86,7 +91,8 @@ final class AuthorizationTest {
             new GroupApi(spy(GroupCoordinator.class), spy(Supplier.class), spy(Executor.class), spy(Scheduler.class)),
             new LagApi(
                     spy(GroupCoordinator.class),
-                    new ClusterLags(spy(Supplier.class), spy(LagRoute.class), spy(EventLoop.class))));
+                    new ClusterLags(spy(Supplier.class), spy(LagRoute.class), spy(EventLoop.class))),
+            new TransactionApi(spy(TxnService.class), spy(Supplier.class)));
 
     @FunctionalInterface
     private interface Call {
@@ -99,8 +105,8 @@ final class AuthorizationTest {
                 .flatMap(part -> Stream.of(part.getType().getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .map(AuthorizationTest::name)
-                // A token or a lease reveals nothing, and a listing is filtered instead of refused: see GroupApiTest.
-                .filter(name -> !List.of("FetchApi.lease", "GroupApi.newToken", "GroupApi.list")
+                // A token, a lease or the format reveals nothing, and a listing is filtered instead of refused.
+                .filter(name -> !List.of("FetchApi.lease", "GroupApi.newToken", "GroupApi.list", "TransactionApi.isEnabled", "TransactionApi.list")
                         .contains(name));
     }
 
@@ -279,6 +285,21 @@ final class AuthorizationTest {
                 () -> GroupApiTest.RIGHTS
                         .keySet()
                         .forEach(each -> api.groups().call(caller, each, this::noteGroupRefusal));
+            default -> transactionCall(operation);
+        };
+    }
+
+    private Call transactionCall(String operation) {
+        TransactionApi transactions = api.transactions();
+        ProducerIdAndEpoch producer = new ProducerIdAndEpoch(1, (short) 0);
+        var transaction = new Produce.Transaction("secret", TxnProtocol.V2);
+        return switch (operation) {
+            case "TransactionApi.find" -> () -> transactions.find(caller, "secret", this::noteIdRefusal);
+            case "TransactionApi.call" -> () -> transactions.call(caller, new TxnRequest.Describe("secret"), this::noteIdRefusal);
+            case "TransactionApi.addGroup" -> () -> transactions.addGroup(caller, "secret", producer, "g", this::noteIdRefusal);
+            case "TransactionApi.commitOffsets" -> () -> transactions.commitOffsets(caller, transaction, producer, null, this::noteIdRefusal, null);
+            case "TransactionApi.producers" -> () -> errors.add(transactions.producers(caller, SECRET).error());
+            case "TransactionApi.abortOpenAt" -> () -> transactions.abortOpenAt(caller, SECRET, 0, errors::add);
             default -> throw new AssertionError(operation + " needs a case in this test");
         };
     }
@@ -327,6 +348,11 @@ final class AuthorizationTest {
 
     private void noteGroupRefusal(Response response) {
         assertThat(((Response.Failed) response).error()).isEqualTo(GroupError.GROUP_AUTHORIZATION_FAILED);
+        errors.add(ErrorCode.AUTHORIZATION_FAILED);
+    }
+
+    private void noteIdRefusal(TxnResponse response) {
+        assertThat(((TxnResponse.Failed) response).error()).isEqualTo(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         errors.add(ErrorCode.AUTHORIZATION_FAILED);
     }
 
