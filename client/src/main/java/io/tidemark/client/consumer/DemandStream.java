@@ -48,7 +48,7 @@ abstract class DemandStream implements AutoCloseable {
                 new Fetcher.Settings(onOutOfRange, MAX_WAIT, REQUEST, WITHOUT_LEADER, isolation), cluster, new State());
     }
 
-    /** Allows one delivery of at most {@code bytes}, at least 1; replaces a demand that is not used up. */
+    /** Allows one delivery of at most {@code bytes}, or none with 0; replaces a demand that is not used up. */
     public void demand(long bytes) {
         demandBytes = bytes;
         deliver();

@@ -126,7 +126,7 @@ final class ClusterReader implements SubscribePort, GroupPort, AutoCloseable {
 
         Stream(Plain.Selection selection, ClusterClient view, ToLongFunction<LogRecord> weigher, Listener listener) {
             stream = new RecordStream(
-                    select(selection), view, weigher, new Told(selection.topic(), topic -> topicId(), view, listener));
+                    select(selection), selection.isolation(), view, weigher, new Told(selection.topic(), topic -> topicId(), view, listener));
         }
 
         private String topicId() {
@@ -182,12 +182,21 @@ final class ClusterReader implements SubscribePort, GroupPort, AutoCloseable {
             implements RecordStream.Listener {
         @Override
         public void onRecords(RecordSlice slice) {
-            listener.onRecords(new Plain.Slice(
+            listener.onRecords(toPlain(slice));
+        }
+
+        @Override
+        public void onSkipped(RecordSlice slice) {
+            listener.onSkipped(toPlain(slice));
+        }
+
+        private Plain.Slice toPlain(RecordSlice slice) {
+            return new Plain.Slice(
                     slice.partition(),
                     slice.records().stream().map(ConsumerRecord::record).toList(),
                     slice.nextOffset(),
                     slice.highWatermark(),
-                    topicId.apply(slice.partition().topic())));
+                    topicId.apply(slice.partition().topic()));
         }
 
         @Override

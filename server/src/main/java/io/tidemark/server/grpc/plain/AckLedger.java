@@ -30,7 +30,7 @@ final class AckLedger {
         private long acked = NONE;
         private long sentRecords = NONE;
 
-        /** Beyond {@link #sentRecords} where compaction has removed the records that follow. */
+        /** Beyond {@link #sentRecords} where the offsets that follow have no record to send. */
         private long sent = NONE;
 
         Owned(long committed) {
@@ -62,10 +62,7 @@ final class AckLedger {
 
     /** @param slice with at least one record */
     void sent(Plain.Slice slice) {
-        Owned state = owned.get(slice.partition());
-        if (state == null) {
-            throw new IllegalStateException("records of " + slice.partition() + ", which is not owned");
-        }
+        Owned state = requireOwned(slice.partition());
         long firstOffset = slice.records().get(0).offset();
         // The first condition excludes late acks from an earlier assignment. The second is a reset after an offset out
         // of range.
@@ -77,6 +74,27 @@ final class AckLedger {
         highestSent.merge(slice.partition(), state.sent, Math::max);
     }
 
+    /** The offsets before {@code nextOffset} have no further record, so they count as processed once the earlier records are. */
+    void skipped(TopicPartition partition, long nextOffset) {
+        Owned state = requireOwned(partition);
+        // The second condition is a reset after an offset out of range.
+        if (!state.awaitsAck() || nextOffset < state.sent) {
+            state.sentRecords = Math.min(state.sentRecords, nextOffset);
+            state.acked = nextOffset;
+            state.toCommit = nextOffset;
+        }
+        state.sent = nextOffset;
+        highestSent.merge(partition, nextOffset, Math::max);
+    }
+
+    private Owned requireOwned(TopicPartition partition) {
+        Owned state = owned.get(partition);
+        if (state == null) {
+            throw new IllegalStateException("records of " + partition + ", which is not owned");
+        }
+        return state;
+    }
+
     Verdict ack(TopicPartition partition, long nextOffset) {
         if (nextOffset > highestSent.getOrDefault(partition, NONE)) {
             return Verdict.NEVER_SENT;
@@ -85,8 +103,8 @@ final class AckLedger {
         if (state == null || nextOffset <= state.acked || nextOffset > state.sent) {
             return Verdict.IGNORED;
         }
-        state.acked = nextOffset;
-        state.toCommit = nextOffset;
+        state.acked = nextOffset >= state.sentRecords ? state.sent : nextOffset;
+        state.toCommit = state.acked;
         return Verdict.ADVANCED;
     }
 

@@ -101,6 +101,11 @@ final class GroupSession {
         }
     }
 
+    void skipped(Plain.Slice slice) {
+        ledger.skipped(slice.partition(), slice.nextOffset());
+        commitSoon();
+    }
+
     /** Returns false if the ack is beyond what was sent. */
     boolean tryAck(TopicPartition partition, long nextOffset) {
         AckLedger.Verdict verdict = ledger.ack(partition, nextOffset);

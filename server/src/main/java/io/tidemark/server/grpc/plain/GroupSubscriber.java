@@ -90,7 +90,7 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
         if (caller.isRestricted()) {
             rightsCheck = loop.scheduleEvery(RIGHTS_CHECK_PERIOD, () -> endIfDenied(selection.topics()));
         }
-        read(joining.get().reading(), wire.getCreditBytes());
+        read(joining.get().reading(), wire.getCreditBytes(), wire.getIsolation());
     }
 
     private void ack(Ack wire) {
@@ -116,9 +116,17 @@ final class GroupSubscriber extends ReadingCall<SubscribeGroupRequest, Subscribe
         if (!endIfDenied(List.of(slice.partition().topic()))) {
             // Records are requested only while the transport is ready, so the caller has read the notices before them.
             unreadNoticeBytes = 0;
-            session().sent(slice);
+            if (!slice.records().isEmpty()) {
+                session().sent(slice);
+            }
             send(slice, PlainGroupMapper.records(slice));
         }
+    }
+
+    @Override
+    public void onSkipped(Plain.Slice slice) {
+        session().skipped(slice);
+        super.onSkipped(slice);
     }
 
     @Override

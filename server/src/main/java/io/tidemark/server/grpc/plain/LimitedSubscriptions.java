@@ -121,6 +121,11 @@ public final class LimitedSubscriptions implements SubscribePort {
         }
 
         @Override
+        public void onSkipped(Plain.Slice slice) {
+            listener.onSkipped(slice);
+        }
+
+        @Override
         public void onTooHeavy(long weightBytes) {
             listener.onTooHeavy(weightBytes);
             enforce();

@@ -2,6 +2,7 @@ package io.tidemark.server.grpc.plain;
 
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
@@ -42,7 +43,8 @@ public final class Plain {
             Place otherwise,
             Until until,
             boolean allPartitions,
-            String topicId) {
+            String topicId,
+            Isolation isolation) {
         /** When the reading ends. */
         public enum Until {
             CANCELLED,
@@ -65,7 +67,8 @@ public final class Plain {
             Place otherwise,
             String clientId,
             String previousMemberId,
-            Timeouts timeouts) {
+            Timeouts timeouts,
+            Isolation isolation) {
         /** How long the caller may take for acks: after a revocation, and at any time. */
         public record Timeouts(Duration revoke, Duration ack) {}
     }

@@ -48,7 +48,8 @@ final class PlainGroupMapper {
                 wire.hasFrom() ? PlainMapper.place(wire.getFrom()) : Plain.Place.Edge.EARLIEST,
                 (wire.getClientId().isEmpty() ? "plain" : wire.getClientId()) + "@" + host,
                 wire.getPreviousMemberId(),
-                new Plain.GroupSelection.Timeouts(Duration.ofMillis(revokeMs), Duration.ofMillis(ackMs)));
+                new Plain.GroupSelection.Timeouts(Duration.ofMillis(revokeMs), Duration.ofMillis(ackMs)),
+                PlainMapper.isolation(wire.getIsolation()));
     }
 
     static TopicPartition partition(Ack wire) {

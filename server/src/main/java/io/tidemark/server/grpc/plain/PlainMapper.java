@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.model.Acks;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Header;
 import io.tidemark.record.LogRecord;
@@ -79,7 +80,16 @@ final class PlainMapper {
                 otherwise,
                 wire.getStopAtEnd() ? Plain.Selection.Until.END : Plain.Selection.Until.CANCELLED,
                 wire.getAllPartitions(),
-                wire.getTopicId().toLowerCase(Locale.ROOT));
+                wire.getTopicId().toLowerCase(Locale.ROOT),
+                isolation(wire.getIsolation()));
+    }
+
+    static Isolation isolation(io.tidemark.wire.v1.Isolation wire) {
+        return switch (wire) {
+            case ISOLATION_UNSPECIFIED, ISOLATION_READ_UNCOMMITTED -> Isolation.READ_UNCOMMITTED;
+            case ISOLATION_READ_COMMITTED -> Isolation.READ_COMMITTED;
+            case UNRECOGNIZED -> throw malformed("isolation must be READ_UNCOMMITTED or READ_COMMITTED");
+        };
     }
 
     static Plain.Place place(StartAt wire) {

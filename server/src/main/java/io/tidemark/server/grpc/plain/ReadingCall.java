@@ -10,6 +10,7 @@ import io.tidemark.server.api.RequestMeter;
 import io.tidemark.server.grpc.MalformedRequestException;
 import io.tidemark.server.grpc.OpenStream;
 import io.tidemark.server.grpc.OpenStreams;
+import io.tidemark.wire.v1.Isolation;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
     private Credit credit = new Credit(0);
     private long demandedBytes;
     private long tooHeavyBytes;
+    private boolean sendsEmptySlices;
     private boolean ended;
 
     /** @param reading counts those that read */
@@ -156,7 +158,9 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
         }
     }
 
-    void read(SubscribePort.Reading opened, long creditBytes) {
+    /** @param isolation a caller that names none may not expect responses without records */
+    void read(SubscribePort.Reading opened, long creditBytes, Isolation isolation) {
+        sendsEmptySlices = isolation != Isolation.ISOLATION_UNSPECIFIED;
         credit = new Credit(creditBytes);
         source = opened;
         startTimer.cancel();
@@ -195,6 +199,15 @@ abstract class ReadingCall<Q, A> implements OpenStream, SubscribePort.Listener {
         slice.records().forEach(record -> credit.spend(PlainMapper.weightBytes(record)));
         write(() -> call.onNext(response));
         flow();
+    }
+
+    /** An empty slice uses up the demand like any other, so that responses do not pile up for a caller that does not read. */
+    @Override
+    public void onSkipped(Plain.Slice slice) {
+        if (sendsEmptySlices && source != null) {
+            source.demand(0);
+            onRecords(slice);
+        }
     }
 
     @Override

@@ -17,7 +17,7 @@ public interface SubscribePort {
         /** Begins; to be called once. */
         void start();
 
-        /** Allows one delivery of at most {@code bytes}; replaces a demand that is not used up. Nothing is fetched without. */
+        /** Allows one delivery of at most {@code bytes}; replaces a demand that is not used up. Nothing is fetched without, or with 0. */
         void demand(long bytes);
 
         /** Bytes of batches that were fetched and are not all delivered. */
@@ -33,6 +33,9 @@ public interface SubscribePort {
     interface Listener {
         /** The demand is used up with it. */
         void onRecords(Plain.Slice slice);
+
+        /** The slice has no records, but a later next offset. The demand stands. */
+        void onSkipped(Plain.Slice slice);
 
         /** The next record weighs more than the demand, which stands. */
         void onTooHeavy(long weightBytes);

@@ -61,7 +61,7 @@ public final class Subscriber extends ReadingCall<SubscribeRequest, SubscribeRes
         Plain.Selection selection = PlainMapper.selection(wire);
         topic = selection.topic();
         if (!endIfDenied()) {
-            read(port.open(selection, PlainMapper::weightBytes, this), wire.getCreditBytes());
+            read(port.open(selection, PlainMapper::weightBytes, this), wire.getCreditBytes(), wire.getIsolation());
         }
     }
 
