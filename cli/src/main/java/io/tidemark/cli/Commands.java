@@ -17,6 +17,7 @@ import io.tidemark.cli.reassign.ReassignCommand;
 import io.tidemark.cli.records.ConsumeCommand;
 import io.tidemark.cli.records.ProduceCommand;
 import io.tidemark.cli.topic.TopicCommand;
+import io.tidemark.cli.txn.TxnCommand;
 import io.tidemark.cli.user.UserCommand;
 import io.tidemark.cli.zk.ZkCommand;
 import java.util.List;
@@ -63,6 +64,7 @@ final class Commands {
             new Entry("produce", "Produce each input line as a record.", () -> ProduceCommand.class),
             new Entry("consume", "Consume committed records from a topic.", () -> ConsumeCommand.class),
             new Entry("group", "Inspect consumer groups and change their offsets.", () -> GroupCommand.class),
+            new Entry("txn", "Inspect and abort transactions.", () -> TxnCommand.class),
             new Entry("perf", "Measure producer and consumer performance.", () -> PerfCommand.class),
             new Entry("log", "Inspect log files offline.", () -> LogCommand.class),
             new Entry("debug", "Collect diagnostics for a bug report.", () -> DebugCommand.class),

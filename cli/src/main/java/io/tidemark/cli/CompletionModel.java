@@ -49,7 +49,7 @@ final class CompletionModel {
         String description = String.join(" ", argument.description());
         if (argument.completionCandidates() != null) {
             return String.join(" ", argument.completionCandidates()).toLowerCase(Locale.ROOT);
-        } else if (label.matches("[a-z]+(\\|[a-z]+)+")) {
+        } else if (label.matches("[a-z-]+(\\|[a-z-]+)+")) {
             return label.replace('|', ' ');
         } else if (FILE_LABELS.contains(label) || argument.auxiliaryTypes()[0] == Path.class) {
             return "@file";
@@ -57,6 +57,8 @@ final class CompletionModel {
             return "@topic";
         } else if (label.equals("GROUP") || option.equals("--group")) {
             return "@group";
+        } else if (label.equals("TRANSACTIONAL_ID")) {
+            return "@txn";
         } else if (description.startsWith("broker id") || description.startsWith("id of the new leader")) {
             return "@broker";
         }

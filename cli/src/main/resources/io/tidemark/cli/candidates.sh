@@ -2,7 +2,7 @@
 # usage: bash candidates.sh COMMAND WORD... <MODEL
 # Prints the completions of the last word as CANDIDATE<tab>DESCRIPTION. Exits with 3 if the shell should complete a file name.
 # A row of the model is COMMAND:WORD:VALUES:DESCRIPTION. WORD is a subcommand, an option, or a position (#0, #*).
-# VALUES is empty for a flag, a list of choices, or one of @command, @file, @text, @topic, @group, @broker and @profile.
+# VALUES is empty for a flag, a list of choices, or one of @command, @file, @text, @topic, @group, @txn, @broker and @profile.
 program=${1/#\~\//$HOME/} current=${!#} model=$(cat) path=tidemark position=0 option='' prefix='' connection=()
 
 load() { rows=$'\n'$(grep "^$path:" <<<"$model"); }
@@ -80,6 +80,6 @@ elif [[ $current == -* ]] || ! { lookup "#$position" || lookup '#*'; }; then
 fi
 case $values in
   @file) exit 3 ;;
-  @topic | @group | @broker | @profile) names "${values#@}" </dev/null 2>/dev/null | offer ;;
+  @topic | @group | @txn | @broker | @profile) names "${values#@}" </dev/null 2>/dev/null | offer ;;
   *) offer <<<"${values// /$'\n'}" ;;
 esac

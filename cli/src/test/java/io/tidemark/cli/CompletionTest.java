@@ -103,6 +103,8 @@ final class CompletionTest {
         "partition elect unclean o, orders",
         "'reassign apply -f ', FILES",
         "'produce orders < ', FILES",
+        "txn list --state prep, prepare-commit|prepare-abort",
+        "consume t --isolation read-c, read-committed",
         "completion z, zsh"
     })
     void shouldCompleteCommandsOptionsAndValues(String typed, String expected) throws IOException {
@@ -115,6 +117,7 @@ final class CompletionTest {
         "group lag one, group list -o name",
         "consume t --group, group list -o name",
         "group seek g --topic, topic list -o name",
+        "txn abort, txn list -o name",
         "broker drain, broker list -o name",
         "topic list --profile, profile list -o name",
         "--profile=prod consume -b h:1, topic list -o name --profile prod -b h:1"

@@ -60,6 +60,8 @@ final class ReadOnlyCommands {
             "topic diff",
             "topic export",
             "topic list",
+            "txn describe",
+            "txn list",
             "user list",
             "version",
             "zk get",

@@ -2,6 +2,7 @@ package io.tidemark.cli.records;
 
 import io.tidemark.cli.support.ClusterOptions;
 import io.tidemark.cli.support.CommandFailure;
+import io.tidemark.cli.support.Document;
 import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.Progress;
@@ -18,6 +19,7 @@ import io.tidemark.client.consumer.OffsetOutOfRangeException;
 import io.tidemark.client.consumer.StartAt;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire.LogPosition;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.SystemClock;
 import java.io.BufferedOutputStream;
@@ -33,6 +35,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -150,6 +153,13 @@ public final class ConsumeCommand implements Callable<Integer> {
             description = "where --group begins in a partition that has no committed offset; default start")
     private @Nullable Edge ifNoOffset;
 
+    @Option(
+            names = "--isolation",
+            paramLabel = "read-committed|read-uncommitted",
+            description =
+                    "read-committed omits aborted transactions, and the log then ends at the first open one; default read-uncommitted")
+    private String isolation = "read-uncommitted";
+
     private volatile boolean stopping;
 
     /** The names that {@code --if-no-offset} takes. */
@@ -167,8 +177,9 @@ public final class ConsumeCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.USAGE, "-n must be a non-negative number of records, not " + limit);
         }
         GroupConfig membership = membership();
+        ConsumerConfig config = ConsumerConfig.of(cluster.bootstrap()).withIsolation(isolation());
         Metadata.Topic found = findTopic();
-        try (Consumer consumer = Tidemark.consumer(ConsumerConfig.of(cluster.bootstrap()), cluster.tls());
+        try (Consumer consumer = Tidemark.consumer(config, cluster.tls());
                 OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES)) {
             if (membership == null) {
                 consume(consumer, new ConsumeRun(limit, begin(consumer, start, end, found), line), out);
@@ -185,6 +196,16 @@ public final class ConsumeCommand implements Callable<Integer> {
             // Like head, it has read what it wanted.
         }
         return ExitCode.OK;
+    }
+
+    /** Also takes the spelling of the setting isolation.level. */
+    private Isolation isolation() {
+        return Stream.of(Isolation.values())
+                .filter(level -> level.name().equalsIgnoreCase(isolation.replace('-', '_')))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.USAGE,
+                        "--isolation must be read-committed or read-uncommitted, not " + Document.quote(isolation)));
     }
 
     /** Null without --until. */

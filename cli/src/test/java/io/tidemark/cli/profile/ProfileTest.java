@@ -68,6 +68,7 @@ final class ProfileTest {
             "topic create",
             "topic delete",
             "topic trim",
+            "txn abort",
             "user create",
             "user delete",
             "user set-password",

@@ -1,6 +1,7 @@
 package io.tidemark.client.admin;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.group.GroupCalls;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.client.net.AdminRequests;
 import io.tidemark.client.net.BrokerConnection;
@@ -58,6 +59,7 @@ public final class Admin implements AutoCloseable {
     private final KnownBrokers brokers;
     private final Duration timeout;
     private final GroupAdmin groups;
+    private final TransactionAdmin transactions;
 
     private final Runnable releaseRuntime;
 
@@ -77,13 +79,20 @@ public final class Admin implements AutoCloseable {
                 runtime,
                 transport);
         this.brokers = new KnownBrokers(cluster, settings.bootstrap());
-        this.groups = new GroupAdmin(cluster, timeout, this::describeTopic);
+        this.groups = new GroupAdmin(new CoordinatorCalls(cluster, new GroupCalls(cluster), timeout, this::describeTopic));
+        this.transactions = new TransactionAdmin(
+                this, new CoordinatorCalls(cluster, GroupCalls.ofTransactions(cluster), timeout, this::describeTopic));
         runtime.loop().execute(brokers::start);
     }
 
     /** The consumer groups; closed with this admin. */
     public GroupAdmin groups() {
         return groups;
+    }
+
+    /** The transactions; closed with this admin. */
+    public TransactionAdmin transactions() {
+        return transactions;
     }
 
     /** The cluster with all its topics. */
@@ -167,6 +176,21 @@ public final class Admin implements AutoCloseable {
 
     /** The offset of a place in a partition's log, as its leader tells it. */
     public CompletableFuture<Long> listOffset(TopicPartition partition, Wire.LogPosition position) {
+        return atLeader(partition, (leader, answer) -> {
+            Wire.OffsetQuery query = new Wire.OffsetQuery(partition, leader.epoch(), position, leader.topicId());
+            var unused = leader.connection().listOffsets(List.of(query), reply -> answer.accept(offset(reply)));
+        });
+    }
+
+    /** For a request that may be repeated. A leader's refusal is retried like any failure, since another broker may lead by then. */
+    <T> CompletableFuture<T> sendToLeader(TopicPartition partition, AdminRequest<?, ?, T> request) {
+        return atLeader(partition, (leader, answer) -> leader.connection().group(request, reply -> answer.accept(
+                reply instanceof Reply.Failure<T> failure ? Reply.<T>failed(failure.error(), failure.message()) : reply)));
+    }
+
+    private record Leader(BrokerConnection connection, int epoch, String topicId) {}
+
+    private <T> CompletableFuture<T> atLeader(TopicPartition partition, BiConsumer<Leader, Consumer<Reply<T>>> call) {
         Wire.MetadataCall whoLeads = new Wire.MetadataCall(List.of(partition.topic()), Wire.MetadataCall.Scope.NAMED);
         return attempt(
                 Kind.QUESTION,
@@ -176,23 +200,20 @@ public final class Admin implements AutoCloseable {
                                 .execute(() -> askLeader(
                                         Objects.requireNonNullElse(told.orNull(), Metadata.NONE),
                                         partition,
-                                        position,
+                                        call,
                                         answer))));
     }
 
-    private void askLeader(
-            Metadata metadata, TopicPartition partition, Wire.LogPosition position, Consumer<Reply<Long>> answer) {
+    private <T> void askLeader(
+            Metadata metadata, TopicPartition partition, BiConsumer<Leader, Consumer<Reply<T>>> call, Consumer<Reply<T>> answer) {
         Metadata.Partition state = metadata.partition(partition);
         Metadata.Broker leader = state == null ? null : metadata.brokers().get(state.leader());
         if (state == null || leader == null) {
             answer.accept(Reply.failed(ErrorCode.LEADER_NOT_AVAILABLE, "no leader of " + partition + " is known"));
             return;
         }
-        var unused = cluster.at(leader.client())
-                .listOffsets(
-                        List.of(new Wire.OffsetQuery(
-                                partition, state.leaderEpoch(), position, metadata.topicId(partition.topic()))),
-                        reply -> answer.accept(offset(reply)));
+        call.accept(
+                new Leader(cluster.at(leader.client()), state.leaderEpoch(), metadata.topicId(partition.topic())), answer);
     }
 
     private static Reply<Long> offset(Reply<List<Wire.OffsetResult>> reply) {
@@ -400,6 +421,7 @@ public final class Admin implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         cluster.loop().execute(() -> {
             groups.close();
+            transactions.close();
             brokers.close();
             cluster.close();
             done.complete(null);

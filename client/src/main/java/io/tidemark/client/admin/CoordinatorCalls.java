@@ -1,0 +1,175 @@
+package io.tidemark.client.admin;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.group.GroupCalls;
+import io.tidemark.client.net.AdminRequest;
+import io.tidemark.client.net.ClusterClient;
+import io.tidemark.client.net.Metadata;
+import io.tidemark.client.net.Reply;
+import io.tidemark.model.ErrorCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** An admin's calls to the coordinators of groups, or to those of transactional ids. Thread-safe. */
+final class CoordinatorCalls {
+    private static final Duration LIST_PAUSE = Duration.ofMillis(200);
+
+    /** A broker that died is in the metadata for a while, so it must not use up the whole timeout. */
+    private static final int MIN_LIST_ROUNDS = 3;
+
+    private final ClusterClient cluster;
+    private final GroupCalls calls;
+    private final Duration timeout;
+    private final Function<String, CompletableFuture<Metadata>> describeTopic;
+    /** How to fail each open future. */
+    private final Set<Runnable> open = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean closed;
+
+    /** What all brokers have listed; {@link GroupList} describes the components. */
+    record Listed<T>(List<T> items, List<String> problems, boolean leadersChecked) {}
+
+    CoordinatorCalls(
+            ClusterClient cluster,
+            GroupCalls calls,
+            Duration timeout,
+            Function<String, CompletableFuture<Metadata>> describeTopic) {
+        this.cluster = cluster;
+        this.calls = calls;
+        this.timeout = timeout;
+        this.describeTopic = describeTopic;
+    }
+
+    <T> CompletableFuture<T> call(String id, AdminRequest<?, ?, T> request) {
+        return start(result -> calls.call(id, request, timeout, reply -> Admin.complete(result, reply)));
+    }
+
+    /** Empty if the call fails with {@code notFound}. */
+    <T> CompletableFuture<Optional<T>> find(String id, AdminRequest<?, ?, T> request, ErrorCode notFound) {
+        return start(result -> calls.call(id, request, timeout, reply -> {
+            if (reply instanceof Reply.Failure<?> failure && failure.error() != notFound) {
+                result.completeExceptionally(failure.exception());
+            } else {
+                result.complete(Optional.ofNullable(reply.orNull()));
+            }
+        }));
+    }
+
+    /** Asks every broker, again until the list is complete or the time is over. The leaders of {@code topic} are the coordinators. */
+    <T> CompletableFuture<Listed<T>> list(String topic, AdminRequest<?, ?, List<T>> request, Function<T, String> id) {
+        long deadlineNs = cluster.clock().monotonicNs() + timeout.toNanos();
+        return start(result -> list(
+                () -> describeTopic.apply(topic).thenCompose(before -> askBrokers(topic, request, id, before)),
+                deadlineNs,
+                result));
+    }
+
+    /** On the loop. */
+    void close() {
+        closed = true;
+        calls.close();
+        open.forEach(Runnable::run);
+    }
+
+    private <T> void list(
+            Supplier<CompletableFuture<Listed<T>>> round, long deadlineNs, CompletableFuture<Listed<T>> result) {
+        var unused = round.get().whenComplete((list, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (list.problems().isEmpty() || deadlineNs - cluster.clock().monotonicNs() <= 0) {
+                result.complete(list);
+            } else if (!closed) {
+                cluster.loop()
+                        .execute(() -> cluster.loop().schedule(LIST_PAUSE, () -> list(round, deadlineNs, result)));
+            }
+        });
+    }
+
+    private <T> CompletableFuture<Listed<T>> askBrokers(
+            String topic, AdminRequest<?, ?, List<T>> request, Function<T, String> id, Metadata before) {
+        Duration limit = timeout.dividedBy(MIN_LIST_ROUNDS);
+        SortedMap<Integer, CompletableFuture<Reply<List<T>>>> asked = new TreeMap<>();
+        for (int broker : before.brokers().keySet()) {
+            asked.put(broker, start(result -> calls.callBroker(broker, request, limit, result::complete)));
+        }
+        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+                .thenCompose(done -> describeTopic.apply(topic))
+                .thenApply(after -> {
+                    SortedMap<Integer, Reply<List<T>>> replies = new TreeMap<>();
+                    asked.forEach((broker, reply) -> replies.put(broker, reply.join()));
+                    return merge(replies, id, topic(before, topic), topic(after, topic));
+                });
+    }
+
+    /**
+     * Joins the brokers' lists. A partition of the coordinators' topic that has no leader, or changed its leader while the brokers were asked,
+     * may be in none of them.
+     */
+    static <T> Listed<T> merge(
+            SortedMap<Integer, Reply<List<T>>> replies,
+            Function<T, String> id,
+            Metadata.Topic before,
+            Metadata.Topic after) {
+        SortedMap<String, T> items = new TreeMap<>();
+        List<String> problems = new ArrayList<>();
+        replies.forEach((broker, reply) -> {
+            if (reply instanceof Reply.Failure<?> failure) {
+                if (failure.error().isDenial() || failure.error() == ErrorCode.FORMAT_TOO_OLD) {
+                    throw failure.exception();
+                }
+                problems.add("broker " + broker + ": " + failure.exception().getMessage());
+            } else {
+                Objects.requireNonNull(reply.orNull()).forEach(each -> items.put(id.apply(each), each));
+            }
+        });
+        long unsettled = after.partitions().values().stream()
+                .filter(now -> !replies.containsKey(now.leader())
+                        || before.partitions()
+                                        .getOrDefault(now.partition(), now)
+                                        .leaderEpoch()
+                                != now.leaderEpoch())
+                .count();
+        if (unsettled > 0) {
+            problems.add("no stable leader for " + unsettled + " of the "
+                    + after.partitions().size() + " partitions of " + after.name());
+        }
+        return new Listed<>(
+                List.copyOf(items.values()),
+                List.copyOf(problems),
+                !after.error().isDenial());
+    }
+
+    private static Metadata.Topic topic(Metadata metadata, String name) {
+        return metadata.topics()
+                .getOrDefault(
+                        name,
+                        new Metadata.Topic(
+                                name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "", new TreeMap<>(), new TreeMap<>()));
+    }
+
+    /** Runs the work on the loop, and fails its future if the admin is closed first. */
+    private <T> CompletableFuture<T> start(Consumer<CompletableFuture<T>> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Runnable abort = () ->
+                result.completeExceptionally(new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, "the admin is closed"));
+        open.add(abort);
+        var unused = result.whenComplete((value, failure) -> open.remove(abort));
+        if (closed) {
+            abort.run();
+        } else {
+            cluster.loop().execute(() -> work.accept(result));
+        }
+        return result;
+    }
+}
