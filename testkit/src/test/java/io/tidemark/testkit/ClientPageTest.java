@@ -20,7 +20,7 @@ final class ClientPageTest {
         String page = Files.readString(Path.of("..", "docs", "client.md"));
         List<MatchResult> blocks = CODE.matcher(page).results().toList();
 
-        assertThat(blocks).hasSize(3);
+        assertThat(blocks).hasSize(4);
         for (MatchResult block : blocks) {
             assertThat(EXAMPLE.resolve(block.group(1).replaceAll("[`:]", ""))).hasContent(block.group(2));
         }

@@ -12,7 +12,6 @@ import io.tidemark.wire.v1.TransactionProducer;
 import io.tidemark.wire.v1.TransactionServiceGrpc;
 import java.time.Duration;
 import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
 
 /** Builds the requests of a transactional producer for {@link GroupCalls}, and reads their responses. */
 public final class TransactionMapper {
@@ -28,17 +27,12 @@ public final class TransactionMapper {
                 response -> response.getCoordinator().getId());
     }
 
-    /** @param current null from a new producer */
+    /** Gives the id and epoch of the first transaction. */
     public static AdminRequest<?, ?, ProducerIdAndEpoch> init(
-            String id, Duration timeout, @Nullable ProducerIdAndEpoch current) {
-        InitTransactionsRequest.Builder request =
-                InitTransactionsRequest.newBuilder().setTransactionalId(id).setTimeoutMs((int) timeout.toMillis());
-        if (current != null) {
-            request.setCurrent(toWire(current));
-        }
+            String id, Duration timeout) {
         return new AdminRequest<>(
                 TransactionServiceGrpc.getInitTransactionsMethod(),
-                request.build(),
+                InitTransactionsRequest.newBuilder().setTransactionalId(id).setTimeoutMs((int) timeout.toMillis()).build(),
                 response -> fromWire(response.getProducer()));
     }
 

@@ -18,7 +18,7 @@ public final class CommitUnknownException extends TidemarkException {
         this.canRepeat = canRepeat;
     }
 
-    /** False if the producer was fenced or closed meanwhile. Its successor continues from the group's committed offsets. */
+    /** False if a repeat cannot help, as for a fenced producer. Close it then: its successor continues from the group's committed offsets. */
     public boolean canRepeat() {
         return canRepeat;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   COMMITTING     READY                        it grants the next epoch, or nothing was written
  *                  OPEN, with a problem         a send failed, or the commit certainly had no effect
  *                  IN_DOUBT, with a problem     an attempt may have had an effect
- *   ABORTING       READY                        it grants the next epoch, after a timeout by an Init (KIP-360); or nothing was written
+ *   ABORTING       READY                        it grants the next epoch, also after a timeout, or nothing was written
  *                  OPEN, with a problem         it does not
  * </pre>
  */
@@ -62,7 +62,6 @@ final class TransactionMachine {
         private boolean offsetsOpen;
         private boolean offsetsRepeated;
         private boolean maybeCommitted;
-        private boolean abortedByCoordinator;
 
         Transaction(long number) {
             this.number = number;
@@ -184,7 +183,7 @@ final class TransactionMachine {
         if (phase == Phase.COMMITTING) {
             return Request.COMMIT;
         }
-        return phase == Phase.ABORTING && !transaction.abortedByCoordinator ? Request.ABORT : Request.INIT;
+        return phase == Phase.ABORTING ? Request.ABORT : Request.INIT;
     }
 
     /** The request is sent again, so a refusal no longer shows that it had no effect. */
@@ -203,19 +202,17 @@ final class TransactionMachine {
         phase = Phase.READY;
     }
 
+    /** INVALID_TXN_STATE is the one refusal that settles earlier attempts of a commit too: the transaction was aborted. */
     void onRefused(ErrorCode error, String why) {
         requestOpen = false;
-        boolean isAborted = error == ErrorCode.INVALID_TXN_STATE || error == ErrorCode.INVALID_PRODUCER_EPOCH;
         transaction.maybeCommitted |= phase == Phase.COMMITTING && error.outcome() == ErrorCode.Outcome.UNKNOWN;
         if (phase == Phase.INITIALIZING) {
             phase = Phase.NEW;
             problem = new TidemarkException(error, why);
-        } else if (phase == Phase.ABORTING && isAborted && !transaction.abortedByCoordinator) {
-            transaction.abortedByCoordinator = true;
-        } else if (phase == Phase.COMMITTING && transaction.maybeCommitted && !isAborted) {
+        } else if (phase == Phase.COMMITTING && transaction.maybeCommitted && error != ErrorCode.INVALID_TXN_STATE) {
             phase = Phase.IN_DOUBT;
             fatal = isFencing(error);
-            problem = new CommitUnknownException(error, why, !fatal);
+            problem = new CommitUnknownException(error, why, error.isRetriable() && error != ErrorCode.UNKNOWN_SERVER_ERROR);
         } else {
             phase = Phase.OPEN;
             failed(error, why);

@@ -246,7 +246,7 @@ public final class Transactions {
 
     private AdminRequest<?, ?, ProducerIdAndEpoch> request(TransactionMachine.Request kind) {
         return kind == TransactionMachine.Request.INIT
-                ? TransactionMapper.init(settings.id(), settings.timeout(), machine.producer())
+                ? TransactionMapper.init(settings.id(), settings.timeout())
                 : TransactionMapper.end(settings.id(), requireProducer(), kind == TransactionMachine.Request.COMMIT);
     }
 

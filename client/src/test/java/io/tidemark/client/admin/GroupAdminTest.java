@@ -32,11 +32,15 @@ final class GroupAdminTest {
                 "__consumer_offsets", ErrorCode.NONE, "", new TreeMap<>(), new TreeMap<>(Map.of(0, partition)));
     }
 
+    private CoordinatorCalls.Listed<GroupDescription.Summary> merge(Metadata.Topic before, Metadata.Topic after) {
+        return CoordinatorCalls.merge(replies, GroupDescription.Summary::group, before, after);
+    }
+
     @Test
     void shouldListEachGroupOnceAndInOrder() {
-        GroupList list = GroupAdmin.merge(replies, ledBy(1, 4), ledBy(1, 4));
+        var list = merge(ledBy(1, 4), ledBy(1, 4));
 
-        assertThat(list.groups()).extracting(GroupDescription.Summary::group).containsExactly("a", "b", "c");
+        assertThat(list.items()).extracting(GroupDescription.Summary::group).containsExactly("a", "b", "c");
         assertThat(list.problems()).isEmpty();
         assertThat(list.leadersChecked()).isTrue();
     }
@@ -45,14 +49,14 @@ final class GroupAdminTest {
     void shouldNameABrokerThatDidNotRespond() {
         replies.put(3, Reply.failed(ErrorCode.REQUEST_TIMED_OUT, "no response"));
 
-        assertThat(GroupAdmin.merge(replies, ledBy(1, 4), ledBy(1, 4)).problems())
+        assertThat(merge(ledBy(1, 4), ledBy(1, 4)).problems())
                 .containsExactly("broker 3: REQUEST_TIMED_OUT: no response");
     }
 
     @ParameterizedTest
     @CsvSource({"-1, 4", "2, 5", "3, 4"})
     void shouldReportAPartitionWhoseLeaderIsMissingNewOrNotAsked(int leader, int epoch) {
-        assertThat(GroupAdmin.merge(replies, ledBy(1, 4), ledBy(leader, epoch)).problems())
+        assertThat(merge(ledBy(1, 4), ledBy(leader, epoch)).problems())
                 .containsExactly("no stable leader for 1 of the 1 partitions of __consumer_offsets");
     }
 
@@ -61,6 +65,6 @@ final class GroupAdminTest {
         Metadata.Topic denied = new Metadata.Topic(
                 "__consumer_offsets", ErrorCode.AUTHORIZATION_FAILED, "", new TreeMap<>(), new TreeMap<>());
 
-        assertThat(GroupAdmin.merge(replies, denied, denied).leadersChecked()).isFalse();
+        assertThat(merge(denied, denied).leadersChecked()).isFalse();
     }
 }

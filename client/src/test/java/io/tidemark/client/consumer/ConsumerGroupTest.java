@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.group.GroupMembership;
 import io.tidemark.client.net.ClientRuntime;
 import io.tidemark.client.net.NoJitter;
 import io.tidemark.client.producer.ManualLoop;
@@ -323,10 +325,50 @@ final class ConsumerGroupTest implements RebalanceListener {
 
         assertThat(errorOf(consumer.commitAsync())).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
 
+        // A transaction may commit offsets until the next poll, so the new positions are fetched after that.
+        coordinator.store(0, "id", 1, 1);
+        poll();
         poll();
         run(1);
         assertThat(events).containsExactly("lost [orders-0, orders-1]", "assigned [orders-0, orders-1]");
-        assertThat(poll()).containsExactlyInAnyOrder("0@0", "0@1", "1@0", "1@1");
+        assertThat(poll()).containsExactlyInAnyOrder("0@1", "1@0", "1@1");
+    }
+
+    @Test
+    void shouldGiveTransactionsTheMemberEpochOfTheLastPoll() {
+        joinAndReadTwoOfEach(BY_HAND);
+        int polledIn = coordinator.epoch;
+        coordinator.assign(0, 1);
+        run(2);
+
+        assertThat(consumer.groupMembership())
+                .isEqualTo(new GroupMembership("g", coordinator.lastHeartbeat().getMemberId(), polledIn, ""));
+        assertThat(consumer.positions()).containsEntry(FIRST, CommittedOffset.of("id", 2, 1));
+    }
+
+    @Test
+    void shouldRefuseTransactionsBesideAutomaticCommits() {
+        join(AUTOMATIC);
+
+        assertThatThrownBy(consumer::groupMembership).hasMessageContaining("enable.auto.commit=false");
+    }
+
+    @Test
+    void shouldWaitForStableOffsets() {
+        coordinator.refusal = request -> request instanceof FetchOffsetsRequest fetch && fetch.getRequireStable()
+                ? ErrorCode.UNSTABLE_OFFSET_COMMIT
+                : ErrorCode.NONE;
+        coordinator.assign(0);
+        consumer.subscribe(BY_HAND, List.of(TOPIC), this);
+        run(15);
+        poll();
+        assertThat(events).isEmpty();
+
+        coordinator.store(0, "id", 1, 1);
+        coordinator.refusal = request -> ErrorCode.NONE;
+        run(1);
+        poll();
+        assertThat(consumer.position(FIRST)).isEqualTo(1);
     }
 
     @Test

@@ -72,6 +72,8 @@ public final class FakeCluster implements ClientTransport {
 
     final SortedMap<String, String> configs = new TreeMap<>();
 
+    final FakeCoordinators coordinators = new FakeCoordinators();
+
     private String topicId = "id";
     private long lastProducerId = 100;
 
@@ -219,6 +221,11 @@ public final class FakeCluster implements ClientTransport {
         @Override
         public <Q, A extends Message, T> void admin(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
             throw notAsked();
+        }
+
+        @Override
+        public <Q, A extends Message, T> void group(AdminRequest<Q, A, T> request, Consumer<Reply<T>> answer) {
+            coordinators.call(request, answer);
         }
 
         private AssertionError notAsked() {

@@ -11,6 +11,7 @@ import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.typed.TypedConsumer;
 import io.tidemark.model.Acks;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TlsFiles;
 import io.tidemark.record.Codec;
 import java.io.IOException;
@@ -83,6 +84,14 @@ final class ClientSettingsTest {
     }
 
     @Test
+    void shouldApplyTheKeysOfTransactions() {
+        ClientSettings settings = with("transactional.id=t transaction.timeout.ms=7 isolation.level=read_committed");
+
+        assertThat(settings.producer()).isEqualTo(ProducerConfig.of(BROKERS).withTransactions("t", ofMillis(7)));
+        assertThat(settings.consumer()).isEqualTo(ConsumerConfig.of(BROKERS).withIsolation(Isolation.READ_COMMITTED));
+    }
+
+    @Test
     void shouldUseTlsAsSoonAsAFileIsNamed() {
         ClientSettings settings = with("ssl.truststore.location=ca ssl.keystore.location=crt ssl.key.location=key");
         assertThat(settings.tls())
@@ -107,7 +116,8 @@ final class ClientSettingsTest {
             bootstrap.servers=PLAINTEXT://a:1 | expected host:port
             linger.ms=sesame | invalid value of "linger.ms": expected a whole number of milliseconds
             max.in.flight.requests.per.connection=6 | from 1 to 5
-            transactional.id=t | no transactions
+            transactional.id=t acks=1 | transactional.id needs acks=all
+            isolation.level=serializable | read_committed or read_uncommitted
             acks=1 enable.idempotence=true | needs acks=all
             buffer.memory=1 | at least batch.size
             delivery.timeout.ms=5 | more than linger.ms

@@ -293,7 +293,7 @@ final class GroupCommandsIT extends CommandsIT {
         return new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT);
     }
 
-    private static List<String> finish(Process process) throws Exception {
+    static List<String> finish(Process process) throws Exception {
         try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
             assertThat(process.onExit()).succeedsWithin(ThreeBrokersIT.PATIENCE).returns(0, Process::exitValue);
             return out.lines().toList();

@@ -13,6 +13,7 @@ import io.tidemark.model.Access;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.LogRecord;
@@ -277,9 +278,47 @@ final class GroupSubscriberTest {
         ack(A0, 15);
         assertThat(member.steps).containsExactly("stop [a-0]");
         ack(A0, 16);
-        assertThat(member.steps).containsExactly("stop [a-0]", "commit {a-0=16}");
+        assertThat(member.steps).containsExactly("stop [a-0]", "commit {a-0=40}");
         commitSucceeds();
         assertThat(member.steps).endsWith("released");
+    }
+
+    private void skip(TopicPartition partition, long nextOffset) {
+        member.records.onSkipped(new Plain.Slice(partition, List.of(), nextOffset, nextOffset, "id"));
+        loops.advance(GroupSession.COMMIT_DELAY);
+    }
+
+    @Test
+    void shouldCommitPastSkippedOffsetsOnlyWhenTheRecordsBeforeThemAreAcknowledged() {
+        startReading();
+        int responses = call.sent.size();
+        skip(A0, 20);
+        assertThat(member.steps).isEmpty();
+        assertThat(call.sent).hasSize(responses);
+
+        ack(A0, 15);
+        loops.advance(GroupSession.COMMIT_DELAY);
+        commitSucceeds();
+        skip(A0, 22);
+
+        assertThat(member.steps).containsExactly("commit {a-0=20}", "commit {a-0=22}");
+    }
+
+    @Test
+    void shouldSendSkippedOffsetsToACallerThatNamesAnIsolationLevelWhileItReads() {
+        send("start { group: 'g' topics: 'a' isolation: ISOLATION_READ_COMMITTED }");
+        assign(Map.of(A0, 10L));
+        skip(A0, 12);
+        assertThat(member.selection.isolation()).isEqualTo(Isolation.READ_COMMITTED);
+        assertThat(lastResponse()).startsWith("records { next_offset: 12");
+        assertThat(member.steps).endsWith("commit {a-0=12}");
+        ack(A0, 12);
+        assertThat(call.error).isNull();
+        assertThat(member.demandBytes).isPositive();
+
+        call.ready = false;
+        skip(A0, 14);
+        assertThat(member.demandBytes).isZero();
     }
 
     @Test
