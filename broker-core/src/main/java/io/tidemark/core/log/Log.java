@@ -63,7 +63,8 @@ public interface Log {
      * sequences (a duplicate is answered with its original offsets and writes nothing).
      *
      * <p>An append of several batches is a duplicate if every one of them is; a mix is refused. An epoch below that of the last
-     * batch is refused (FENCED_LEADER_EPOCH).
+     * batch is refused (FENCED_LEADER_EPOCH), and so is a batch of a producer that has a transaction open (INVALID_TXN_STATE).
+     * Transactional batches go through {@link #transactions()}.
      *
      * @param batches position to limit, which are not moved: whole batches that a {@code BatchValidator} has accepted;
      *     writable
@@ -128,6 +129,11 @@ public interface Log {
 
     /** The history of leader epochs: answers come from memory. Thread-safe. */
     LeaderEpochs epochs();
+
+    /** Its transactions. The default has none, and refuses to append any. */
+    default LogTransactions transactions() {
+        return NoTransactions.INSTANCE;
+    }
 
     /**
      * Removes every record at or above {@code offset}. A batch that straddles it goes whole, and the log ends at that
