@@ -205,7 +205,7 @@ final class BatchValidatorTest {
         "8, append time",
         "16, transactional",
         "32, control",
-        "48, transactional",
+        "48, control",
         "64, reserved",
         "-32768, reserved"
     })

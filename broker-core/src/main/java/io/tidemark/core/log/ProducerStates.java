@@ -59,6 +59,7 @@ final class ProducerStates {
     /** Far longer than a verified batch takes to reach the log. */
     static final Duration MARKER_GUARD = Duration.ofMinutes(2);
 
+    private static final int MAX_SPARED = 256;
     private static final long NEVER = Long.MIN_VALUE;
 
     private final LinkedHashMap<Long, ProducerState> byId = new LinkedHashMap<>();
@@ -335,17 +336,7 @@ final class ProducerStates {
     }
 
     private void evictOne() {
-        ProducerState victim = null;
-        for (ProducerState state : byId.values()) {
-            if (isPinned(state)) {
-                continue;
-            }
-            if (!isGuarded(state)) {
-                victim = state;
-                break;
-            }
-            victim = victim == null ? state : victim;
-        }
+        ProducerState victim = nextVictim();
         if (victim == null) {
             return;
         }
@@ -356,6 +347,25 @@ final class ProducerStates {
         byId.remove(victim.producerId());
         evicted.add(victim.producerId());
         share.hit();
+    }
+
+    /** The one that was silent longest and is not guarded; if the first few all are, the first of them. */
+    private @Nullable ProducerState nextVictim() {
+        ProducerState firstGuarded = null;
+        int spared = 0;
+        for (ProducerState state : byId.values()) {
+            if (isPinned(state)) {
+                continue;
+            }
+            if (!isGuarded(state)) {
+                return state;
+            }
+            firstGuarded = firstGuarded == null ? state : firstGuarded;
+            if (++spared == MAX_SPARED) {
+                break;
+            }
+        }
+        return firstGuarded;
     }
 
     private boolean isPinned(ProducerState state) {

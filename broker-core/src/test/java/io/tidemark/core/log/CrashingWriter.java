@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The process that is killed: it writes a log, and forces, rolls, shortens and deletes, while another log is compacted and a third
- * one comes and goes, until it dies. It says on its standard output, line by line:
+ * The process that is killed: it writes a log, and forces, rolls, shortens and deletes, while another log is compacted, a third
+ * one has transactions and a fourth comes and goes, until it dies. It says on its standard output, line by line:
  *
  * <pre>
  * loading N    it has loaded N logs
@@ -37,6 +37,7 @@ import java.util.Optional;
  * deleting E   records up to there may go from now on
  * deleted E    records up to there are gone for good
  * keyed E      up to where the compacted log is forced
+ * txn E        up to where the log with transactions is forced
  * </pre>
  *
  * <p>Arguments: the log directory, a seed, and {@code disk}, or {@code holding} for a kill that loses what was not forced.
@@ -53,6 +54,7 @@ final class CrashingWriter {
 
     static final TopicPartition WRITTEN = new TopicPartition("written", 0);
     static final TopicPartition KEYED = new TopicPartition("keyed", 0);
+    static final TopicPartition TRANSACTIONAL = new TopicPartition("transactional", 0);
     static final TopicPartition SCRATCH = new TopicPartition("scratch", 0);
     static final String VALUE = "the record at offset ";
 
@@ -71,6 +73,7 @@ final class CrashingWriter {
     private final OutputStream out;
     private final Log log;
     private final Log keyed;
+    private final Log transactional;
     private final int epoch;
     private Log scratch;
 
@@ -88,10 +91,12 @@ final class CrashingWriter {
                 (partition, done, total) -> say("loading " + done));
         this.log = directories.open(WRITTEN, LogRig.TOPIC_ID, CONFIG);
         this.keyed = directories.open(KEYED, LogRig.TOPIC_ID, COMPACTED);
+        this.transactional = directories.open(TRANSACTIONAL, LogRig.TOPIC_ID, CONFIG);
         this.scratch = directories.open(SCRATCH, LogRig.TOPIC_ID, FLUSHED);
-        this.epoch = Math.max(log.end().lastEpoch(), keyed.end().lastEpoch()) + 1;
+        this.epoch = Math.max(Math.max(log.end().lastEpoch(), keyed.end().lastEpoch()), transactional.end().lastEpoch()) + 1;
         log.becomeLeader(epoch);
         keyed.becomeLeader(epoch);
+        transactional.becomeLeader(epoch);
         this.cleaner = new LogCleaner(
                 CLEANER,
                 new LogCleaner.World(scheduler.clock(), loops, failure -> {
@@ -146,8 +151,10 @@ final class CrashingWriter {
 
     private void step() {
         int dice = random.nextInt(100);
-        if (dice < 60) {
+        if (dice < 50) {
             append();
+        } else if (dice < 60) {
+            appendTransactions();
         } else if (dice < 70) {
             say("forced " + log.force().offset());
         } else if (dice < 86) {
@@ -204,6 +211,22 @@ final class CrashingWriter {
         }
         if (random.oneIn(3)) {
             say("keyed " + keyed.force().offset());
+        }
+    }
+
+    /** Sometimes it truncates what is not committed; the same batches are then written again. */
+    private void appendTransactions() {
+        for (int left = 1 + random.nextInt(MAX_RECORDS); left > 0; left--) {
+            ScriptedTransactions.appendNext(transactional, epoch);
+        }
+        if (random.oneIn(4)) {
+            transactional.truncateTo(transactional.end().offset() - 1);
+        }
+        if (random.oneIn(3)) {
+            long forced = transactional.force().offset();
+            transactional.committedBound(forced);
+            transactional.transactions().replicatedBound(forced);
+            say("txn " + forced);
         }
     }
 

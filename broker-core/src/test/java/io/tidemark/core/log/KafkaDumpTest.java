@@ -90,6 +90,31 @@ final class KafkaDumpTest {
                 .hasSizeGreaterThan(30);
     }
 
+    @Test
+    void shouldBeReadableByKafkaWithTransactions() throws Exception {
+        // given
+        LogConfig config = LogConfig.DEFAULTS.withSegmentBytes(6_000).withIndex(200, 1 << 20);
+        LogDirectories directories = load(config);
+        Log log = directories.open(LogRig.PARTITION, LogRig.TOPIC_ID, config);
+        log.becomeLeader(3);
+        for (int i = 0; i < 240; i++) {
+            ScriptedTransactions.appendNext(log, 3);
+        }
+        directories.closeCleanly();
+        Path partition = directory.resolve(LogRig.PARTITION.toString());
+
+        // when
+        String output = dump(files(partition, ".log"), files(partition, ".index"), files(partition, ".timeindex"));
+
+        // then
+        assertThat(output.lines().filter(line -> line.contains("endTxnMarker: COMMIT coordinatorEpoch: 9")))
+                .hasSize(35);
+        assertThat(output.lines().filter(line -> line.contains("endTxnMarker: ABORT coordinatorEpoch: 9")))
+                .hasSize(25);
+        assertThat(output.lines().filter(line -> line.contains("isTransactional: true isControl: false")))
+                .hasSize(150);
+    }
+
     private LogDirectories load(LogConfig config) {
         return SweptRun.load(
                 new DiskFiles(),

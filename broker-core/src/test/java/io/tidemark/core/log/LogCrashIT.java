@@ -51,6 +51,7 @@ final class LogCrashIT {
         private long deleting = -1;
         private long deleted = -1;
         private long keyed = -1;
+        private long transactional = -1;
 
         private void take(String line) {
             long offset = Long.parseLong(line.substring(line.indexOf(' ') + 1));
@@ -63,6 +64,7 @@ final class LogCrashIT {
                 case "deleting" -> deleting = Math.max(deleting, offset);
                 case "deleted" -> deleted = Math.max(deleted, offset);
                 case "keyed" -> keyed = Math.max(keyed, offset);
+                case "txn" -> transactional = Math.max(transactional, offset);
                 default -> throw new AssertionError("said: " + line);
             }
         }
@@ -76,6 +78,7 @@ final class LogCrashIT {
             deleting = Math.max(deleting, before.deleting);
             deleted = Math.max(deleted, before.deleted);
             keyed = Math.max(keyed, before.keyed);
+            transactional = Math.max(transactional, before.transactional);
             return this;
         }
     }
@@ -183,6 +186,9 @@ final class LogCrashIT {
             Log keyed = directories.open(CrashingWriter.KEYED, LogRig.TOPIC_ID, CrashingWriter.COMPACTED);
             assertThat(keyed.end().offset()).as("end of the compacted log").isGreaterThanOrEqualTo(report.keyed);
             KeyedRecords.check(keyed);
+            Log transactional = directories.open(CrashingWriter.TRANSACTIONAL, LogRig.TOPIC_ID, CrashingWriter.CONFIG);
+            assertThat(transactional.end().offset()).as("end of the transactions").isGreaterThanOrEqualTo(report.transactional);
+            ScriptedTransactions.check(transactional, false);
             scheduler.advance(CrashingWriter.CONFIG.retention().deleteDelay().plusMillis(1));
             checkLeftovers();
             long end = log.end().offset();

@@ -99,9 +99,9 @@ final class NewerFilesTest {
         assertThat(rig.filesWith(UnreadableTail.SUFFIX)).hasSize(2);
     }
 
-    /** Transactional, and a bit that has no meaning yet. */
+    /** Bits that have no meaning yet. */
     @ParameterizedTest
-    @ValueSource(shorts = {0x10, 0x100})
+    @ValueSource(shorts = {0x80, 0x100})
     void shouldNeitherTruncateNorCompactByABatchWithUnknownAttributes(short attributes) {
         rig.config = CleanerRig.compacted(80);
         ByteBuffer newer = Batches.join(CleanerRig.batch("k=aborted")).putShort(RecordBatch.ATTRIBUTES_AT, attributes);
@@ -127,7 +127,7 @@ final class NewerFilesTest {
         LogRig.copy(rig.log(), 0, Batches.at(10, 0, Batches.timed(1)));
         Path snapshot = file(SegmentFiles.name(10, ProducerSnapshots.SUFFIX));
         byte[] content = read(snapshot);
-        ByteBuffer.wrap(content).putShort(0, (short) 2).putInt(content.length - 4, crc(content, 0, content.length - 4));
+        ByteBuffer.wrap(content).putShort(0, (short) 3).putInt(content.length - 4, crc(content, 0, content.length - 4));
         write(snapshot, content);
 
         rig.crash();

@@ -1,0 +1,169 @@
+package io.tidemark.core.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.core.io.FileHandle;
+import io.tidemark.core.log.segment.AbortIndex;
+import io.tidemark.core.log.segment.SegmentFiles;
+import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.model.AbortedTxn;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** A lost, stale or damaged abort index never passes for a complete one. Segments hold about twelve batches. */
+final class AbortIndexesTest {
+    private LogRig rig = new LogRig(LogRig.CONFIG.withSegmentBytes(1_000));
+
+    private void fill(int batches) {
+        SegmentedLog log = rig.leader();
+        for (int i = 0; i < batches; i++) {
+            ScriptedTransactions.appendNext(log, 0);
+        }
+    }
+
+    private List<Path> indexes() throws Exception {
+        return rig.filesWith(SegmentFiles.ABORTS_SUFFIX).stream()
+                .map(rig.partitionDirectory()::resolve)
+                .toList();
+    }
+
+    private byte[] read(Path file) throws IOException {
+        try (FileHandle handle = rig.io.openForRead(file)) {
+            return handle.content(Integer.MAX_VALUE);
+        }
+    }
+
+    private void write(Path file, byte[] content) throws IOException {
+        try (FileHandle handle = rig.io.openForAppend(file)) {
+            handle.truncate(0);
+            handle.append(ByteBuffer.wrap(content));
+        }
+    }
+
+    private void startAndCheck() {
+        rig.start();
+        ScriptedTransactions.check(rig.log(), false);
+        rig.directories.closeCleanly();
+    }
+
+    @Test
+    void shouldRebuildAnIndexThatIsMissingShortenedOrChangedAfterACleanStop() throws Exception {
+        fill(32);
+        rig.directories.closeCleanly();
+        assertThat(indexes()).hasSize(3);
+
+        for (Path file : indexes()) {
+            byte[] whole = read(file);
+            rig.io.delete(file);
+            startAndCheck();
+            for (int at = 0; at < whole.length; at += 4) {
+                byte[] changed = whole.clone();
+                changed[at + 3] ^= 1;
+                for (byte[] damaged : List.of(changed, Arrays.copyOf(whole, at))) {
+                    write(file, damaged);
+                    startAndCheck();
+                    assertThat(read(file)).isEqualTo(whole);
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldRebuildAnIndexOfAnEarlierStopOrOfAnotherSegment() throws Exception {
+        fill(5);
+        rig.restartCleanly();
+        byte[] earlier = read(indexes().get(0));
+        fill(27);
+        rig.directories.closeCleanly();
+
+        write(indexes().get(1), read(indexes().get(2)));
+        write(indexes().get(0), earlier);
+
+        startAndCheck();
+    }
+
+    @Test
+    void shouldKeepTheSnapshotFromWhichTheActiveSegmentsIndexIsRebuilt() throws Exception {
+        fill(26);
+        List<String> segments = rig.filesWith(SegmentFiles.LOG_SUFFIX);
+
+        for (int i = 0; i < 4; i++) {
+            fill(1);
+            rig.restartCleanly();
+        }
+
+        assertThat(rig.filesWith(ProducerSnapshots.SUFFIX))
+                .hasSize(3)
+                .contains(segments.get(2).replace(SegmentFiles.LOG_SUFFIX, ProducerSnapshots.SUFFIX));
+    }
+
+    @Test
+    void shouldFailRatherThanAnswerFromAnIndexThatIsDamagedWhileInUse() throws Exception {
+        fill(32);
+        byte[] content = read(indexes().get(0));
+        content[10] ^= 1;
+        write(indexes().get(0), content);
+
+        assertThatThrownBy(() -> rig.log().transactions().aborted(0, 32)).isInstanceOf(KafkaStorageException.class);
+
+        rig.crash();
+        ScriptedTransactions.check(rig.log(), false);
+    }
+
+    @Test
+    void shouldTakeADamagedMarkerForAnAbortOnlyIfTheIndexIsLostToo() throws Exception {
+        fill(32);
+        long commitOffset = 7;
+        int lastByte = (int) rig.log().positionOf(commitOffset + 1) - 1;
+        rig.directories.closeCleanly();
+        Path segment = new SegmentFiles(rig.partitionDirectory(), 0).log();
+        byte[] content = read(segment);
+        content[lastByte] ^= 1;
+        write(segment, content);
+
+        rig.start();
+        assertThat(rig.log().transactions().aborted(0, 8)).containsExactly(new AbortedTxn(1, 0, 4));
+        rig.directories.closeCleanly();
+        rig.io.delete(indexes().get(0));
+        rig.start();
+
+        assertThat(rig.log().transactions().aborted(0, 8))
+                .containsExactly(new AbortedTxn(1, 0, 4), new AbortedTxn(2, 1, commitOffset));
+    }
+
+    @Test
+    void shouldDeleteAnIndexWithItsSegment() throws Exception {
+        fill(32);
+        SegmentedLog log = rig.log();
+        log.committedBound(32);
+        log.advanceStartOffset(20);
+
+        log.applyRetention(0);
+        assertThat(indexes()).hasSize(2);
+        log.truncateFullyAndStartAt(100);
+
+        assertThat(indexes()).isEmpty();
+        assertThat(log.transactions().aborted(0, 100)).isEmpty();
+    }
+
+    @Test
+    void shouldFindARangeInALargeIndexAndShowItToOfflineTools() throws Exception {
+        rig = new LogRig();
+        fill(12_000);
+        rig.crash();
+
+        assertThat(rig.log().transactions().aborted(6_002, 6_010))
+                .containsExactly(new AbortedTxn(1, 6_000, 6_004), new AbortedTxn(2, 6_009, 6_015));
+        List<AbortIndex.Entry> entries = new ArrayList<>();
+        assertThat(AbortIndex.read(rig.io, indexes().get(0), 0, entries::add))
+                .isEqualTo(new AbortIndex.Content(1_250, OptionalLong.of(12_000), false));
+        assertThat(entries.get(0)).isEqualTo(new AbortIndex.Entry(new AbortedTxn(1, 0, 4), 1));
+    }
+}
