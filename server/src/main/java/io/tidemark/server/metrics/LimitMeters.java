@@ -19,6 +19,7 @@ public final class LimitMeters {
         register(registry, "producers", limits.producers());
         register(registry, "segments", limits.segments());
         register(registry, "index_entries", limits.indexEntries());
+        register(registry, "open_transactions", limits.openTransactions());
     }
 
     /** Registers the memory that fetches read into. */
