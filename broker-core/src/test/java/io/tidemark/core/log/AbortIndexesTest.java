@@ -1,16 +1,24 @@
 package io.tidemark.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.core.config.LogConfig;
+import io.tidemark.core.io.FaultFiles;
+import io.tidemark.core.io.FaultPlan;
 import io.tidemark.core.io.FileHandle;
+import io.tidemark.core.io.SimDisk;
 import io.tidemark.core.log.segment.AbortIndex;
 import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.AbortedTxn;
+import io.tidemark.sweep.SwallowsStorageFailures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -105,6 +113,7 @@ final class AbortIndexesTest {
     }
 
     @Test
+    @SwallowsStorageFailures
     void shouldFailRatherThanAnswerFromAnIndexThatIsDamagedWhileInUse() throws Exception {
         fill(32);
         byte[] content = read(indexes().get(0));
@@ -136,6 +145,46 @@ final class AbortIndexesTest {
 
         assertThat(rig.log().transactions().aborted(0, 8))
                 .containsExactly(new AbortedTxn(1, 0, 4), new AbortedTxn(2, 1, commitOffset));
+    }
+
+    @Test
+    @SwallowsStorageFailures
+    void shouldComeBackRightWhicheverFileOperationFails() {
+        LogConfig config = CleanerRig.compacted(500);
+        config = config.with(config.compaction().withDeleteRetention(Duration.ZERO));
+        boolean wasHit = true;
+        for (long call = 1; wasHit; call++) {
+            SimDisk disk = new SimDisk();
+            FaultPlan plan = FaultPlan.failCall(call);
+            try {
+                rig = new LogRig(config, disk, new FaultFiles(disk, plan, delay -> {}));
+                fill(22);
+                rig.log().truncateTo(11);
+                fill(18);
+                rig.restartCleanly();
+                fill(3);
+                cleanAll();
+            } catch (KafkaStorageException e) {
+                assertThat(plan.hits()).as("the cause of %s", e).isNotEmpty();
+            }
+            wasHit = !plan.hits().isEmpty();
+            if (call % 2 == 0) {
+                disk.processCrash();
+            } else {
+                disk.powerLossOutOfOrder(new SeededRandomness(call));
+            }
+            SegmentedLog healed = new LogRig(config, disk).log();
+            assertThatCode(() -> ScriptedTransactions.check(healed, true))
+                    .as("after %s of operation and seed %d", plan.hits(), call)
+                    .doesNotThrowAnyException();
+        }
+    }
+
+    private void cleanAll() {
+        SegmentedLog log = rig.log();
+        log.committedBound(log.force().offset());
+        log.transactions().replicatedBound(log.end().offset());
+        new CleanerRig(rig).advance(CleanerRig.BACKOFF.multipliedBy(2));
     }
 
     @Test

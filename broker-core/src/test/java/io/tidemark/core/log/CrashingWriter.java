@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The process that is killed: it writes a log, and forces, rolls, shortens and deletes, while another log is compacted, a third
- * one has transactions and a fourth comes and goes, until it dies. It says on its standard output, line by line:
+ * The process that is killed: it writes a log, and forces, rolls, shortens and deletes, while two other logs are compacted, one
+ * of them with transactions, and a fourth comes and goes, until it dies. It says on its standard output, line by line:
  *
  * <pre>
  * loading N    it has loaded N logs
@@ -91,7 +91,7 @@ final class CrashingWriter {
                 (partition, done, total) -> say("loading " + done));
         this.log = directories.open(WRITTEN, LogRig.TOPIC_ID, CONFIG);
         this.keyed = directories.open(KEYED, LogRig.TOPIC_ID, COMPACTED);
-        this.transactional = directories.open(TRANSACTIONAL, LogRig.TOPIC_ID, CONFIG);
+        this.transactional = directories.open(TRANSACTIONAL, LogRig.TOPIC_ID, COMPACTED);
         this.scratch = directories.open(SCRATCH, LogRig.TOPIC_ID, FLUSHED);
         this.epoch = Math.max(Math.max(log.end().lastEpoch(), keyed.end().lastEpoch()), transactional.end().lastEpoch()) + 1;
         log.becomeLeader(epoch);

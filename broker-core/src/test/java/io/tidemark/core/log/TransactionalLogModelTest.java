@@ -14,4 +14,11 @@ final class TransactionalLogModelTest {
     void shouldServeExactlyTheCommittedRecordsThroughTruncationsAndCrashes() {
         new ModelRun("transactions", STEPS, random -> new TransactionalLogModel(random, false)).run(CASES);
     }
+
+    // Fails if: AbortIndexes.ofCleaned keeps the entry of a removed marker.
+    @Test
+    @Timeout(180)
+    void shouldServeOnlyCommittedRecordsAndTheLastOfEachKeyWhileItIsCompacted() {
+        new ModelRun("compacted transactions", STEPS, random -> new TransactionalLogModel(random, true)).run(CASES);
+    }
 }

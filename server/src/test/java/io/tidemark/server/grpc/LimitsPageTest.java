@@ -64,7 +64,7 @@ final class LimitsPageTest {
         LimitMeters.register(registry, LogLimits.forHeap(HEAP_BYTES));
         LimitMeters.register(registry, ReadBufferPool.forDirectMemory(HEAP_BYTES));
 
-        assertThat(registry.get("tidemark.limit").gauges()).hasSize(10);
+        assertThat(registry.get("tidemark.limit").gauges()).hasSize(11);
         for (Gauge limit : registry.get("tidemark.limit").gauges()) {
             String resource = limit.getId().getTag("resource");
             long value = (long) limit.value();
