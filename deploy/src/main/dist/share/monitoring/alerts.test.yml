@@ -139,6 +139,25 @@ tests:
       - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkCoordinatorUnavailable",alertstate="firing"})', exp_samples: []}
       - {eval_time: 62m, expr: 'count(ALERTS{alertname="TidemarkCoordinatorUnavailable",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: TidemarkTransactionCoordinatorUnavailable
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_txn_shards{state="active"}', values: 17x59 16x99}
+      - {series: 'tidemark_txn_shards{state="loading"}', values: 0x59 1 0x98}
+      - {series: 'tidemark_txn_shards{state="unavailable"}', values: 0x60 1x98}
+    promql_expr_test:
+      - {eval_time: 61m, expr: 'count(ALERTS{alertname="TidemarkTransactionCoordinatorUnavailable",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 62m, expr: 'count(ALERTS{alertname="TidemarkTransactionCoordinatorUnavailable",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: TidemarkTransactionOpenTooLong, while the coordinator moves
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_txn_oldest_open_age_seconds{instance="b1"}', values: 0x59 60+60x5 0x30}
+      - {series: 'tidemark_txn_oldest_open_age_seconds{instance="b2"}', values: 0x65 420+60x30}
+    promql_expr_test:
+      - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkTransactionOpenTooLong",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 66m, expr: 'count(ALERTS{alertname="TidemarkTransactionOpenTooLong",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkConsumerLag, while the coordinator moves
     interval: 1m
     input_series:

@@ -147,6 +147,25 @@ groups:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in topic {{ $labels.topic }}."
           runbook_url: docs/runbooks.md#tidemarkconsumerlag
 
+  - name: tidemark-transactions
+    rules:
+      - alert: TidemarkTransactionCoordinatorUnavailable
+        expr: >-
+          sum by (cluster) (tidemark_txn_shards{state="unavailable"} or tidemark_txn_shards{state="loading"}) > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "The transactions of {{ $value }} partitions of the transaction topic are not served."
+          runbook_url: docs/runbooks.md#tidemarktransactioncoordinatorunavailable
+
+      - alert: TidemarkTransactionOpenTooLong
+        expr: max by (cluster) (tidemark_txn_oldest_open_age_seconds) > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A transaction has been open for {{ $value | humanizeDuration }}, and read_committed consumers wait for it."
+          runbook_url: docs/runbooks.md#tidemarktransactionopentoolong
+
   - name: tidemark-storage
     rules:
       - alert: TidemarkDiskFilling

@@ -81,6 +81,13 @@ public record StoredTxn(
         return state.isOpen() && state != TxnState.ONGOING;
     }
 
+    /** Whether the last change was an abort that fenced the producer. */
+    boolean isFenced() {
+        return (state == TxnState.PREPARE_ABORT || state == TxnState.COMPLETE_ABORT)
+                && !history.isEmpty()
+                && history.get(history.size() - 1).cause() == Cause.FENCED;
+    }
+
     boolean isHeldBy(ProducerIdAndEpoch sender) {
         return producer.equals(sender) && sender.epoch() < Short.MAX_VALUE;
     }

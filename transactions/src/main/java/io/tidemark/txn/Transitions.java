@@ -54,7 +54,7 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
     private Step create(Init request) {
         // The last quarter is left to the ids that exist, which need room for their partitions.
         if (freeHeapBytes <= environment.settings().maxHeapBytes() / 4) {
-            return fail(POLICY_VIOLATION, "the coordinator takes no new transactional ids: its ids use three quarters of " + TxnSettings.MEMORY_SETTING);
+            return fail(POLICY_VIOLATION, "the coordinator takes no new transactional ids: its ids use three quarters of their share of the heap");
         }
         ProducerIdAndEpoch next = fresh();
         if (next == null) {
@@ -102,7 +102,7 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
         } else if (next.maxRecordBytes() > environment.maxRecordBytes()) {
             return fail(POLICY_VIOLATION, "the transaction's list of partitions exceeds max.message.bytes of the transaction topic");
         } else if (StoredTxn.heapBytes(next.partitions()) - StoredTxn.heapBytes(txn.partitions()) > freeHeapBytes) {
-            return fail(POLICY_VIOLATION, "the coordinator's transactions have reached " + TxnSettings.MEMORY_SETTING);
+            return fail(POLICY_VIOLATION, "the coordinator's transactions have used up their share of the heap");
         }
         return new Step(next, new Added(next.number()));
     }

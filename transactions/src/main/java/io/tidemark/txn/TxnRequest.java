@@ -32,6 +32,6 @@ public sealed interface TxnRequest {
     /** Gets {@link TxnResponse.Described}. A decided transaction shows only the partitions that may lack its marker. */
     record Describe(String transactionalId) implements TxnRequest {}
 
-    /** An operator aborts the ongoing transaction and fences its producer. Gets {@link TxnResponse.Described}, with the state before: unless that is ONGOING, nothing has changed. */
+    /** An operator aborts the ongoing transaction and fences its producer. Gets {@link TxnResponse.Described}, with the state before. A repeated one gets that too, and any other INVALID_TXN_STATE. */
     record Abort(String transactionalId, boolean validateOnly) implements TxnRequest {}
 }

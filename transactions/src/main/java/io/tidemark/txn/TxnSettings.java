@@ -14,9 +14,6 @@ public record TxnSettings(int maxTimeoutMs, long idExpirationMs, long maxHeapByt
     /** Of one transaction. */
     public static final int MAX_PARTITIONS = 10_000;
 
-    /** The broker setting behind {@link #maxHeapBytes}, for messages. */
-    public static final String MEMORY_SETTING = "transaction.memory.max.bytes";
-
     public TxnSettings {
         if (maxTimeoutMs <= 0 || idExpirationMs <= 0 || maxHeapBytes <= 0) {
             throw new IllegalArgumentException("the limits of transactions must be positive");

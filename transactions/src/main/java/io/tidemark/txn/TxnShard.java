@@ -98,8 +98,11 @@ public final class TxnShard {
 
     private record Waiter(long token, TxnRequest request, long deadlineMs) {
         long heapBytes() {
-            long partitions = request instanceof Add add ? StoredTxn.heapBytes(add.partitions()) : 0;
-            return 512 + 2L * request.transactionalId().length() + (request instanceof Verify verify ? StoredTxn.heapBytes(verify.partitions()) : partitions);
+            long bytes = 512 + 2L * request.transactionalId().length();
+            if (request instanceof Add add) {
+                return bytes + StoredTxn.heapBytes(add.partitions());
+            }
+            return request instanceof Verify verify ? bytes + StoredTxn.heapBytes(verify.partitions()) : bytes;
         }
     }
 
@@ -195,7 +198,6 @@ public final class TxnShard {
         }
     }
 
-    /** An abort of a transaction that is not ongoing changes nothing, so that it can be repeated. */
     private TxnResponse serveOperator(String id, TxnRequest request) {
         completeIfMarked(id);
         Entry entry = entries.get(id);
@@ -203,7 +205,9 @@ public final class TxnShard {
             return new Failed(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, "the coordinator knows no such transactional id");
         }
         StoredTxn txn = entry.stored();
-        if (request instanceof Abort abort && !abort.validateOnly() && txn.state() == TxnState.ONGOING) {
+        if (request instanceof Abort && txn.state() != TxnState.ONGOING && !txn.isFenced()) {
+            return new Failed(ErrorCode.INVALID_TXN_STATE, "no transaction is ongoing; the state is " + txn.state());
+        } else if (request instanceof Abort abort && !abort.validateOnly() && txn.state() == TxnState.ONGOING) {
             prepare(id, txn.aborted(Cause.FENCED), Result.FENCED);
             serve(id, OptionalLong.empty());
         }

@@ -251,8 +251,7 @@ final class ProtocolTest {
         broker.add(first, V2, 0);
         broker.end(first, V2, true);
 
-        broker.send(new Abort(ID, false));
-
+        assertThat(error(broker.send(new Abort(ID, false)))).isEqualTo(INVALID_TXN_STATE);
         assertThat(broker.describe().state()).isEqualTo(TxnState.PREPARE_COMMIT);
     }
 

@@ -24,6 +24,7 @@ public record ShardKind<D, R>(
      *
      * @param noun what is coordinated, in the singular; an "s" makes the plural
      * @param topicLabel what messages call the topic
+     * @param memoryLimit what messages call the limit
      */
-    public record Names(String noun, String topic, String topicLabel, String thread, String loaderThread, String metricPrefix, String memorySetting) {}
+    public record Names(String noun, String topic, String topicLabel, String thread, String loaderThread, String metricPrefix, String memoryLimit) {}
 }

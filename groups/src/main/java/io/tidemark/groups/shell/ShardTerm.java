@@ -99,7 +99,7 @@ final class ShardTerm<D extends Decider<E, R>, E, R> {
         charge(shard == null ? replay.heapBytes() : shard.heapBytes());
         // A broker must be able to take over the shards of another one, so a load may exceed the limit.
         if (heapBytes > 0 && context.heapBytes / 2 > context.maxHeapBytes) {
-            unavailable("this broker's " + noun + "s would exceed twice " + context.names.memorySetting(), READ_RETRY);
+            unavailable("this broker's " + noun + "s would exceed twice " + context.names.memoryLimit(), READ_RETRY);
         } else if (shard == null) {
             read(loader, replay);
         } else {

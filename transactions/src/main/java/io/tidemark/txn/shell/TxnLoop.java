@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** The transaction coordinator of one broker: runs a shard for each partition of the transaction topic that the broker leads, all on one loop. */
 public final class TxnLoop implements TxnCoordinator {
     private static final ShardKind.Names NAMES = new ShardKind.Names(
-            "transaction", TopicNames.TRANSACTIONS, "transaction topic", "tidemark-transactions", "tidemark-transaction-loader", "tidemark.txn", TxnSettings.MEMORY_SETTING);
+            "transaction", TopicNames.TRANSACTIONS, "transaction topic", "tidemark-transactions", "tidemark-transaction-loader", "tidemark.txn", "their share of the heap");
 
     private final TxnSettings settings;
     private final TxnPorts ports;
