@@ -85,7 +85,7 @@ final class PartitionLeaderTest {
 
     @Test
     void shouldTakeAcksAllOnlyWhileTheGateIsOpen() {
-        // Fails if: Partition.appendAsLeader does not look at the gate
+        // Fails if: LeaderAppends does not look at the gate
         // given I13: acks {0,1,all} x min ISR {1,2,3} x ISR size {1,2,3}
         for (Acks acks : Acks.values()) {
             for (int minIsr = 1; minIsr <= 3; minIsr++) {

@@ -211,7 +211,7 @@ final class ProduceHandlerTest {
     /** I13: refused before anything is written. */
     @Test
     void shouldRefuseAcksAllBeforeTheAppendWhenTooFewAreInSync() {
-        // Fails if: Partition.appendAsLeader does not look at the gate
+        // Fails if: LeaderAppends does not look at the gate
         // given
         broker.add(log0);
         broker.become(TestStates.withMinIsr(2, TestStates.led(P0, 1, 1, 1, 1)));

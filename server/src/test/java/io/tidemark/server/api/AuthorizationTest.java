@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.groups.GroupCoordinator;
@@ -19,6 +20,7 @@ import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.Principal;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -149,6 +151,7 @@ final class AuthorizationTest {
         allow(Access.toTopic(Operation.READ, SECRET.topic()));
         FetchPort revoking = (request, callback) -> {
             assertThat(request.skipEmptyBatches()).isTrue();
+            assertThat(request.isolation()).isEqualTo(Isolation.READ_COMMITTED);
             acls.clear();
             callback.accept(List.of(
                     new ConsumerFetch.Result(SECRET, ErrorCode.NONE, "", 1, 0, ByteBuffer.allocate(9), null, -1, -1)));
@@ -339,7 +342,7 @@ final class AuthorizationTest {
     }
 
     private static ConsumerFetch.Request fetch() {
-        return new ConsumerFetch.Request(0, 0, 99, List.of(new ConsumerFetch.Entry(SECRET, -1, 0, -1, 99)), true);
+        return new ConsumerFetch.Request(0, 0, 99, List.of(new ConsumerFetch.Entry(SECRET, -1, 0, -1, 99)), true, ReadLease.NONE, Isolation.READ_COMMITTED);
     }
 
     private static String name(Method method) {
