@@ -1,5 +1,8 @@
 package io.tidemark.sim;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.tidemark.model.TopicNames;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Notice;

@@ -1,5 +1,6 @@
 package io.tidemark.sim;
 
+import java.util.function.Consumer;
 import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.FaultFiles;

@@ -1,5 +1,9 @@
 package io.tidemark.sim;
 
+import java.util.Collections;
+import io.tidemark.server.txn.TxnPeers;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.txn.TxnResponse;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;

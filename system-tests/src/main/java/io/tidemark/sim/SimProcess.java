@@ -1,5 +1,10 @@
 package io.tidemark.sim;
 
+import io.tidemark.server.api.FileComparisons;
+import io.tidemark.server.api.GroupApi;
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.server.api.MetadataApi;
+import java.util.TreeMap;
 import io.tidemark.coordination.broker.Pinger;
 import io.tidemark.coordination.broker.Push;
 import io.tidemark.coordination.cluster.Answer;

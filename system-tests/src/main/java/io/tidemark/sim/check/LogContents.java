@@ -1,5 +1,7 @@
 package io.tidemark.sim.check;
 
+import io.tidemark.record.MarkerBatch;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.ReadResult;

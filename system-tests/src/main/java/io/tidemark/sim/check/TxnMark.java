@@ -1,5 +1,8 @@
 package io.tidemark.sim.check;
 
+import org.jspecify.annotations.Nullable;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TxnMarker;
 /**
  * What is remembered of a batch that belongs to a transaction.
  *

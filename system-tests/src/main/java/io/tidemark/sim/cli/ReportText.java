@@ -1,5 +1,6 @@
 package io.tidemark.sim.cli;
 
+import io.tidemark.sim.txn.TxnCoverage;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.sim.groups.Coverage;

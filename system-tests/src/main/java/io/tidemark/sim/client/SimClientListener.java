@@ -1,5 +1,7 @@
 package io.tidemark.sim.client;
 
+import io.tidemark.model.Isolation;
+import io.tidemark.model.TxnProtocol;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.tidemark.client.net.Metadata;

@@ -1,5 +1,6 @@
 package io.tidemark.sim.plan;
 
+import java.util.Locale;
 /** A client of the topics with transactions. Its id names it on links; no broker or other client has it. */
 public sealed interface TxnClientPlan {
     int MOST_ID = 999;

@@ -1,5 +1,10 @@
 package io.tidemark.sim.plan;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import io.tidemark.sim.MessageKind;
+import io.tidemark.core.testkit.SeededRandomness;
 /** Adds transactions to a plan: their clients, and faults that delay, lose and repeat their requests or depose their coordinator. */
 final class TxnMix {
     private static final int FIRST_WRITER = 300;

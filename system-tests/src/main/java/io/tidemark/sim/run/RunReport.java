@@ -1,5 +1,6 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.txn.TxnCoverage;
 import io.tidemark.sim.groups.Coverage;
 import java.time.Duration;
 import java.util.ArrayList;

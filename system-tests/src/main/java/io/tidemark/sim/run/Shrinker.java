@@ -1,5 +1,6 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.MemberPlan;
 import io.tidemark.sim.plan.SimPlan;

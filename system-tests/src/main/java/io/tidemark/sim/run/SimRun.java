@@ -1,5 +1,6 @@
 package io.tidemark.sim.run;
 
+import io.tidemark.sim.txn.TxnWorkload;
 import io.tidemark.checker.AnomalyKind;
 import io.tidemark.checker.CheckOptions;
 import io.tidemark.checker.Checker;

@@ -1,5 +1,8 @@
 package io.tidemark.sim.script;
 
+import io.tidemark.sim.txn.ScriptedProducer;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;

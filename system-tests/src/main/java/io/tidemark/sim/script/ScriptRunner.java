@@ -1,5 +1,9 @@
 package io.tidemark.sim.script;
 
+import io.tidemark.sim.client.ClientSite;
+import java.util.Optional;
+import io.tidemark.sim.plan.TxnClientPlan;
+import io.tidemark.sim.txn.TxnWorkload;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.SimCluster;

@@ -1,5 +1,9 @@
 package io.tidemark.sim.script;
 
+import java.util.function.Consumer;
+import java.util.Optional;
+import io.tidemark.sim.txn.ScriptedProducer;
+import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.plan.Link;
 import io.tidemark.sim.plan.Target;

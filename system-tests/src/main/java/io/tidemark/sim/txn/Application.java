@@ -1,5 +1,11 @@
 package io.tidemark.sim.txn;
 
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import java.time.Duration;
+import java.util.List;
+import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.txn.TxnProducer.Outcome;
 
 /**

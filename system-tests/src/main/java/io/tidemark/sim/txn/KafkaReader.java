@@ -1,5 +1,22 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.model.AbortedTxn;
+import java.util.ArrayList;
+import io.tidemark.sim.check.BatchMark;
+import java.util.function.Consumer;
+import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.model.ErrorCode;
+import java.util.HashSet;
+import io.tidemark.model.Isolation;
+import java.util.List;
+import io.tidemark.sim.check.LogContents;
+import io.tidemark.sim.MessageKind;
+import io.tidemark.record.RecordBatches;
+import io.tidemark.sim.check.RecordMark;
+import java.util.Set;
+import java.util.SortedMap;
+import io.tidemark.sim.plan.TxnClientPlan;
+import io.tidemark.sim.check.TxnMark;
 /** A model of Kafka's consumer: it gets batches as they are stored, and drops markers and the transactions of the aborted list itself. */
 final class KafkaReader extends TxnReader {
     private int fetches;

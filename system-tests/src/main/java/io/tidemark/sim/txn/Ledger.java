@@ -1,5 +1,19 @@
 package io.tidemark.sim.txn;
 
+import java.util.ArrayList;
+import java.time.Duration;
+import io.tidemark.groups.GroupRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.tidemark.sim.check.RunChecks;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.SimWorld;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import io.tidemark.sim.plan.TxnClientPlan;
 /**
  * All transactions of a run. Markers in the logs, the producers' reports and fetched offsets each show a transaction's outcome, and all
  * must agree (T2, T3, T7). Only a producer that is not fenced commits, and only by asking (T5).

@@ -1,5 +1,34 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.client.net.AdminRequest;
+import io.tidemark.wire.v1.EndTransactionRequest;
+import io.tidemark.wire.v1.FindCoordinatorRequest;
+import io.tidemark.model.Acks;
+import io.tidemark.server.api.Caller;
+import io.tidemark.record.Codec;
+import io.tidemark.client.group.CommittedOffset;
+import java.util.function.Consumer;
+import java.time.Duration;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.server.api.GroupApi;
+import io.tidemark.sim.client.GroupListener;
+import io.tidemark.client.group.GroupMembership;
+import io.tidemark.server.grpc.group.GroupMethods;
+import java.util.List;
+import java.util.Map;
+import com.google.protobuf.Message;
+import io.tidemark.sim.MessageKind;
+import org.jspecify.annotations.Nullable;
+import io.tidemark.client.producer.ProducerConfig;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.sim.client.SimClientTransport;
+import io.tidemark.sim.SimHost;
+import io.tidemark.sim.SimProcess;
+import io.tidemark.sim.SimSettings;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.server.api.TransactionApi;
+import io.tidemark.server.grpc.txn.TransactionMethods;
+import io.tidemark.server.grpc.UnaryService;
 import io.tidemark.client.producer.Producer;
 import java.util.concurrent.CompletableFuture;
 

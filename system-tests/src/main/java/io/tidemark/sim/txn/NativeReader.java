@@ -1,5 +1,18 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.client.consumer.ConsumerConfig;
+import io.tidemark.client.consumer.ConsumerRecord;
+import java.time.Duration;
+import io.tidemark.model.Isolation;
+import java.util.List;
+import io.tidemark.sim.check.LogContents;
+import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.client.SimClientTransport;
+import java.util.SortedMap;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.model.TopicPartition;
+import java.util.TreeMap;
+import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.client.consumer.Consumer;
 
 /** An application on the consumer that ships, for which the broker hides markers and aborted records. */

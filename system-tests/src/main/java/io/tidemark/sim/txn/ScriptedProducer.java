@@ -1,5 +1,9 @@
 package io.tidemark.sim.txn;
 
+import java.util.function.Consumer;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 /** A model of Kafka's producer that a scenario drives step by step. A step returns at once, and the scenario awaits its outcome. */
 public final class ScriptedProducer {
     private final TxnClient client;

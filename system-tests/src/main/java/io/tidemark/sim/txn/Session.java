@@ -1,5 +1,7 @@
 package io.tidemark.sim.txn;
 
+import java.util.List;
+import io.tidemark.sim.plan.TxnClientPlan;
 /** One process with a transactional id, as the checks see it. */
 final class Session {
     final TxnClientPlan.Writer plan;

@@ -1,5 +1,26 @@
 package io.tidemark.sim.txn;
 
+import java.util.function.BooleanSupplier;
+import io.tidemark.sim.client.ClientLife;
+import io.tidemark.sim.client.ClientSite;
+import java.util.function.Consumer;
+import java.time.Duration;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupRecord;
+import java.util.List;
+import io.tidemark.sim.MessageKind;
+import org.jspecify.annotations.Nullable;
+import io.tidemark.groups.Response;
+import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.SimHost;
+import io.tidemark.sim.SimNetwork;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import io.tidemark.model.TopicPartition;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
 import io.tidemark.groups.GroupEvent.Identity;
 import java.util.concurrent.atomic.AtomicInteger;

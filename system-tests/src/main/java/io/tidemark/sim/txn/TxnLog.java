@@ -1,5 +1,22 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.sim.check.BatchMark;
+import java.util.List;
+import java.util.Locale;
+import io.tidemark.sim.check.LogContents;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.check.ReplicaMirror;
+import io.tidemark.sim.check.RunChecks;
+import java.util.SortedMap;
+import io.tidemark.model.TopicPartition;
+import java.util.TreeMap;
+import io.tidemark.sim.check.TxnMark;
+import io.tidemark.model.TxnMarker;
 /**
  * The oracle for one topic: all batches that its replicas ever committed, without compaction or retention. A record is open until the next
  * marker of its producer id, which commits or aborts it. Nothing is checked once a disaster has taken a committed batch of the topic.

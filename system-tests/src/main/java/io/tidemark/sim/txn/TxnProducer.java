@@ -1,5 +1,10 @@
 package io.tidemark.sim.txn;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.function.Consumer;
+import io.tidemark.model.ErrorCode;
+import java.util.List;
 /** The producer of one process. Its application runs one operation at a time, but may abort while a send is under way. */
 interface TxnProducer {
     /** What a producer reports of an operation. */

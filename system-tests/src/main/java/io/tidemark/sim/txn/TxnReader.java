@@ -1,5 +1,11 @@
 package io.tidemark.sim.txn;
 
+import java.util.List;
+import java.util.Objects;
+import io.tidemark.sim.check.RecordMark;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import io.tidemark.sim.plan.TxnClientPlan;
 /** A READ_COMMITTED consumer of all topics. All that it gets, and all that it skips, is checked. Now and then it reads a topic again. */
 abstract class TxnReader {
     static final int MAX_WAIT_MS = 100;

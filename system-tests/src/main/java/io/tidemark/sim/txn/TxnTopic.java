@@ -1,5 +1,15 @@
 package io.tidemark.sim.txn;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import io.tidemark.model.TopicPartition;
+import java.util.TreeMap;
 import io.tidemark.coordination.cluster.TopicSpec;
 
 /** The topics that transactions write to. Each has one partition on the brokers 1 to 3, and they are led in this order. */

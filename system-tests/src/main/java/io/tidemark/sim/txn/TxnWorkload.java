@@ -1,5 +1,33 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.model.ActiveProducer;
+import java.util.ArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.sim.client.ClientSite;
+import java.util.function.Consumer;
+import java.time.Duration;
+import io.tidemark.model.ErrorCode;
+import java.util.List;
+import io.tidemark.replication.produce.MarkerHandler;
+import io.tidemark.sim.MessageKind;
+import java.util.Objects;
+import java.util.Optional;
+import io.tidemark.replication.partition.Partition;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.SimHost;
+import io.tidemark.sim.SimUpkeep;
+import io.tidemark.sim.SimWorld;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.Supplier;
+import io.tidemark.model.TopicPartition;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import io.tidemark.sim.plan.TxnClientPlan;
+import io.tidemark.txn.TxnResponse;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 

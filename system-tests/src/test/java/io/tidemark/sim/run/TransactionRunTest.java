@@ -1,5 +1,22 @@
 package io.tidemark.sim.run;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import io.tidemark.sim.plan.FaultMix;
+import java.util.List;
+import java.util.stream.LongStream;
+import io.tidemark.sim.plan.Mix;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.tidemark.sim.plan.PlanText;
+import io.tidemark.model.SafetyRule;
+import io.tidemark.model.SafetyRules;
+import io.tidemark.sim.plan.SimPlan;
+import java.util.stream.Stream;
+import io.tidemark.runtime.SystemClock;
+import org.junit.jupiter.api.Test;
+import io.tidemark.sim.Trace;
+import io.tidemark.core.config.TruncationMode;
+import io.tidemark.sim.txn.TxnCoverage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs of the ordinary mix that all have transactions. The other planted faults of transactions have scenarios. */
