@@ -6,6 +6,7 @@ import io.tidemark.core.purgatory.Purgatory;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.BatchValidation;
@@ -110,6 +111,8 @@ public final class ProduceHandler {
         for (Produce.Part part : request.parts()) {
             if (replicas.storageFailures().isTripped()) {
                 written.add(refused(part, ErrorCode.KAFKA_STORAGE_ERROR, "this broker's storage has failed"));
+            } else if (request.transaction() != null && request.acks() != Acks.ALL) {
+                written.add(refused(part, ErrorCode.INVALID_REQUIRED_ACKS, "a transactional produce needs acks=all"));
             } else if (repeated.contains(part.partition())) {
                 written.add(refused(part, ErrorCode.INVALID_REQUEST, "the request names the partition twice"));
             } else if (work.isAtLimit()) {
@@ -154,6 +157,9 @@ public final class ProduceHandler {
         // Counted apart, so that a part is never refused for good because of the parts before it.
         DecompressionWork work = new DecompressionWork();
         ProducedLimits limits = timestamps.limits(keys(topic));
+        if (request.transaction() != null) {
+            limits = limits.transactional();
+        }
         BatchValidation validation = request.origin() == Produce.Origin.KAFKA
                 ? BatchValidator.validateAndRepair(part.batches(), limits, work)
                 : BatchValidator.validateProduced(part.batches(), limits, work);
@@ -166,12 +172,9 @@ public final class ProduceHandler {
     }
 
     private Written write(Partition partition, Produce.Part part, Produce.Request request) {
-        boolean isKafka = request.origin() == Produce.Origin.KAFKA;
         LeaderAppend outcome;
         try {
-            outcome = isKafka
-                    ? partition.appendFromKafka(part.batches(), part.leaderEpoch(), request.acks(), clock.monotonicNs())
-                    : partition.appendAsLeader(part.batches(), part.leaderEpoch(), request.acks());
+            outcome = appendTo(partition, part, request);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             // The bytes may have reached the file, and recovery would keep them.
@@ -181,8 +184,19 @@ public final class ProduceHandler {
             return appended(partition, appended, request.acks());
         }
         LeaderAppend.Refused refused = (LeaderAppend.Refused) outcome;
-        boolean needsStart = isKafka && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID;
+        boolean needsStart = request.origin() == Produce.Origin.KAFKA && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID;
         return refused(part, refused, needsStart ? partition.log().startOffset() : -1);
+    }
+
+    private LeaderAppend appendTo(Partition partition, Produce.Part part, Produce.Request request) {
+        Produce.Transaction transaction = request.transaction();
+        if (transaction != null) {
+            return partition.appendTransactional(
+                    part.batches(), part.leaderEpoch(), transaction.protocol(), part.transactionNumber(), clock.monotonicNs());
+        }
+        return request.origin() == Produce.Origin.KAFKA
+                ? partition.appendFromKafka(part.batches(), part.leaderEpoch(), request.acks(), clock.monotonicNs())
+                : partition.appendAsLeader(part.batches(), part.leaderEpoch(), request.acks());
     }
 
     /** Refuses a part that its producer will send again, perhaps after a later batch that is in flight already. */
@@ -206,13 +220,7 @@ public final class ProduceHandler {
 
     private Written appended(Partition partition, LeaderAppend.Appended appended, Acks acks) {
         TopicPartition name = partition.partition();
-        DelayedProduce.Wait wait = null;
-        if (acks == Acks.ALL) {
-            // A truncation before this read is not missed: it comes with another role or epoch.
-            PartitionView view = partition.view();
-            wait = new DelayedProduce.Wait(
-                    partition::view, appended.lastOffset(), appended.leaderEpoch(), view.truncations(), rules);
-        }
+        DelayedProduce.Wait wait = acks == Acks.ALL ? DelayedProduce.Wait.of(partition, appended, rules) : null;
         replicas.signals().appended(name);
         replicas.signals().advanced(name, appended.advance());
         Produce.Result result = new Produce.Result(
@@ -228,17 +236,17 @@ public final class ProduceHandler {
         return new Written(result, wait);
     }
 
-    private static Written refused(Produce.Part part, ErrorCode error, String message) {
+    private Written refused(Produce.Part part, ErrorCode error, String message) {
         return refused(part, new LeaderAppend.Refused(error, message, -1, -1), -1);
     }
 
     /** Nothing was written. */
-    private static Written refused(Produce.Part part, LeaderAppend.Refused why, long logStartOffset) {
+    private Written refused(Produce.Part part, LeaderAppend.Refused why, long logStartOffset) {
         Produce.Result result = new Produce.Result(
                 part.partition(),
                 why.error(),
                 why.message(),
-                -1,
+                noOffset(),
                 logStartOffset,
                 why.leader(),
                 why.leaderEpoch(),
@@ -281,6 +289,10 @@ public final class ProduceHandler {
             leader = known.leader();
             leaderEpoch = known.leaderEpoch();
         }
-        return new Produce.Result(name, error, message, -1, logStartOffset, leader, leaderEpoch, true, -1);
+        return new Produce.Result(name, error, message, noOffset(), logStartOffset, leader, leaderEpoch, true, -1);
+    }
+
+    private long noOffset() {
+        return rules.keeps(SafetyRule.NO_OFFSET_BESIDE_ERROR) ? -1 : 0;
     }
 }
