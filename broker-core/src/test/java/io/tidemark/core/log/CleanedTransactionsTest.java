@@ -2,6 +2,7 @@ package io.tidemark.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.config.LogConfig;
 import io.tidemark.model.AbortedTxn;
 import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TxnMarker;
