@@ -311,7 +311,7 @@ final class TransactionalLogModel implements ModelRun.Model {
             NavigableMap<Long, String> all = TxnBatches.readCommitted(log, from, end, 1 << 12);
             TxnBatches.assertCompactionOf(
                     all, committed.headMap(TxnBatches.lastStableOffset(log, end), false), Math.max(from, highestStart));
-            assertThat(read).isEqualTo(all.headMap(stable, false));
+            assertThat(read).isEqualTo(new TreeMap<>(all).headMap(stable, false));
         } else {
             assertThat(read).isEqualTo(committed.subMap(from, stable));
             checkAborted(transactions, Math.max(from, highestStart), stable);

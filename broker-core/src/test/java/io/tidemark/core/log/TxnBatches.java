@@ -88,7 +88,7 @@ final class TxnBatches {
         read.forEach((offset, entry) ->
                 assertThat(entry).as("record at %d", offset).isEqualTo(committed.get(offset)));
         Set<String> laterKeys = new HashSet<>();
-        committed.tailMap(from, true).descendingMap().forEach((offset, entry) -> {
+        new TreeMap<>(committed).tailMap(from, true).descendingMap().forEach((offset, entry) -> {
             if (laterKeys.add(entry.substring(0, entry.indexOf('=')))) {
                 assertThat(read.get(offset)).as("the last of its key, at %d", offset).isEqualTo(entry);
             }
