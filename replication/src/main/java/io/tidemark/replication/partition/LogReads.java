@@ -16,6 +16,7 @@ import io.tidemark.model.SafetyRules;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.fetch.ColdReads;
+import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.fetch.FetchEntry;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -64,15 +65,11 @@ final class LogReads {
         return new FollowerRead.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, log.startOffset());
     }
 
-    /** Whole batches below the request's limit, which is the view's end for that isolation, for a consumer that passed the fences (I15). */
-    ConsumerRead forConsumer(
-            ReadRequest request,
-            int lastFetchedEpoch,
-            PartitionView view,
-            Isolation isolation,
-            @Nullable EmptyBatchSkipper skipper) {
-        long offset = request.offset();
-        Optional<EpochEnd> diverging = Fencing.divergence(log.epochs(), lastFetchedEpoch, offset);
+    /** The response to a consumer that passed the fences, if it takes no read; else null. */
+    @Nullable
+    ConsumerRead withoutBatches(ConsumerFetch.Entry entry, PartitionView view, Isolation isolation, int maxBytes) {
+        long offset = entry.fetchOffset();
+        Optional<EpochEnd> diverging = Fencing.divergence(log.epochs(), entry.lastFetchedEpoch(), offset);
         if (diverging.isPresent()) {
             return new ConsumerRead.Diverging(diverging.get());
         }
@@ -80,12 +77,15 @@ final class LogReads {
         if (offset < log.startOffset() || offset > end.offset()) {
             return outOfRange(offset, view, end);
         }
-        if (offset >= request.limitOffset()) {
-            return nothing(view, offset == request.limitOffset() ? view.endPosition(isolation) : positionOf(offset, end));
+        long limit = view.endOffset(isolation);
+        if (offset >= limit) {
+            return nothing(view, offset == limit ? view.endPosition(isolation) : positionOf(offset, end));
         }
-        if (request.maxBytes() == Partition.SKIP_READ) {
-            return nothing(view, view.endPosition(isolation));
-        }
+        return maxBytes == Partition.SKIP_READ ? nothing(view, view.endPosition(isolation)) : null;
+    }
+
+    /** Whole batches below the request's limit, which is the view's end for that isolation (I15). */
+    ConsumerRead forConsumer(ReadRequest request, PartitionView view, Isolation isolation, @Nullable EmptyBatchSkipper skipper) {
         ConsumerRead read;
         do {
             read = tryRead(request, view, isolation, skipper);

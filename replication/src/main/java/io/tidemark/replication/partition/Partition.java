@@ -282,11 +282,14 @@ public final class Partition {
         if (error != ErrorCode.NONE) {
             return refusedRead(error, now.view());
         }
-        long end = now.view().endOffset(isolation);
-        ReadRequest request = new ReadRequest(entry.fetchOffset(), maxBytes, end, minimum, lease);
         ConsumerRead read;
         try {
-            read = reads.forConsumer(request, entry.lastFetchedEpoch(), now.view(), isolation, skipper);
+            read = reads.withoutBatches(entry, now.view(), isolation, maxBytes);
+            if (read == null) {
+                long end = now.view().endOffset(isolation);
+                ReadRequest request = new ReadRequest(entry.fetchOffset(), maxBytes, end, minimum, lease);
+                read = reads.forConsumer(request, now.view(), isolation, skipper);
+            }
         } catch (LogClosedException e) {
             return refusedRead(goneError(), view());
         }
