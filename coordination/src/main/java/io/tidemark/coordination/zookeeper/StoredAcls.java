@@ -14,7 +14,6 @@ import io.tidemark.model.Acl.Permission;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,9 +32,8 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     public static final StoredAcls NONE = new StoredAcls(List.of(), List.of());
 
     private static final String ENTRIES = "acls";
-    /** The fields of the node for the resources that older builds cannot read. */
-    private static final Map<String, String> SECTIONS = Map.of("GROUP", "groups", "TRANSACTIONAL_ID", "transactionalIds");
-
+    private static final String GROUPS = "groups";
+    private static final String TRANSACTIONAL_IDS = "transactionalIds";
     private static final List<String> FIELDS = List.of("permission", "principal", "operation", "resource", "name");
     /** Nodes print fields that are not set. */
     private static final List<String> UNSET = List.of("\"\"", "0", "\"0\"", "false", "null", "[]", "{}");
@@ -62,8 +60,11 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
                 JsonParser.parseString(ZkCodec.encodeAcls(readable, carry)).getAsJsonObject();
         for (String text : unreadable) {
             JsonElement entry = JsonParser.parseString(text);
-            String section = SECTIONS.get(field(entry, "resource"));
-            JsonObject holder = section == null ? node : sectionOf(node, section);
+            JsonObject holder = switch (field(entry, "resource")) {
+                case "GROUP" -> sectionOf(node, GROUPS);
+                case "TRANSACTIONAL_ID" -> sectionOf(node, TRANSACTIONAL_IDS);
+                default -> node;
+            };
             holder.getAsJsonArray(ENTRIES).add(entry);
         }
         return node.toString();
@@ -96,11 +97,11 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
         try {
             if (JsonParser.parseString(text) instanceof JsonObject node) {
                 moveUnreadable(node, unreadable);
-                node.entrySet().forEach(each -> {
-                    if (SECTIONS.containsValue(each.getKey()) && each.getValue() instanceof JsonObject section) {
+                for (String name : List.of(GROUPS, TRANSACTIONAL_IDS)) {
+                    if (node.get(name) instanceof JsonObject section) {
                         moveUnreadable(section, unreadable);
                     }
-                });
+                }
                 return node.toString();
             }
             return text;
