@@ -55,7 +55,7 @@ final class Commands {
             new Entry("topic", "Create, list, describe, change and delete topics.", () -> TopicCommand.class),
             new Entry("partition", "Inspect partitions and elect leaders.", () -> PartitionCommand.class),
             new Entry("broker", "Show, drain, restart and remove brokers.", () -> BrokerCommand.class),
-            new Entry("cluster", "Show cluster health.", () -> ClusterCommand.class),
+            new Entry("cluster", "Show cluster health, and upgrade the storage format.", () -> ClusterCommand.class),
             new Entry("reassign", "Move replicas between brokers.", () -> ReassignCommand.class),
             new Entry("config", "Show and change cluster, broker and topic settings.", () -> ConfigCommand.class),
             new Entry("acl", "Manage and test access control lists (ACLs).", () -> AclCommand.class),

@@ -23,7 +23,7 @@ public final class ClusterCommand {
     /** Shows the cluster at a glance. */
     @Command(
             name = "info",
-            description = "Show the controller, storage format, cluster size and unhealthy partition counts.",
+            description = "Show the controller, storage format, size and unhealthy partition counts.",
             footerHeading = "%nExamples:%n",
             footer = {"  tidemark cluster info", "  tidemark cluster info -o json -b 10.0.0.1:9092"})
     static final class Info implements Callable<Integer> {
