@@ -8,6 +8,7 @@ import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.RecordMetadata;
 import io.tidemark.client.producer.Transactions;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Header;
 import java.io.IOException;
 import java.nio.ByteBuffer;
