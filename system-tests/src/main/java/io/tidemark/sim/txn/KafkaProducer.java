@@ -129,21 +129,26 @@ final class KafkaProducer implements TxnProducer {
             writes.forEach(write -> batch.tryAppend(nowMs, write.keyBytes(), write.valueBytes(), List.of()));
             List<Produce.Part> parts = List.of(new Produce.Part(topic.partition(), -1, batch.buildTransactional(stamp)));
             Produce.Request request = new Produce.Request(Acks.ALL, PRODUCE_TIMEOUT_MS, parts, Produce.Origin.KAFKA, new Produce.Transaction(session.id(), protocol));
-            var unused = host.running().broker().transactions().produce(request, results -> reply.accept(check(host.id(), writes, results.get(0))));
+            Consumer<Produce.Result> onError = host.afterChecks(result -> reply.accept(checkError(host.id(), result)));
+            var unused = host.running().broker().transactions().produce(request, results -> {
+                Produce.Result result = results.get(0);
+                if (result.error() != ErrorCode.NONE) {
+                    onError.accept(result);
+                    return;
+                }
+                for (int i = 0; i < writes.size(); i++) {
+                    client.site.answers().acknowledging(host.id(), result.partition(), result.baseOffset() + i, writes.get(i).value());
+                }
+                reply.accept(Result.of(result.baseOffset()));
+            });
         });
     }
 
-    private Result<Long> check(int brokerId, List<Transaction.Write> writes, Produce.Result result) {
-        if (result.error() != ErrorCode.NONE) {
-            if (result.baseOffset() != -1) {
-                throw TxnRule.T3.violation("broker " + brokerId + " responds with " + result.error() + " and the offset " + result.baseOffset());
-            }
-            return Result.failed(result.error());
+    private static Result<Long> checkError(int brokerId, Produce.Result result) {
+        if (result.baseOffset() != -1) {
+            throw TxnRule.T3.violation("broker " + brokerId + " responds with " + result.error() + " and the offset " + result.baseOffset());
         }
-        for (int i = 0; i < writes.size(); i++) {
-            client.site.answers().acknowledging(brokerId, result.partition(), result.baseOffset() + i, writes.get(i).value());
-        }
-        return Result.of(result.baseOffset());
+        return Result.failed(result.error());
     }
 
     @Override
