@@ -188,12 +188,27 @@ final class LogCleaning implements CleanableLog {
     private boolean prepare(Replacement replacement) throws IOException {
         try {
             parts.swap.prepare(replacement);
+            if (deleteOutdatedSnapshots(replacement)) {
+                state.space.io().forceDirectory(state.space.directory());
+            }
             return true;
         } catch (IOException e) {
             if (isCurrent(replacement)) {
                 throw e;
             }
             return false;
+        }
+    }
+
+    /** An earlier snapshot may have a transaction open whose marker is about to go: a rebuild from it would leave that open forever. */
+    private boolean deleteOutdatedSnapshots(Replacement replacement) throws IOException {
+        state.lock();
+        try {
+            return state.producers.hasTransactions()
+                    && isCurrent(replacement)
+                    && parts.snapshots.deleteBelow(replacement.endBase());
+        } finally {
+            state.unlock();
         }
     }
 

@@ -166,6 +166,17 @@ final class ProducerSnapshots {
         stale.clear();
     }
 
+    /** Deletes those named below {@code offset}; not durable yet. Returns whether there were any. */
+    boolean deleteBelow(long offset) throws IOException {
+        NavigableSet<Long> old = offsets().headSet(offset, false);
+        boolean any = !old.isEmpty();
+        while (!old.isEmpty()) {
+            io.deleteIfThere(file(old.first()));
+            old.pollFirst();
+        }
+        return any;
+    }
+
     /** Deletes all, durably. */
     void deleteAll() throws IOException {
         deleteAbove(-1);

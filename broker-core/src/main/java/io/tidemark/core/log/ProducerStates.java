@@ -115,6 +115,11 @@ final class ProducerStates {
         return firstAbortOffset;
     }
 
+    /** Whether the log is known to have held a transactional batch or a marker. */
+    boolean hasTransactions() {
+        return lastTransactionalOffset >= 0;
+    }
+
     boolean hasAborts() {
         return firstAbortOffset != Long.MAX_VALUE;
     }

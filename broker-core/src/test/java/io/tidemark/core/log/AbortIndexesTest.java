@@ -14,6 +14,8 @@ import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.model.AbortedTxn;
+import io.tidemark.record.Codec;
+import io.tidemark.record.ProducerStamp;
 import io.tidemark.sweep.SwallowsStorageFailures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -178,6 +180,29 @@ final class AbortIndexesTest {
                     .as("after %s of operation and seed %d", plan.hits(), call)
                     .doesNotThrowAnyException();
         }
+    }
+
+    // Fails if: LogCleaning.deleteOutdatedSnapshots deletes nothing.
+    @Test
+    void shouldNotRebuildFromASnapshotThatAwaitsAMarkerWhichWasCleanedAway() throws Exception {
+        LogConfig config = CleanerRig.compacted(100);
+        rig = new LogRig(config.with(config.compaction().withDeleteRetention(Duration.ZERO)));
+        LogTransactions transactions = rig.leader().transactions();
+        transactions.append(TxnBatches.data(7, 0, 0, "k=aborted"), 0, UnknownProducers.NEW_ONLY, 1);
+        transactions.appendMarker(TxnBatches.marker(7, 1, false, 1), TxnBatches.TIME_MS, 0);
+        CleanerRig.write(rig.log(), CleanerRig.batch(Codec.NONE, new ProducerStamp(7, (short) 1, 0), 1_000, "k=v"));
+        CleanerRig.write(rig.log(), "x=1");
+        cleanAll();
+        assertThat(CleanerRig.records(rig.log())).containsExactly("2:k=v", "3:x=1");
+
+        for (String name : rig.filesWith(ProducerSnapshots.SUFFIX)) {
+            if (SegmentFiles.offsetIn(name, ProducerSnapshots.SUFFIX).orElseThrow() > 1) {
+                rig.io.delete(rig.partitionDirectory().resolve(name));
+            }
+        }
+        rig.crash();
+
+        assertThat(rig.log().transactions().firstUnstable(4)).isEmpty();
     }
 
     private void cleanAll() {
