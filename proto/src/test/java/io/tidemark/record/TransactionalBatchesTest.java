@@ -42,11 +42,17 @@ final class TransactionalBatchesTest {
                 new EndTransactionMarker(commit ? ControlRecordType.COMMIT : ControlRecordType.ABORT, 11);
         ByteBuffer ours = MarkerBatch.of(marker, 1_234);
 
-        MutableRecordBatch read =
-                MemoryRecords.readableRecords(ours.duplicate()).batches().iterator().next();
+        MutableRecordBatch read = MemoryRecords.readableRecords(ours.duplicate())
+                .batches()
+                .iterator()
+                .next();
         read.ensureValid();
         assertThat(read.isControlBatch() && read.isTransactional()).isTrue();
-        assertThat(List.of(read.producerId(), (long) read.producerEpoch(), (long) read.baseSequence(), read.maxTimestamp()))
+        assertThat(List.of(
+                        read.producerId(),
+                        (long) read.producerEpoch(),
+                        (long) read.baseSequence(),
+                        read.maxTimestamp()))
                 .containsExactly(7L, 3L, -1L, 1_234L);
         assertThat(EndTransactionMarker.deserialize(read.iterator().next())).isEqualTo(kafkas);
         assertThat(MarkerBatch.in(RecordBatch.at(ours, 0))).contains(marker);

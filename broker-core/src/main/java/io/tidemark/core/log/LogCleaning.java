@@ -22,7 +22,8 @@ final class LogCleaning implements CleanableLog {
     private final Parts parts;
 
     /** What a pass and a swap need of the log. */
-    record Parts(OpenSwap swap, ProducerSnapshots snapshots, LogForcer forcer, LogHead head, LogTransactions transactions) {}
+    record Parts(
+            OpenSwap swap, ProducerSnapshots snapshots, LogForcer forcer, LogHead head, LogTransactions transactions) {}
 
     LogCleaning(LogContext context, LogState state, Parts parts) {
         this.context = context;
@@ -124,7 +125,8 @@ final class LogCleaning implements CleanableLog {
 
     private Transactions transactions() {
         boolean waits = context.rules().keeps(SafetyRule.MARKER_OUTLIVES_ABSENT_REPLICA);
-        return new Transactions(parts.transactions::aborted, waits ? parts.transactions.replicatedBound() : Long.MAX_VALUE);
+        return new Transactions(
+                parts.transactions::aborted, waits ? parts.transactions.replicatedBound() : Long.MAX_VALUE);
     }
 
     /**
@@ -146,7 +148,10 @@ final class LogCleaning implements CleanableLog {
     private Snapshot snapshotNow(long maxBound) {
         long truncations = state.truncations();
         long bound = cleanableBound();
-        long stableOffset = parts.transactions.firstUnstable(bound).map(LogTransactions.Start::offset).orElse(bound);
+        long stableOffset = parts.transactions
+                .firstUnstable(bound)
+                .map(LogTransactions.Start::offset)
+                .orElse(bound);
         long committedBound = Math.min(Math.min(bound, stableOffset), maxBound);
         LogView view = state.lastView();
         return new Snapshot(

@@ -153,7 +153,8 @@ final class ProducerStates {
      * inside a transaction, and a retry from an earlier one has an old number.
      */
     Verdict checkTransactional(Iterable<RecordBatch> batches, UnknownProducers unknown) {
-        return check(batches, unknown == UnknownProducers.NEW_ONLY ? UnknownProducers.FROM_SEQUENCE_ZERO : unknown, true);
+        return check(
+                batches, unknown == UnknownProducers.NEW_ONLY ? UnknownProducers.FROM_SEQUENCE_ZERO : unknown, true);
     }
 
     private Verdict check(Iterable<RecordBatch> batches, UnknownProducers unknown, boolean transactional) {
@@ -216,7 +217,8 @@ final class ProducerStates {
         return new Verdict.Refused(
                 ErrorCode.INVALID_TXN_STATE,
                 "the batch does not belong to the transaction that producer " + known.producerId()
-                        + " has open in epoch " + known.epoch() + " since offset " + known.txn().firstOffset());
+                        + " has open in epoch " + known.epoch() + " since offset "
+                        + known.txn().firstOffset());
     }
 
     private Verdict checkUnknown(RecordBatch batch, UnknownProducers unknown) {
@@ -399,7 +401,8 @@ final class ProducerStates {
     ProducerSnapshot snapshot(LogEnd end, int precedingBytes) {
         ProducerSnapshot.Transactions transactions =
                 new ProducerSnapshot.Transactions(lastTransactionalOffset, firstAbortOffset, unstable.ended());
-        return new ProducerSnapshot(end.offset(), end.lastEpoch(), precedingBytes, byId.values(), evicted, transactions);
+        return new ProducerSnapshot(
+                end.offset(), end.lastEpoch(), precedingBytes, byId.values(), evicted, transactions);
     }
 
     /**
@@ -436,7 +439,8 @@ final class ProducerStates {
         int before = byId.size();
         lastExpiryMs = nowMs;
         byId.values()
-                .removeIf(state -> state.hasBeenSilent(nowMs, limit.toMillis()) && !isPinned(state) && !isGuarded(state));
+                .removeIf(
+                        state -> state.hasBeenSilent(nowMs, limit.toMillis()) && !isPinned(state) && !isGuarded(state));
         share.set(byId.size());
         if (unguardedSinceMs == NEVER) {
             unguardedSinceMs = nowMs;

@@ -61,9 +61,12 @@ final class CleanedTransactionsTest {
         List<String> content = new ArrayList<>();
         for (RecordBatch batch : CleanerRig.batches(log)) {
             if (batch.isControl()) {
-                content.add(batch.baseOffset() + (MarkerBatch.in(batch).orElseThrow().commit() ? ":COMMIT" : ":ABORT"));
+                content.add(batch.baseOffset()
+                        + (MarkerBatch.in(batch).orElseThrow().commit() ? ":COMMIT" : ":ABORT"));
             } else {
-                batch.records().forEach(record -> content.add(record.offset() + ":" + StandardCharsets.UTF_8.decode(record.key())));
+                batch.records()
+                        .forEach(record ->
+                                content.add(record.offset() + ":" + StandardCharsets.UTF_8.decode(record.key())));
             }
         }
         content.removeIf(each -> each.endsWith("filler"));

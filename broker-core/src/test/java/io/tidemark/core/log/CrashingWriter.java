@@ -93,7 +93,10 @@ final class CrashingWriter {
         this.keyed = directories.open(KEYED, LogRig.TOPIC_ID, COMPACTED);
         this.transactional = directories.open(TRANSACTIONAL, LogRig.TOPIC_ID, COMPACTED);
         this.scratch = directories.open(SCRATCH, LogRig.TOPIC_ID, FLUSHED);
-        this.epoch = Math.max(Math.max(log.end().lastEpoch(), keyed.end().lastEpoch()), transactional.end().lastEpoch()) + 1;
+        this.epoch = Math.max(
+                        Math.max(log.end().lastEpoch(), keyed.end().lastEpoch()),
+                        transactional.end().lastEpoch())
+                + 1;
         log.becomeLeader(epoch);
         keyed.becomeLeader(epoch);
         transactional.becomeLeader(epoch);

@@ -186,8 +186,11 @@ final class LogCrashIT {
             Log keyed = directories.open(CrashingWriter.KEYED, LogRig.TOPIC_ID, CrashingWriter.COMPACTED);
             assertThat(keyed.end().offset()).as("end of the compacted log").isGreaterThanOrEqualTo(report.keyed);
             KeyedRecords.check(keyed);
-            Log transactional = directories.open(CrashingWriter.TRANSACTIONAL, LogRig.TOPIC_ID, CrashingWriter.COMPACTED);
-            assertThat(transactional.end().offset()).as("end of the transactions").isGreaterThanOrEqualTo(report.transactional);
+            Log transactional =
+                    directories.open(CrashingWriter.TRANSACTIONAL, LogRig.TOPIC_ID, CrashingWriter.COMPACTED);
+            assertThat(transactional.end().offset())
+                    .as("end of the transactions")
+                    .isGreaterThanOrEqualTo(report.transactional);
             ScriptedTransactions.check(transactional, true);
             scheduler.advance(CrashingWriter.CONFIG.retention().deleteDelay().plusMillis(1));
             checkLeftovers();

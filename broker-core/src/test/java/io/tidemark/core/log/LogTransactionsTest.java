@@ -72,7 +72,8 @@ final class LogTransactionsTest {
     private static void assertRefused(AppendResult result, ErrorCode error) {
         assertThat(result)
                 .isInstanceOfSatisfying(
-                        AppendResult.Refused.class, refused -> assertThat(refused.error()).isEqualTo(error));
+                        AppendResult.Refused.class,
+                        refused -> assertThat(refused.error()).isEqualTo(error));
     }
 
     @Test
@@ -80,13 +81,16 @@ final class LogTransactionsTest {
         assertRefused(append(data(A, 0, 0, "k=v"), NO_NUMBER), ErrorCode.CONCURRENT_TRANSACTIONS);
         assertThat(end(A, 0, false, 1)).isInstanceOf(Appended.class);
         assertRefused(append(data(A, 0, 0, "k=v"), 1), ErrorCode.INVALID_TXN_STATE);
-        assertThat(log.transactions().isOpen(new ProducerIdAndEpoch(A, (short) 0))).isFalse();
+        assertThat(log.transactions().isOpen(new ProducerIdAndEpoch(A, (short) 0)))
+                .isFalse();
 
         write(A, 0, 0, 2);
         write(A, 0, 1, NO_NUMBER);
 
-        assertThat(log.transactions().isOpen(new ProducerIdAndEpoch(A, (short) 0))).isTrue();
-        assertThat(log.transactions().isOpen(new ProducerIdAndEpoch(A, (short) 1))).isFalse();
+        assertThat(log.transactions().isOpen(new ProducerIdAndEpoch(A, (short) 0)))
+                .isTrue();
+        assertThat(log.transactions().isOpen(new ProducerIdAndEpoch(A, (short) 1)))
+                .isFalse();
         assertThat(append(data(A, 0, 0, "k=v"), NO_NUMBER)).isEqualTo(new Duplicate(1, 1, log.end()));
         assertThat(log.transactions().aborted(0, 1)).isEmpty();
     }
@@ -106,7 +110,8 @@ final class LogTransactionsTest {
         write(A, 0, 0, 1);
 
         assertRefused(
-                log.appendAsLeader(Batches.of(new ProducerStamp(A, (short) 0, 1), "v"), 0), ErrorCode.INVALID_TXN_STATE);
+                log.appendAsLeader(Batches.of(new ProducerStamp(A, (short) 0, 1), "v"), 0),
+                ErrorCode.INVALID_TXN_STATE);
         assertRefused(append(data(A, 1, 0, "k=v"), 2), ErrorCode.INVALID_TXN_STATE);
         assertRefused(append(Batches.join(data(A, 0, 1, "k=v"), data(B, 0, 0, "k=v")), 1), ErrorCode.INVALID_RECORD);
         assertRefused(append(Batches.of(new ProducerStamp(B, (short) 0, 0), "v"), 1), ErrorCode.INVALID_RECORD);

@@ -33,7 +33,10 @@ final class ScriptedTransactions {
             TxnMarker marker = TxnBatches.marker(producerId, keepsEpoch ? 0 : epoch + 1, commits(offset), round + 1);
             result = log.transactions().appendMarker(marker, TxnBatches.TIME_MS, leaderEpoch);
         } else {
-            long earlier = ROUND.chars().limit(offset % ROUND.length()).filter(each -> each == role).count();
+            long earlier = ROUND.chars()
+                    .limit(offset % ROUND.length())
+                    .filter(each -> each == role)
+                    .count();
             int sequence = (int) (earlier + (keepsEpoch ? 2 * round : 0));
             ByteBuffer batch = TxnBatches.data(producerId, epoch, sequence, entry(offset));
             long number = earlier == 0 ? round + 1 : TxnMarker.NO_NUMBER;
@@ -47,7 +50,9 @@ final class ScriptedTransactions {
         long end = log.end().offset();
         int inRound = (int) (end % ROUND.length());
         long stable = end - inRound + (inRound > ROUND.indexOf('A') ? ROUND.indexOf('b') : 0);
-        assertThat(TxnBatches.lastStableOffset(log, end)).as("last stable offset").isEqualTo(stable);
+        assertThat(TxnBatches.lastStableOffset(log, end))
+                .as("last stable offset")
+                .isEqualTo(stable);
         NavigableMap<Long, String> committed = new TreeMap<>();
         for (long offset = 0; offset < stable; offset++) {
             if (!Character.isUpperCase(role(offset)) && commits(offset)) {

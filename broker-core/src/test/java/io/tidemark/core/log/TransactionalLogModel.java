@@ -74,7 +74,8 @@ final class TransactionalLogModel implements ModelRun.Model {
     TransactionalLogModel(SeededRandomness random, boolean compacted) {
         this.compacted = compacted;
         int segmentBytes = 150 + random.nextInt(700);
-        LogConfig config = compacted ? CleanerRig.compacted(segmentBytes) : LogConfig.DEFAULTS.withSegmentBytes(segmentBytes);
+        LogConfig config =
+                compacted ? CleanerRig.compacted(segmentBytes) : LogConfig.DEFAULTS.withSegmentBytes(segmentBytes);
         config = config.with(config.compaction().withDeleteRetention(Duration.ofSeconds(random.nextInt(20))));
         this.rig = new LogRig(config.withIndex(1 + random.nextInt(200), 1 << 10)).witnessed();
         int mapBytes = random.oneIn(3) ? 24 * (2 + random.nextInt(5)) : 1 << 12;
@@ -279,7 +280,8 @@ final class TransactionalLogModel implements ModelRun.Model {
         try {
             for (String name : rig.io.list(rig.partitionDirectory())) {
                 Path file = rig.partitionDirectory().resolve(name);
-                boolean isDerived = name.endsWith(SegmentFiles.ABORTS_SUFFIX) || name.endsWith(ProducerSnapshots.SUFFIX);
+                boolean isDerived =
+                        name.endsWith(SegmentFiles.ABORTS_SUFFIX) || name.endsWith(ProducerSnapshots.SUFFIX);
                 if (isDerived && random.oneIn(4)) {
                     rig.io.delete(file);
                     trace.append(", without ").append(name);
@@ -322,7 +324,9 @@ final class TransactionalLogModel implements ModelRun.Model {
         long lowest = highWatermark;
         long highest = highWatermark;
         for (Txn txn : transactions) {
-            lowest = txn.markerOffset() >= highWatermark ? Math.min(lowest, txn.range().firstOffset()) : lowest;
+            lowest = txn.markerOffset() >= highWatermark
+                    ? Math.min(lowest, txn.range().firstOffset())
+                    : lowest;
             for (Batch batch : txn.data()) {
                 boolean holdsBack = txn.markerOffset() >= everCommitted && batch.nextOffset() > log.startOffset();
                 highest = holdsBack ? Math.min(highest, batch.offset()) : highest;
@@ -372,7 +376,10 @@ final class TransactionalLogModel implements ModelRun.Model {
             if (batch.marker() == null && batch.producer() >= 0) {
                 open.computeIfAbsent(batch.producer(), any -> new ArrayList<>()).add(batch);
             } else if (open.containsKey(batch.producer())) {
-                all.add(new Txn(open.remove(batch.producer()), batch.offset(), batch.marker().commit()));
+                all.add(new Txn(
+                        open.remove(batch.producer()),
+                        batch.offset(),
+                        batch.marker().commit()));
             }
         }
         open.values().forEach(data -> all.add(new Txn(data, OPEN, false)));

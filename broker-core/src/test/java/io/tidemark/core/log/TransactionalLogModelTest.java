@@ -8,7 +8,8 @@ final class TransactionalLogModelTest {
     private static final int CASES = 600;
     private static final int STEPS = 50;
 
-    // Fails if: Segment.truncateTo leaves the abort index alone, or AbortIndexes.load takes a missing file for an empty one.
+    // Fails if: Segment.truncateTo leaves the abort index alone, or AbortIndexes.load takes a missing file for an empty
+    // one.
     @Test
     @Timeout(180)
     void shouldServeExactlyTheCommittedRecordsThroughTruncationsAndCrashes() {

@@ -65,7 +65,8 @@ final class TxnBatches {
     }
 
     /** A producer counts as aborted from the first offset of a listed transaction until an abort marker is seen. */
-    private static void consume(List<RecordBatch> batches, List<AbortedTxn> listed, NavigableMap<Long, String> records) {
+    private static void consume(
+            List<RecordBatch> batches, List<AbortedTxn> listed, NavigableMap<Long, String> records) {
         Deque<AbortedTxn> ahead = new ArrayDeque<>(listed);
         Set<Long> aborted = new HashSet<>();
         for (RecordBatch batch : batches) {
@@ -85,12 +86,14 @@ final class TxnBatches {
 
     /** What was read is committed, and a committed record is missing only if a later one has its key. */
     static void assertCompactionOf(NavigableMap<Long, String> read, NavigableMap<Long, String> committed, long from) {
-        read.forEach((offset, entry) ->
-                assertThat(entry).as("record at %d", offset).isEqualTo(committed.get(offset)));
+        read.forEach(
+                (offset, entry) -> assertThat(entry).as("record at %d", offset).isEqualTo(committed.get(offset)));
         Set<String> laterKeys = new HashSet<>();
         new TreeMap<>(committed).tailMap(from, true).descendingMap().forEach((offset, entry) -> {
             if (laterKeys.add(entry.substring(0, entry.indexOf('=')))) {
-                assertThat(read.get(offset)).as("the last of its key, at %d", offset).isEqualTo(entry);
+                assertThat(read.get(offset))
+                        .as("the last of its key, at %d", offset)
+                        .isEqualTo(entry);
             }
         });
     }
