@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lost, stale or damaged abort index never passes for a complete one. Segments hold about twelve batches. */
@@ -150,6 +151,7 @@ final class AbortIndexesTest {
     }
 
     @Test
+    @Tag("slow")
     @SwallowsStorageFailures
     void shouldComeBackRightWhicheverFileOperationFails() {
         LogConfig config = CleanerRig.compacted(500);

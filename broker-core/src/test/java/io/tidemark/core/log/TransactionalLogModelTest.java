@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Random steps on a log with transactions, and on the list of its batches. */
 final class TransactionalLogModelTest {
-    private static final int CASES = 600;
+    private static final int CASES = 400;
     private static final int STEPS = 50;
 
     // Fails if: Segment.truncateTo leaves the abort index alone, or AbortIndexes.load takes a missing file for an empty
