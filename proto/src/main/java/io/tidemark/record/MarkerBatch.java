@@ -33,7 +33,8 @@ public final class MarkerBatch {
     public static ByteBuffer of(TxnMarker marker, long wallMs) {
         ByteBuffer key = ByteBuffer.allocate(KEY_BYTES).putShort(VERSION).putShort(marker.commit() ? COMMIT : ABORT);
         ByteBuffer value = ByteBuffer.allocate(VALUE_BYTES).putShort(VERSION).putInt(marker.coordinatorEpoch());
-        Header number = new Header(NUMBER_HEADER, ByteBuffer.allocate(Long.BYTES).putLong(0, marker.number()));
+        Header number =
+                new Header(NUMBER_HEADER, ByteBuffer.allocate(Long.BYTES).putLong(0, marker.number()));
         RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, EXPECTED_BYTES, MAX_BYTES);
         builder.tryAppend(wallMs, key.flip(), value.flip(), List.of(number));
         ByteBuffer batch = builder.build(ProducerStamp.NONE)

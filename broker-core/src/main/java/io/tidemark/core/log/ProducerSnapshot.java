@@ -79,7 +79,9 @@ record ProducerSnapshot(
                     + transactions.ended().size() * ENDED_BYTES;
         }
         ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);
-        bytes.putShort(isTransactional ? VERSION : FIRST_VERSION).putLong(endOffset).putInt(lastEpoch);
+        bytes.putShort(isTransactional ? VERSION : FIRST_VERSION)
+                .putLong(endOffset)
+                .putInt(lastEpoch);
         bytes.putInt(precedingBytes).putInt(producers.size());
         for (ProducerState producer : producers) {
             bytes.putLong(producer.producerId()).putShort(producer.epoch());
@@ -119,7 +121,8 @@ record ProducerSnapshot(
         }
         Transactions transactions = version == VERSION ? decodeTransactions(bytes, producers) : Transactions.NONE;
         EvictedProducers evicted = EvictedProducers.readFrom(bytes.limit(crcAt));
-        return Optional.of(new ProducerSnapshot(endOffset, lastEpoch, precedingBytes, producers, evicted, transactions));
+        return Optional.of(
+                new ProducerSnapshot(endOffset, lastEpoch, precedingBytes, producers, evicted, transactions));
     }
 
     /** Whether the content is whole, and has a version that {@link #decode} does not read. */

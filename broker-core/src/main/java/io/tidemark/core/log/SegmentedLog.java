@@ -83,7 +83,8 @@ final class SegmentedLog implements Log {
         this.transactions = new SegmentedTransactions(this, state, appender, context.rules());
         this.head = new LogHead(
                 state, new LogHead.Parts(context.recoveryPoints(), roller, swap, deletion, epochWriter, forcer, ages));
-        this.cleaning = new LogCleaning(context, state, new LogCleaning.Parts(swap, snapshots, forcer, head, transactions));
+        this.cleaning =
+                new LogCleaning(context, state, new LogCleaning.Parts(swap, snapshots, forcer, head, transactions));
         this.truncator = new LogTruncator(
                 state,
                 new LogTruncator.Parts(

@@ -111,8 +111,8 @@ final class SegmentedTransactions implements LogTransactions {
 
     @Override
     public List<ActiveProducer> producers() {
-        return locked(
-                () -> state.producers.all().stream().map(ProducerState::describe).toList());
+        return locked(() ->
+                state.producers.all().stream().map(ProducerState::describe).toList());
     }
 
     @Override

@@ -94,7 +94,8 @@ public final class AbortIndex {
                             && entry.stableOffset() == entries
                             && sizeBytes == (entries + 1) * ENTRY_BYTES
                             && txn.markerOffset() > lastMarker;
-                    return new Content(entries, fits ? OptionalLong.of(txn.markerOffset()) : OptionalLong.empty(), !fits);
+                    return new Content(
+                            entries, fits ? OptionalLong.of(txn.markerOffset()) : OptionalLong.empty(), !fits);
                 }
                 if (txn.markerOffset() <= lastMarker) {
                     break;
@@ -229,7 +230,7 @@ public final class AbortIndex {
 
     private static int crcOf(ByteBuffer bytes, int start) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.array(), start, CRC_AT);
+        crc.update(bytes.slice(start, CRC_AT));
         return (int) crc.getValue();
     }
 
