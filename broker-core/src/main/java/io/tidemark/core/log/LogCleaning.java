@@ -22,7 +22,8 @@ final class LogCleaning implements CleanableLog {
     private final Parts parts;
 
     /** What a pass and a swap need of the log. */
-    record Parts(OpenSwap swap, ProducerSnapshots snapshots, LogForcer forcer, LogHead head, LogTransactions transactions) {}
+    record Parts(
+            OpenSwap swap, ProducerSnapshots snapshots, LogForcer forcer, LogHead head, LogTransactions transactions) {}
 
     LogCleaning(LogContext context, LogState state, Parts parts) {
         this.context = context;
@@ -124,7 +125,8 @@ final class LogCleaning implements CleanableLog {
 
     private Transactions transactions() {
         boolean waits = context.rules().keeps(SafetyRule.MARKER_OUTLIVES_ABSENT_REPLICA);
-        return new Transactions(parts.transactions::aborted, waits ? parts.transactions.replicatedBound() : Long.MAX_VALUE);
+        return new Transactions(
+                parts.transactions::aborted, waits ? parts.transactions.replicatedBound() : Long.MAX_VALUE);
     }
 
     /**
@@ -146,7 +148,10 @@ final class LogCleaning implements CleanableLog {
     private Snapshot snapshotNow(long maxBound) {
         long truncations = state.truncations();
         long bound = cleanableBound();
-        long stableOffset = parts.transactions.firstUnstable(bound).map(LogTransactions.Start::offset).orElse(bound);
+        long stableOffset = parts.transactions
+                .firstUnstable(bound)
+                .map(LogTransactions.Start::offset)
+                .orElse(bound);
         long committedBound = Math.min(Math.min(bound, stableOffset), maxBound);
         LogView view = state.lastView();
         return new Snapshot(
@@ -188,12 +193,27 @@ final class LogCleaning implements CleanableLog {
     private boolean prepare(Replacement replacement) throws IOException {
         try {
             parts.swap.prepare(replacement);
+            if (deleteOutdatedSnapshots(replacement)) {
+                state.space.io().forceDirectory(state.space.directory());
+            }
             return true;
         } catch (IOException e) {
             if (isCurrent(replacement)) {
                 throw e;
             }
             return false;
+        }
+    }
+
+    /** An earlier snapshot may have a transaction open whose marker is about to go: a rebuild from it would leave that open forever. */
+    private boolean deleteOutdatedSnapshots(Replacement replacement) throws IOException {
+        state.lock();
+        try {
+            return state.producers.hasTransactions()
+                    && isCurrent(replacement)
+                    && parts.snapshots.deleteBelow(replacement.endBase());
+        } finally {
+            state.unlock();
         }
     }
 
