@@ -51,7 +51,8 @@ public final class AclMapper {
         return new AclPolicy(
                 wire.getEnforced(),
                 wire.getSuperUsersList().stream().map(Principal::new).toList(),
-                acls(Stream.of(wire.getAclsList(), wire.getGroupAclsList(), wire.getTransactionalIdAclsList()).flatMap(List::stream)
+                acls(Stream.of(wire.getAclsList(), wire.getGroupAclsList(), wire.getTransactionalIdAclsList())
+                        .flatMap(List::stream)
                         .toList()));
     }
 

@@ -72,7 +72,8 @@ public record Acl(Permission permission, String principal, Access access) {
     /** Whether it decides about {@code needed} for its principal. */
     boolean covers(Access needed) {
         if (permission == Permission.ALLOW && needed.operation() == Operation.DESCRIBE) {
-            // Every right implies DESCRIBE. Descriptions of the cluster name all topics, but no groups or transactional ids.
+            // Every right implies DESCRIBE. Descriptions of the cluster name all topics, but no groups or transactional
+            // ids.
             return (access.type() == ResourceType.CLUSTER && needed.type() == ResourceType.TOPIC) || isAbout(needed);
         }
         boolean deniesAPart = permission == Permission.DENY && needed.operation() == Operation.ALL;

@@ -52,7 +52,19 @@ public record BrokerRegistration(
             long continuesEpoch,
             BrokerCapacity capacity,
             Optional<Endpoint> kafka) {
-        this(id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka, StorageFormat.FIRST);
+        this(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                kafka,
+                StorageFormat.FIRST);
     }
 
     /** One without a listener for Kafka clients. */
@@ -108,30 +120,86 @@ public record BrokerRegistration(
     /** The same registration with another capacity. */
     public BrokerRegistration withCapacity(BrokerCapacity next) {
         return new BrokerRegistration(
-                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, next, kafka, maxFormat);
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                next,
+                kafka,
+                maxFormat);
     }
 
     /** The same registration with other log directories. */
     public BrokerRegistration withDirectoryIds(List<String> ids) {
         return new BrokerRegistration(
-                id, brokerEpoch, processNonce, client, peer, http, rack, ids, continuesEpoch, capacity, kafka, maxFormat);
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                ids,
+                continuesEpoch,
+                capacity,
+                kafka,
+                maxFormat);
     }
 
     /** The same registration as created under {@code epoch}. */
     public BrokerRegistration withBrokerEpoch(long epoch) {
         return new BrokerRegistration(
-                id, epoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka, maxFormat);
+                id,
+                epoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                kafka,
+                maxFormat);
     }
 
     /** The same registration, holding the logs of the broker epoch {@code epoch}. */
     public BrokerRegistration withContinuesEpoch(long epoch) {
         return new BrokerRegistration(
-                id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, epoch, capacity, kafka, maxFormat);
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                epoch,
+                capacity,
+                kafka,
+                maxFormat);
     }
 
     /** The same registration, supporting storage formats up to {@code format}. */
     public BrokerRegistration withMaxFormat(int format) {
-        return new BrokerRegistration(id, brokerEpoch, processNonce, client, peer, http, rack, directoryIds, continuesEpoch, capacity, kafka, format);
+        return new BrokerRegistration(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                kafka,
+                format);
     }
 
     /** The same registration with a listener for Kafka clients. */

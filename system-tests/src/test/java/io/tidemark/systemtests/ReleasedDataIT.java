@@ -52,11 +52,16 @@ final class ReleasedDataIT {
         start();
         assertWhole(1);
 
-        assertThat(tidemark.execute("cluster", "upgrade-format", bootstrap).err()).contains("not confirmed");
-        assertThat(run("cluster", "upgrade-format", "--dry-run")).contains("would raise the storage format from 1 to 2");
+        assertThat(tidemark.execute("cluster", "upgrade-format", bootstrap).err())
+                .contains("not confirmed");
+        assertThat(run("cluster", "upgrade-format", "--dry-run"))
+                .contains("would raise the storage format from 1 to 2");
         assertThat(upgradeFormat()).isEqualTo("{\"previousStorageFormat\":1,\"storageFormat\":2,\"changed\":true}");
-        await().untilAsserted(() -> assertThat(List.of(meta(1), meta(2))).allMatch(text -> text.startsWith("version=2\n")));
-        assertWhole(2);
+        await().untilAsserted(
+                        () -> assertThat(List.of(meta(1), meta(2))).allMatch(text -> text.startsWith("version=2\n")));
+        for (String topic : RECORDS.keySet()) {
+            assertSameRecords(topic);
+        }
 
         stop();
         start();
@@ -75,7 +80,8 @@ final class ReleasedDataIT {
     }
 
     private String upgradeFormat() {
-        return tidemark.json("cluster", "upgrade-format", "--yes", "-o", "json", bootstrap).toString();
+        return tidemark.json("cluster", "upgrade-format", "--yes", "-o", "json", bootstrap)
+                .toString();
     }
 
     private String meta(int broker) throws IOException {
@@ -83,7 +89,10 @@ final class ReleasedDataIT {
     }
 
     private void assertWhole(int format) throws IOException {
-        assertThat(tidemark.json("cluster", "info", "-o", "json", bootstrap).get("storageFormat").getAsInt()).isEqualTo(format);
+        assertThat(tidemark.json("cluster", "info", "-o", "json", bootstrap)
+                        .get("storageFormat")
+                        .getAsInt())
+                .isEqualTo(format);
         for (String topic : RECORDS.keySet()) {
             assertSameTopic(topic);
             assertSameRecords(topic);

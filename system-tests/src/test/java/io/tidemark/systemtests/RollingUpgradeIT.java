@@ -233,7 +233,8 @@ final class RollingUpgradeIT {
     /** What a released broker prints before it exits. */
     private String failedStart(Path config) throws Exception {
         Path out = Files.createTempFile(directory, "refused", ".out");
-        Process broker = new ProcessBuilder(Release.distribution().resolve("bin/tidemark-server").toString(), config.toString())
+        Process broker = new ProcessBuilder(
+                        Release.distribution().resolve("bin/tidemark-server").toString(), config.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();

@@ -45,7 +45,8 @@ public final class MetaPropertiesFile {
     /** The directory's storage format; the first if the file is absent or damaged, which {@link #read} reports. */
     public int format() {
         try {
-            return PropertiesText.decode(file.read().orElse(new byte[0]), StorageFormat.LATEST).version();
+            return PropertiesText.decode(file.read().orElse(new byte[0]), StorageFormat.LATEST)
+                    .version();
         } catch (DamagedContentException e) {
             return StorageFormat.FIRST;
         }
@@ -55,7 +56,8 @@ public final class MetaPropertiesFile {
     public void raiseFormat(int format) {
         if (read().value().isPresent() && format() < format) {
             String text = new String(file.read().orElseThrow(), StandardCharsets.ISO_8859_1);
-            file.write(text.replaceAll("(?m)^\\h*version[=:\\h].*$", "version=" + format).getBytes(StandardCharsets.ISO_8859_1));
+            file.write(text.replaceAll("(?m)^\\h*version[=:\\h].*$", "version=" + format)
+                    .getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 

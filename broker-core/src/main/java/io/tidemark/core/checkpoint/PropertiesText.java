@@ -53,8 +53,11 @@ final class PropertiesText {
         PropertiesText text = new PropertiesText();
         properties.stringPropertyNames().forEach(key -> text.values.put(key, properties.getProperty(key)));
         String version = text.required(VERSION_KEY);
-        if (IntStream.rangeClosed(VERSION, maxVersion).mapToObj(Integer::toString).noneMatch(version::equals)) {
-            throw new DamagedContentException("its version is " + version + ", but this program supports " + (maxVersion == VERSION ? "" : "up to ") + maxVersion);
+        if (IntStream.rangeClosed(VERSION, maxVersion)
+                .mapToObj(Integer::toString)
+                .noneMatch(version::equals)) {
+            throw new DamagedContentException("its version is " + version + ", but this program supports "
+                    + (maxVersion == VERSION ? "" : "up to ") + maxVersion);
         }
         return text;
     }

@@ -49,9 +49,7 @@ final class AccessOptions {
             description = "transactional id; in an ACL, a trailing * makes it a prefix; no default")
     private @Nullable String transactionalId;
 
-    @Option(
-            names = "--cluster",
-            description = "use the cluster as the resource; no default")
+    @Option(names = "--cluster", description = "use the cluster as the resource; no default")
     private boolean cluster;
 
     Principal principal() {
@@ -60,7 +58,8 @@ final class AccessOptions {
 
     List<Access> accesses() {
         if (Collections.frequency(List.of(topic != null, group != null, transactionalId != null, cluster), true) != 1) {
-            throw new CommandFailure(ExitCode.USAGE, "give exactly one of --topic, --group, --transactional-id and --cluster");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "give exactly one of --topic, --group, --transactional-id and --cluster");
         }
         return operations.stream()
                 .map(AccessOptions::operation)

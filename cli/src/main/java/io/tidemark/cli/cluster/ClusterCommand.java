@@ -18,7 +18,12 @@ import picocli.CommandLine.Mixin;
         description = "Show cluster health, and upgrade the storage format.",
         footerHeading = "%nExamples:%n",
         footer = {"  tidemark cluster info", "  tidemark cluster health", "  tidemark cluster health --wait-healthy"},
-        subcommands = {ClusterCommand.Info.class, HealthCommand.class, ControllerCommand.class, UpgradeFormatCommand.class})
+        subcommands = {
+            ClusterCommand.Info.class,
+            HealthCommand.class,
+            ControllerCommand.class,
+            UpgradeFormatCommand.class
+        })
 public final class ClusterCommand {
     /** Shows the cluster at a glance. */
     @Command(

@@ -58,6 +58,7 @@ final class UpgradeFormatCommand implements Callable<Integer> {
     }
 
     private StorageFormat.Upgrade upgrade(Wire.Effect effect) {
-        return cluster.ask("cannot raise the storage format", admin -> admin.upgradeFormat(StorageFormat.LATEST, effect));
+        return cluster.ask(
+                "cannot raise the storage format", admin -> admin.upgradeFormat(StorageFormat.LATEST, effect));
     }
 }

@@ -37,7 +37,13 @@ public record Metadata(
     }
 
     /** Of a cluster with the first storage format. */
-    public Metadata(String clusterId, int controllerId, int controllerEpoch, int answeredBy, SortedMap<Integer, Broker> brokers, SortedMap<String, Topic> topics) {
+    public Metadata(
+            String clusterId,
+            int controllerId,
+            int controllerEpoch,
+            int answeredBy,
+            SortedMap<Integer, Broker> brokers,
+            SortedMap<String, Topic> topics) {
         this(clusterId, controllerId, controllerEpoch, answeredBy, brokers, topics, StorageFormat.FIRST);
     }
 
@@ -158,7 +164,13 @@ public record Metadata(
         SortedMap<String, Topic> merged = new TreeMap<>(topics);
         newer.topics.forEach((name, topic) -> merged.merge(name, topic, Metadata::newerOf));
         return new Metadata(
-                newer.clusterId, newer.controllerId, newer.controllerEpoch, newer.answeredBy, newer.brokers, merged, newer.format);
+                newer.clusterId,
+                newer.controllerId,
+                newer.controllerEpoch,
+                newer.answeredBy,
+                newer.brokers,
+                merged,
+                newer.format);
     }
 
     /** This, without anything about one topic. */

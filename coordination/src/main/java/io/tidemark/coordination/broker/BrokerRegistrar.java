@@ -174,7 +174,9 @@ public final class BrokerRegistrar {
         StoredIdentity raised = new StoredIdentity(clusterId, listener.storageFormat());
         session.set(ZkPaths.CLUSTER_ID, raised.encode(carry), version, step((ZkResult<ZkStat> written) -> {
             if (written.isOk()) {
-                LOG.warn("ZooKeeper was restored from before storage format {}: raised the format again", raised.format());
+                LOG.warn(
+                        "ZooKeeper was restored from before storage format {}: raised the format again",
+                        raised.format());
                 begin();
             } else {
                 retryLater();

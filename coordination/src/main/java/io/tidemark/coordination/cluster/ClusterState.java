@@ -125,7 +125,8 @@ public final class ClusterState {
                 controllerEpoch,
                 brokers,
                 new Catalog(topics(), deletions(), pendingDeletions(), byId, producerIds()),
-                progress, format);
+                progress,
+                format);
     }
 
     /** This with another start of the next block of producer ids. */
@@ -134,7 +135,8 @@ public final class ClusterState {
                 controllerEpoch,
                 brokers,
                 new Catalog(topics(), deletions(), pendingDeletions(), reassignments(), ids),
-                progress, format);
+                progress,
+                format);
     }
 
     /** Epoch of the controller whose state this is. */
@@ -190,7 +192,8 @@ public final class ClusterState {
                 controllerEpoch,
                 new Brokers(registrations(), incarnations(), questions(), departures(), impairments(), stored),
                 catalog,
-                progress, format);
+                progress,
+                format);
     }
 
     /** The cluster's storage format. */
@@ -235,7 +238,8 @@ public final class ClusterState {
                 controllerEpoch,
                 brokers,
                 new Catalog(topics(), deletions(), byId, reassignments(), producerIds()),
-                progress, format);
+                progress,
+                format);
     }
 
     /** Reassignments by id: those under way, and the latest that have ended. */

@@ -48,6 +48,13 @@ public final class ClusterUpdates {
                 topics.add(topic.model(wanted));
             }
         });
-        return new ClusterUpdate(false, state.reachable(), controllerId, topics, deletions, state.policy(), state.format().format());
+        return new ClusterUpdate(
+                false,
+                state.reachable(),
+                controllerId,
+                topics,
+                deletions,
+                state.policy(),
+                state.format().format());
     }
 }

@@ -23,7 +23,8 @@ final class FormatUpgrade {
         if (wanted < StorageFormat.FIRST || wanted > StorageFormat.LATEST) {
             return new Answer.Refused(
                     ErrorCode.INVALID_REQUEST,
-                    "the controller supports storage formats " + StorageFormat.FIRST + " to " + StorageFormat.LATEST + ", not " + wanted);
+                    "the controller supports storage formats " + StorageFormat.FIRST + " to " + StorageFormat.LATEST
+                            + ", not " + wanted);
         }
         if (wanted <= before) {
             return new Answer.FormatUpgraded(before, before);
@@ -60,7 +61,8 @@ final class FormatUpgrade {
             if (live != null && live.maxFormat() < format) {
                 obstacles.add(tooOld(live, format) + ": upgrade it");
             } else if (live == null && (broker.replicas() > 0 || broker.state() == BrokerStatus.State.UNREGISTERED)) {
-                obstacles.add("broker " + broker.id() + " is not registered, so its version is unknown: start it, or move its replicas");
+                obstacles.add("broker " + broker.id()
+                        + " is not registered, so its version is unknown: start it, or move its replicas");
             }
         }
         return obstacles;

@@ -168,6 +168,7 @@ final class PushSession {
         List<DeletedTopic> all = Stream.concat(full.deletedTopics().stream(), deletions.stream())
                 .distinct()
                 .toList();
-        return new ClusterUpdate(true, full.brokers(), full.controllerId(), full.topics(), all, full.policy(), full.format());
+        return new ClusterUpdate(
+                true, full.brokers(), full.controllerId(), full.topics(), all, full.policy(), full.format());
     }
 }

@@ -39,8 +39,9 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     private static final List<String> UNSET = List.of("\"\"", "0", "\"0\"", "false", "null", "[]", "{}");
 
     public StoredAcls {
-        readable =
-                readable.stream().sorted(Comparator.comparing(Acl::isOnTransactionalId).thenComparing(Acl::isOnGroup)).toList();
+        readable = readable.stream()
+                .sorted(Comparator.comparing(Acl::isOnTransactionalId).thenComparing(Acl::isOnGroup))
+                .toList();
         unreadable = List.copyOf(unreadable);
     }
 
@@ -160,9 +161,12 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
             case "GROUP" ->
                 denial(principal, Access.toGroup(operation, field(entry, "name"))).or(() -> onAllGroups).stream();
             case "TRANSACTIONAL_ID" ->
-                denial(principal, Access.toTransactionalId(operation, field(entry, "name"))).or(() -> onAllIds).stream();
+                denial(principal, Access.toTransactionalId(operation, field(entry, "name")))
+                        .or(() -> onAllIds)
+                        .stream();
             default ->
-                Stream.of(Optional.of(onAllTopics), onCluster, onAllGroups, onAllIds).flatMap(Optional::stream);
+                Stream.of(Optional.of(onAllTopics), onCluster, onAllGroups, onAllIds)
+                        .flatMap(Optional::stream);
         };
     }
 

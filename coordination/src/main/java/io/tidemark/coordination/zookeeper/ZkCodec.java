@@ -62,7 +62,11 @@ public final class ZkCodec {
     /** The id in {@link ZkPaths#CLUSTER_ID}. */
     public static Decoded<String> decodeClusterId(String text) {
         Decoded<StoredIdentity> read = StoredIdentity.decode(text);
-        return new Decoded<>(read.path(), read.toOptional().map(StoredIdentity::clusterId).orElse(null), read.carry(), read.problem());
+        return new Decoded<>(
+                read.path(),
+                read.toOptional().map(StoredIdentity::clusterId).orElse(null),
+                read.carry(),
+                read.problem());
     }
 
     /** Everything but id and broker epoch, which are the node's name and its czxid. */
@@ -318,7 +322,11 @@ public final class ZkCodec {
                 ZkPaths.ACLS,
                 text,
                 AclsNode.newBuilder(),
-                node -> Stream.of(node.getAclsList(), node.getGroups().getAclsList(), node.getTransactionalIds().getAclsList()).flatMap(List::stream)
+                node -> Stream.of(
+                                node.getAclsList(),
+                                node.getGroups().getAclsList(),
+                                node.getTransactionalIds().getAclsList())
+                        .flatMap(List::stream)
                         .map(ZkCodec::acl)
                         .toList());
     }

@@ -165,10 +165,14 @@ final class AclStoreTest {
         one.alter(List.of(id, group), List.of());
 
         assertThat(two.known)
-                .containsExactly(group, id, new Acl(Acl.Permission.DENY, "app", Access.toTransactionalId(Access.Operation.WRITE, "pay-1")));
+                .containsExactly(
+                        group,
+                        id,
+                        new Acl(Acl.Permission.DENY, "app", Access.toTransactionalId(Access.Operation.WRITE, "pay-1")));
         assertThat(ensemble.tree().contents().get(ZkPaths.ACLS))
-                .isEqualTo("{\"version\":2,\"acls\":[],\"groups\":{\"acls\":[" + entry("ALLOW", "READ", "GROUP", "g", "")
-                        + "]},\"transactionalIds\":{\"acls\":[" + entry("ALLOW", "WRITE", "TRANSACTIONAL_ID", "pay*", "") + "," + unreadable + "]}}");
+                .isEqualTo("{\"version\":2,\"acls\":[],\"groups\":{\"acls\":["
+                        + entry("ALLOW", "READ", "GROUP", "g", "") + "]},\"transactionalIds\":{\"acls\":["
+                        + entry("ALLOW", "WRITE", "TRANSACTIONAL_ID", "pay*", "") + "," + unreadable + "]}}");
     }
 
     private static Acl onGroup(Acl.Permission permission, String group) {

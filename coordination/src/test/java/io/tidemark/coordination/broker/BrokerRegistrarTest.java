@@ -362,7 +362,8 @@ final class BrokerRegistrarTest {
 
         start(broker(1, NOTHING, "d1"));
 
-        assertThat(StoredIdentity.decode(ensemble.tree().contents().get(ZkPaths.CLUSTER_ID)).value())
+        assertThat(StoredIdentity.decode(ensemble.tree().contents().get(ZkPaths.CLUSTER_ID))
+                        .value())
                 .isEqualTo(new StoredIdentity(CLUSTER, StorageFormat.TRANSACTIONS));
         assertThat(told.last()).isEqualTo("registered " + czxid());
     }

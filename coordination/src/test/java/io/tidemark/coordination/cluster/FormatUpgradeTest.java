@@ -16,7 +16,8 @@ final class FormatUpgradeTest {
 
     private void upgrade(int... ids) {
         for (int id : ids) {
-            cluster.register(cluster.registration(id, 2, BrokerRegistration.PROVES_NOTHING).withMaxFormat(StorageFormat.LATEST));
+            cluster.register(cluster.registration(id, 2, BrokerRegistration.PROVES_NOTHING)
+                    .withMaxFormat(StorageFormat.LATEST));
         }
     }
 
@@ -36,7 +37,9 @@ final class FormatUpgradeTest {
     void shouldNameEachOlderBroker() {
         upgrade(2);
 
-        assertThat(refusal()).contains("broker 1 does not support", "broker 3 does not support").doesNotContain("broker 2");
+        assertThat(refusal())
+                .contains("broker 1 does not support", "broker 3 does not support")
+                .doesNotContain("broker 2");
     }
 
     @Test

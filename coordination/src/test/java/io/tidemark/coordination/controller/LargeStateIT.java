@@ -150,7 +150,8 @@ final class LargeStateIT {
     }
 
     private ClusterState load() throws Exception {
-        StateLoader.Loaded loaded = ask(answer -> new StateLoader(session, MANDATE, StorageFormat.FIRST, answer).start());
+        StateLoader.Loaded loaded =
+                ask(answer -> new StateLoader(session, MANDATE, StorageFormat.FIRST, answer).start());
         assertThat(loaded).isInstanceOf(StateLoader.Loaded.State.class);
         return ((StateLoader.Loaded.State) loaded).state();
     }

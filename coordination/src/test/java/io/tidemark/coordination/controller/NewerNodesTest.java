@@ -136,7 +136,9 @@ final class NewerNodesTest {
         // given
         put(ZkPaths.CLUSTER_ID, "{\"version\":1,\"clusterId\":\"cluster\",\"name\":\"eu\"}");
         for (int id : List.of(8, 9)) {
-            put(ZkPaths.broker(id), ZkCodec.encodeBroker(state().registrations().get(id).withMaxFormat(StorageFormat.LATEST)));
+            put(
+                    ZkPaths.broker(id),
+                    ZkCodec.encodeBroker(state().registrations().get(id).withMaxFormat(StorageFormat.LATEST)));
         }
         reload();
         process.pushed.clear();
@@ -166,7 +168,9 @@ final class NewerNodesTest {
         reload();
 
         assertThat(ask(token -> new ClusterEvent.FormatUpgradeRequested(token, 2, Effect.APPLIED)))
-                .isInstanceOfSatisfying(Answer.Refused.class, refused -> assertThat(refused.message()).contains(ZkPaths.incarnation(8)));
+                .isInstanceOfSatisfying(
+                        Answer.Refused.class,
+                        refused -> assertThat(refused.message()).contains(ZkPaths.incarnation(8)));
     }
 
     private ClusterState state() {

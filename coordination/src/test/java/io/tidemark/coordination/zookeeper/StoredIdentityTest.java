@@ -19,7 +19,12 @@ final class StoredIdentityTest {
     void shouldMakeTheDecoderOfOlderBuildsFailWithTheReason() {
         String text = RAISED.encode("");
 
-        assertThat(ZkCodec.decode(ZkPaths.CLUSTER_ID, text, ClusterIdNode.newBuilder(), ClusterIdNode.Builder::getClusterId).problem())
+        assertThat(ZkCodec.decode(
+                                ZkPaths.CLUSTER_ID,
+                                text,
+                                ClusterIdNode.newBuilder(),
+                                ClusterIdNode.Builder::getClusterId)
+                        .problem())
                 .contains("this cluster has storage format 2");
         assertThat(text).contains("\"clusterId\":\"c1\"");
         assertThat(StoredIdentity.decode(text).value()).isEqualTo(RAISED);
@@ -27,7 +32,8 @@ final class StoredIdentityTest {
 
     @Test
     void shouldKeepFieldsOfANewerVersion() {
-        String carry = StoredIdentity.decode("{\"version\":7,\"clusterId\":\"c1\",\"name\":\"eu\"}").carry();
+        String carry = StoredIdentity.decode("{\"version\":7,\"clusterId\":\"c1\",\"name\":\"eu\"}")
+                .carry();
 
         assertThat(RAISED.encode(carry)).contains("\"name\":\"eu\"");
         assertThat(StoredIdentity.decode(RAISED.encode(carry)).value()).isEqualTo(RAISED);

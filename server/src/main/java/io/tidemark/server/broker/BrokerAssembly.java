@@ -110,16 +110,16 @@ public final class BrokerAssembly {
     private BrokerRegistration registration(Transport.Endpoints advertised) {
         Storage storage = logs.storage();
         BrokerRegistration self = new BrokerRegistration(
-                identity.brokerId(),
-                -1,
-                identity.processNonce(),
-                advertised.client(),
-                advertised.peer(),
-                advertised.http(),
-                context.config().rack(),
-                storage.directoryIds(),
-                storage.continuedEpoch(),
-                new BrokerCapacity(context.environment().budget().maxReplicas(), false))
+                        identity.brokerId(),
+                        -1,
+                        identity.processNonce(),
+                        advertised.client(),
+                        advertised.peer(),
+                        advertised.http(),
+                        context.config().rack(),
+                        storage.directoryIds(),
+                        storage.continuedEpoch(),
+                        new BrokerCapacity(context.environment().budget().maxReplicas(), false))
                 .withMaxFormat(StorageFormat.LATEST);
         return advertised.kafka().map(self::withKafka).orElse(self);
     }

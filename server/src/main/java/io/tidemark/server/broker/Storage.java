@@ -72,7 +72,10 @@ final class Storage {
 
     /** The highest storage format of any directory. */
     int format() {
-        return paths.stream().mapToInt(path -> new MetaPropertiesFile(files, path).format()).max().orElse(StorageFormat.FIRST);
+        return paths.stream()
+                .mapToInt(path -> new MetaPropertiesFile(files, path).format())
+                .max()
+                .orElse(StorageFormat.FIRST);
     }
 
     /** Marks the claimed directories with the cluster's storage format, durably, so that older builds refuse them. */

@@ -56,7 +56,8 @@ public record ClusterView(
 
     /** This view with at least that storage format. */
     public ClusterView withFormat(int atLeast) {
-        return new ClusterView(controllerId, controllerEpoch, brokers, topics, policy, topicNames, Math.max(format, atLeast));
+        return new ClusterView(
+                controllerId, controllerEpoch, brokers, topics, policy, topicNames, Math.max(format, atLeast));
     }
 
     /** The view after {@code update}: replaced when it is full, else merged partition by partition. */
@@ -72,7 +73,14 @@ public record ClusterView(
         // The same instance while nothing changes: each append compares it with the one that its settings came from.
         BrokerPolicy told = update.policy().equals(policy) ? policy : update.policy();
         SortedMap<TopicId, String> names = update.full() ? index(next) : indexAfter(update, next);
-        return new ClusterView(update.controllerId(), fromControllerEpoch, update.brokers(), next, told, names, Math.max(format, update.format()));
+        return new ClusterView(
+                update.controllerId(),
+                fromControllerEpoch,
+                update.brokers(),
+                next,
+                told,
+                names,
+                Math.max(format, update.format()));
     }
 
     /** The topic that has the id. */

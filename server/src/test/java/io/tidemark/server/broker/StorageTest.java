@@ -61,7 +61,8 @@ final class StorageTest {
     }
 
     @Test
-    void shouldReportTheHighestFormatOfItsDirectoriesAndRaiseThemAll(@TempDir Path older, @TempDir Path added) throws Exception {
+    void shouldReportTheHighestFormatOfItsDirectoriesAndRaiseThemAll(@TempDir Path older, @TempDir Path added)
+            throws Exception {
         // given
         claim(1, CLUSTER, older);
         Files.createFile(added.resolve(NewDirectories.PERMISSION));

@@ -50,7 +50,13 @@ public final class StateMapper {
                 .forEach(topic -> deleted.add(
                         new ClusterUpdate.DeletedTopic(topic.getName(), TopicId.parse(topic.getTopicId()))));
         return new ClusterUpdate(
-                wire.getFull(), brokers, wire.getControllerId(), topics, deleted, fromWire(wire.getPolicy()), StorageFormat.orFirst(wire.getFormat()));
+                wire.getFull(),
+                brokers,
+                wire.getControllerId(),
+                topics,
+                deleted,
+                fromWire(wire.getPolicy()),
+                StorageFormat.orFirst(wire.getFormat()));
     }
 
     public static io.tidemark.wire.internal.v1.PartitionState toWire(PartitionState state) {

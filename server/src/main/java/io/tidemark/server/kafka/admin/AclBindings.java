@@ -113,8 +113,9 @@ final class AclBindings {
         if (binding.resourceType() != TOPIC) {
             boolean isGroup = binding.resourceType() == GROUP;
             if (name.isEmpty() || (pattern == LITERAL && name.length() > 1 && name.endsWith(Acl.ANY))) {
-                throw invalid(
-                        "expected " + (isGroup ? "a group's name" : "a transactional id") + " that does not end in *, a prefix, or the LITERAL name * for all " + (isGroup ? "groups" : "ids"));
+                throw invalid("expected " + (isGroup ? "a group's name" : "a transactional id")
+                        + " that does not end in *, a prefix, or the LITERAL name * for all "
+                        + (isGroup ? "groups" : "ids"));
             }
             return isGroup ? Access.toGroup(operation, ours) : Access.toTransactionalId(operation, ours);
         }
