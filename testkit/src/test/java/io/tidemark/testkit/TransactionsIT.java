@@ -56,7 +56,8 @@ final class TransactionsIT {
         return client.consumer(Serdes.string(), Serdes.string());
     }
 
-    private static CompletableFuture<?> send(TypedProducer<String, String> producer, String topic, int partition, String value) {
+    private static CompletableFuture<?> send(
+            TypedProducer<String, String> producer, String topic, int partition, String value) {
         return producer.send(topic, partition, null, null, value, List.of());
     }
 
@@ -81,7 +82,13 @@ final class TransactionsIT {
     /** Waits until the markers of the last transaction are written. */
     private static List<String> committed(String name) {
         try (Admin admin = client(name).admin()) {
-            patiently().until(() -> !admin.transactions().describe(name).join().orElseThrow().state().isOpen());
+            patiently()
+                    .until(() -> !admin.transactions()
+                            .describe(name)
+                            .join()
+                            .orElseThrow()
+                            .state()
+                            .isOpen());
         }
         return read(client(name), name);
     }
@@ -110,7 +117,8 @@ final class TransactionsIT {
         }
 
         assertThat(committed("mixed")).containsExactlyInAnyOrder("a0", "a1", "c0", "c1");
-        assertThat(read(client("mixed").set("isolation.level", "read_uncommitted"), "mixed")).hasSize(7);
+        assertThat(read(client("mixed").set("isolation.level", "read_uncommitted"), "mixed"))
+                .hasSize(7);
     }
 
     @Test
@@ -120,7 +128,8 @@ final class TransactionsIT {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         Clients.produce(cluster, "stable", "before");
         try (TypedProducer<String, String> producer = producer(client("stable"));
-                TypedConsumer<String, String> consumer = consumer(client("stable").metrics(ClientMetrics.of(meters)))) {
+                TypedConsumer<String, String> consumer =
+                        consumer(client("stable").metrics(ClientMetrics.of(meters)))) {
             write(producer, "stable", "aborted");
             Clients.produce(cluster, "stable", "behind");
             consumer.assign(Map.of(partition, 0L));
@@ -157,7 +166,9 @@ final class TransactionsIT {
         try (TypedProducer<String, String> producer = producer(client("slow").set("transaction.timeout.ms", 1_500))) {
             write(producer, "slow", "noticed by the commit");
             assertThat(committed("slow")).isEmpty();
-            assertThatThrownBy(producer::commitTransaction).isInstanceOf(TransactionFailedException.class).hasMessageContaining("timed out");
+            assertThatThrownBy(producer::commitTransaction)
+                    .isInstanceOf(TransactionFailedException.class)
+                    .hasMessageContaining("timed out");
             producer.abortTransaction();
 
             write(producer, "slow", "noticed by a send");
@@ -171,7 +182,9 @@ final class TransactionsIT {
         }
 
         assertThat(committed("slow")).containsExactly("in time");
-        try (TypedProducer<String, String> producer = client("slow").set("transaction.timeout.ms", Duration.ofDays(1)).producer(Serdes.string(), Serdes.string())) {
+        try (TypedProducer<String, String> producer = client("slow")
+                .set("transaction.timeout.ms", Duration.ofDays(1))
+                .producer(Serdes.string(), Serdes.string())) {
             assertThatThrownBy(producer::initTransactions).hasMessageContaining("INVALID_TRANSACTION_TIMEOUT");
         }
     }
@@ -202,7 +215,8 @@ final class TransactionsIT {
             assertThat(poll(next, 1)).containsExactly("second");
 
             producer.beginTransaction();
-            assertThatThrownBy(() -> producer.sendOffsetsToTransaction(Map.of(partition, CommittedOffset.of("", 0, -1)), member))
+            assertThatThrownBy(() ->
+                            producer.sendOffsetsToTransaction(Map.of(partition, CommittedOffset.of("", 0, -1)), member))
                     .isInstanceOf(TransactionFailedException.class);
             producer.abortTransaction();
             assertThat(next.committed(List.of(partition))).containsExactly(Map.entry(partition, 1L));

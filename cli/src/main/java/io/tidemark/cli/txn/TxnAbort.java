@@ -31,7 +31,10 @@ import picocli.CommandLine.Parameters;
             "Prompts on a terminal; otherwise requires --yes."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  tidemark txn abort billing-1", "  tidemark txn abort --partition orders/0 --first-offset 1200 --dry-run"})
+        footer = {
+            "  tidemark txn abort billing-1",
+            "  tidemark txn abort --partition orders/0 --first-offset 1200 --dry-run"
+        })
 final class TxnAbort extends TxnSubcommand {
     private static final String NOT_DONE = "nothing was aborted";
 
@@ -113,7 +116,8 @@ final class TxnAbort extends TxnSubcommand {
                         what + ": no open transaction begins there",
                         "tidemark txn describe --partition " + name + " shows the first offsets"));
         if (!force) {
-            requireHanging(what, producer, cluster.answer(what, admin.transactions().list()));
+            requireHanging(
+                    what, producer, cluster.answer(what, admin.transactions().list()));
         }
         if (!dryRun.isAsked()) {
             confirmation.require(

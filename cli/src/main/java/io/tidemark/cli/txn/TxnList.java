@@ -101,6 +101,7 @@ final class TxnList extends TxnSubcommand {
         boolean inState = states.isEmpty()
                 || states.contains(Output.word(transaction.state()))
                 || (states.contains(OPEN) && transaction.state().isOpen());
-        return inState && (olderThanSeconds == null || TxnFormat.ageMs(transaction, nowMs) >= olderThanSeconds * 1_000L);
+        return inState
+                && (olderThanSeconds == null || TxnFormat.ageMs(transaction, nowMs) >= olderThanSeconds * 1_000L);
     }
 }

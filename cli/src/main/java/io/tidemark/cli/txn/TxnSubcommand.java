@@ -61,7 +61,8 @@ abstract class TxnSubcommand implements Callable<Integer> {
         }
         return list.leadersChecked()
                 ? Optional.empty()
-                : Optional.of("transactions without a live coordinator are not listed; to detect them, this principal needs"
-                        + " DESCRIBE on topic " + TopicNames.TRANSACTIONS);
+                : Optional.of(
+                        "transactions without a live coordinator are not listed; to detect them, this principal needs"
+                                + " DESCRIBE on topic " + TopicNames.TRANSACTIONS);
     }
 }

@@ -30,7 +30,9 @@ final class TxnAbortTest {
     private static void assertRefused(TransactionList all, String why) {
         assertThatThrownBy(() -> check(all))
                 .hasMessageContaining(why)
-                .isInstanceOfSatisfying(CommandFailure.class, failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.REFUSED));
+                .isInstanceOfSatisfying(
+                        CommandFailure.class,
+                        failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.REFUSED));
     }
 
     @ParameterizedTest

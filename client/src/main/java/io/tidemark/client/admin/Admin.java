@@ -79,7 +79,8 @@ public final class Admin implements AutoCloseable {
                 runtime,
                 transport);
         this.brokers = new KnownBrokers(cluster, settings.bootstrap());
-        this.groups = new GroupAdmin(new CoordinatorCalls(cluster, new GroupCalls(cluster), timeout, this::describeTopic));
+        this.groups =
+                new GroupAdmin(new CoordinatorCalls(cluster, new GroupCalls(cluster), timeout, this::describeTopic));
         this.transactions = new TransactionAdmin(
                 this, new CoordinatorCalls(cluster, GroupCalls.ofTransactions(cluster), timeout, this::describeTopic));
         runtime.loop().execute(brokers::start);
@@ -184,8 +185,15 @@ public final class Admin implements AutoCloseable {
 
     /** For a request that may be repeated. A leader's refusal is retried like any failure, since another broker may lead by then. */
     <T> CompletableFuture<T> sendToLeader(TopicPartition partition, AdminRequest<?, ?, T> request) {
-        return atLeader(partition, (leader, answer) -> leader.connection().group(request, reply -> answer.accept(
-                reply instanceof Reply.Failure<T> failure ? Reply.<T>failed(failure.error(), failure.message()) : reply)));
+        return atLeader(
+                partition,
+                (leader, answer) -> leader.connection()
+                        .group(
+                                request,
+                                reply -> answer.accept(
+                                        reply instanceof Reply.Failure<T> failure
+                                                ? Reply.<T>failed(failure.error(), failure.message())
+                                                : reply)));
     }
 
     private record Leader(BrokerConnection connection, int epoch, String topicId) {}
@@ -205,7 +213,10 @@ public final class Admin implements AutoCloseable {
     }
 
     private <T> void askLeader(
-            Metadata metadata, TopicPartition partition, BiConsumer<Leader, Consumer<Reply<T>>> call, Consumer<Reply<T>> answer) {
+            Metadata metadata,
+            TopicPartition partition,
+            BiConsumer<Leader, Consumer<Reply<T>>> call,
+            Consumer<Reply<T>> answer) {
         Metadata.Partition state = metadata.partition(partition);
         Metadata.Broker leader = state == null ? null : metadata.brokers().get(state.leader());
         if (state == null || leader == null) {
@@ -213,7 +224,8 @@ public final class Admin implements AutoCloseable {
             return;
         }
         call.accept(
-                new Leader(cluster.at(leader.client()), state.leaderEpoch(), metadata.topicId(partition.topic())), answer);
+                new Leader(cluster.at(leader.client()), state.leaderEpoch(), metadata.topicId(partition.topic())),
+                answer);
     }
 
     private static Reply<Long> offset(Reply<List<Wire.OffsetResult>> reply) {

@@ -69,7 +69,8 @@ public final class GroupAdmin {
     /** The same, or only its check. */
     public CompletableFuture<SortedMap<TopicPartition, ErrorCode>> deleteOffsets(
             String group, Collection<TopicPartition> partitions, Wire.Effect effect) {
-        return calls.call(group, GroupAdminMapper.deleteOffsets(group, partitions).withEffect(effect));
+        return calls.call(
+                group, GroupAdminMapper.deleteOffsets(group, partitions).withEffect(effect));
     }
 
     /**

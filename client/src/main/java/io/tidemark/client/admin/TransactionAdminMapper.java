@@ -17,6 +17,7 @@ import io.tidemark.wire.v1.Transaction;
 import io.tidemark.wire.v1.TransactionServiceGrpc;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Builds the requests of {@link TransactionAdmin}, and reads their responses. */
 final class TransactionAdminMapper {
@@ -76,14 +77,10 @@ final class TransactionAdminMapper {
 
     private static TxnDescription fromWire(Transaction wire) {
         // A state of a newer version counts as open, which permits nothing.
-        TxnState state = switch (wire.getState()) {
-            case TRANSACTION_STATE_EMPTY -> TxnState.EMPTY;
-            case TRANSACTION_STATE_ONGOING, TRANSACTION_STATE_UNSPECIFIED, UNRECOGNIZED -> TxnState.ONGOING;
-            case TRANSACTION_STATE_PREPARE_COMMIT -> TxnState.PREPARE_COMMIT;
-            case TRANSACTION_STATE_PREPARE_ABORT -> TxnState.PREPARE_ABORT;
-            case TRANSACTION_STATE_COMPLETE_COMMIT -> TxnState.COMPLETE_COMMIT;
-            case TRANSACTION_STATE_COMPLETE_ABORT -> TxnState.COMPLETE_ABORT;
-        };
+        TxnState state = Stream.of(TxnState.values())
+                .filter(each -> wire.getState().name().equals("TRANSACTION_STATE_" + each.name()))
+                .findAny()
+                .orElse(TxnState.ONGOING);
         return new TxnDescription(
                 wire.getTransactionalId(),
                 state,

@@ -68,7 +68,12 @@ public final class Consumer implements AutoCloseable {
                 transport);
         this.state = new ReadState(config, cluster, this::pump);
         this.fetcher = new Fetcher(
-                new Fetcher.Settings(config.onOutOfRange(), config.fetchMaxWait(), config.request(), Fetcher.ENDLESS, config.isolation()),
+                new Fetcher.Settings(
+                        config.onOutOfRange(),
+                        config.fetchMaxWait(),
+                        config.request(),
+                        Fetcher.ENDLESS,
+                        config.isolation()),
                 cluster,
                 state);
         this.offsets = new OffsetFinder(cluster, config.isolation());

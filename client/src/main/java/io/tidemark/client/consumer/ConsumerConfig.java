@@ -32,7 +32,14 @@ public record ConsumerConfig(
             int partitionMaxBytes,
             Duration fetchMaxWait,
             Duration request) {
-        this(bootstrap, onOutOfRange, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, Isolation.READ_UNCOMMITTED);
+        this(
+                bootstrap,
+                onOutOfRange,
+                fetchMaxBytes,
+                partitionMaxBytes,
+                fetchMaxWait,
+                request,
+                Isolation.READ_UNCOMMITTED);
     }
 
     /** What to do when a position is not in the log. */
@@ -59,6 +66,7 @@ public record ConsumerConfig(
     }
 
     public ConsumerConfig withIsolation(Isolation other) {
-        return new ConsumerConfig(bootstrap, onOutOfRange, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, other);
+        return new ConsumerConfig(
+                bootstrap, onOutOfRange, fetchMaxBytes, partitionMaxBytes, fetchMaxWait, request, other);
     }
 }

@@ -63,7 +63,12 @@ final class Fetcher {
      * @param request how long an answer may take beyond that
      * @param patience how long a partition may be without a leader that answers, before reading it fails
      */
-    record Settings(ConsumerConfig.OnOutOfRange onOutOfRange, Duration maxWait, Duration request, Duration patience, Isolation isolation) {}
+    record Settings(
+            ConsumerConfig.OnOutOfRange onOutOfRange,
+            Duration maxWait,
+            Duration request,
+            Duration patience,
+            Isolation isolation) {}
 
     /** Limits of one response. A leader is not asked while more than {@code partitionMaxBytes} of its partitions are buffered. */
     record Limits(int answerMaxBytes, int partitionMaxBytes) {}
@@ -418,7 +423,8 @@ final class Fetcher {
     }
 
     private boolean takeBatches(Wire.FetchResult result, FetchBuffer.Position asked) {
-        long end = settings.isolation() == Isolation.READ_COMMITTED ? result.lastStableOffset() : result.highWatermark();
+        long end =
+                settings.isolation() == Isolation.READ_COMMITTED ? result.lastStableOffset() : result.highWatermark();
         try {
             sink.fetched(result.partition(), asked.version(), new FetchBuffer.Fetched(result.batches(), end));
             return false;

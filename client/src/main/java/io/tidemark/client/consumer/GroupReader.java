@@ -89,7 +89,10 @@ final class GroupReader implements GroupMember.Owner {
             throw new IllegalStateException("offsets in a transaction need enable.auto.commit=false");
         }
         return new GroupMembership(
-                config.group(), member.memberId(), state.read(() -> appliedEpoch), config.instanceId().orElse(""));
+                config.group(),
+                member.memberId(),
+                state.read(() -> appliedEpoch),
+                config.instanceId().orElse(""));
     }
 
     void subscribe(Consumer<GroupMember> next, RebalanceListener nextListener) {

@@ -145,7 +145,8 @@ final class OffsetFinder implements AutoCloseable {
                         question.partition,
                         -1,
                         question.position,
-                        cluster.metadata().topicId(question.partition.topic()), isolation))
+                        cluster.metadata().topicId(question.partition.topic()),
+                        isolation))
                 .toList();
         Cancellable underWay =
                 connection.listOffsets(queries, reply -> cluster.loop().execute(() -> onReply(questions, reply)));

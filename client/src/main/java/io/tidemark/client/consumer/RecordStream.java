@@ -123,7 +123,11 @@ public final class RecordStream extends DemandStream {
 
     /** @param weigher what a record counts */
     public RecordStream(
-            Selection selection, Isolation isolation, ClusterClient cluster, ToLongFunction<LogRecord> weigher, Listener listener) {
+            Selection selection,
+            Isolation isolation,
+            ClusterClient cluster,
+            ToLongFunction<LogRecord> weigher,
+            Listener listener) {
         super(cluster, weigher, listener, ConsumerConfig.OnOutOfRange.FAIL, isolation);
         this.selection = selection;
     }

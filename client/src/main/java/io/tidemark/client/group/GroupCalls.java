@@ -134,7 +134,12 @@ public final class GroupCalls {
         private long step;
         private boolean maybeApplied;
 
-        Call(@Nullable String group, int brokerId, AdminRequest<?, ?, T> request, Runnable onRepeat, Consumer<Reply<T>> callback) {
+        Call(
+                @Nullable String group,
+                int brokerId,
+                AdminRequest<?, ?, T> request,
+                Runnable onRepeat,
+                Consumer<Reply<T>> callback) {
             this.group = group;
             this.brokerId = brokerId;
             this.request = request;
@@ -260,8 +265,8 @@ public final class GroupCalls {
         private void onFailure(Reply.Failure<T> failure) {
             lastFailure = failure;
             if (!failure.isVerdict() && failure.message().contains("UNIMPLEMENTED")) {
-                lastFailure = new Reply.Failure<>(
-                        kind.absent(), kind.whyAbsent() + " (" + failure.message() + ")", false);
+                lastFailure =
+                        new Reply.Failure<>(kind.absent(), kind.whyAbsent() + " (" + failure.message() + ")", false);
                 // During an upgrade another broker may have them. The first attempts can precede the list of brokers.
                 if (++unsupported > cluster.metadata().brokers().size() + 2) {
                     finish(lastFailure);

@@ -28,11 +28,13 @@ public final class TransactionMapper {
     }
 
     /** Gives the id and epoch of the first transaction. */
-    public static AdminRequest<?, ?, ProducerIdAndEpoch> init(
-            String id, Duration timeout) {
+    public static AdminRequest<?, ?, ProducerIdAndEpoch> init(String id, Duration timeout) {
         return new AdminRequest<>(
                 TransactionServiceGrpc.getInitTransactionsMethod(),
-                InitTransactionsRequest.newBuilder().setTransactionalId(id).setTimeoutMs((int) timeout.toMillis()).build(),
+                InitTransactionsRequest.newBuilder()
+                        .setTransactionalId(id)
+                        .setTimeoutMs((int) timeout.toMillis())
+                        .build(),
                 response -> fromWire(response.getProducer()));
     }
 

@@ -88,7 +88,17 @@ public final class Wire {
                 @Nullable Long divergingEnd,
                 int leader,
                 int leaderEpoch) {
-            this(partition, error, message, highWatermark, logStartOffset, batches, divergingEnd, leader, leaderEpoch, highWatermark);
+            this(
+                    partition,
+                    error,
+                    message,
+                    highWatermark,
+                    logStartOffset,
+                    batches,
+                    divergingEnd,
+                    leader,
+                    leaderEpoch,
+                    highWatermark);
         }
     }
 
@@ -123,7 +133,8 @@ public final class Wire {
      * @param topicId empty to go by name alone
      * @param isolation the same in all queries of a call
      */
-    public record OffsetQuery(TopicPartition partition, int leaderEpoch, LogPosition position, String topicId, Isolation isolation) {
+    public record OffsetQuery(
+            TopicPartition partition, int leaderEpoch, LogPosition position, String topicId, Isolation isolation) {
         /** With READ_UNCOMMITTED. */
         public OffsetQuery(TopicPartition partition, int leaderEpoch, LogPosition position, String topicId) {
             this(partition, leaderEpoch, position, topicId, Isolation.READ_UNCOMMITTED);

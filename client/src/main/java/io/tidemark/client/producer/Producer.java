@@ -330,7 +330,8 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    private Appended append(ProducerRecord record, int partitions, Delivery delivery, long transaction, long deadlineNs) {
+    private Appended append(
+            ProducerRecord record, int partitions, Delivery delivery, long transaction, long deadlineNs) {
         BatchAccumulator.Entry entry = entry(record, delivery);
         lock.lock();
         try {
@@ -499,7 +500,9 @@ public final class Producer implements AutoCloseable {
             }
             long deadlineNs = cluster.clock().monotonicNs() + timeout.toNanos();
             boolean inTime = mayWait;
-            while (inTime && (unanswered.any() || (transactions != null && transactions.machine().isEnding()))) {
+            while (inTime
+                    && (unanswered.any()
+                            || (transactions != null && transactions.machine().isEnding()))) {
                 inTime = changed.awaitNanos(deadlineNs - cluster.clock().monotonicNs()) > 0;
             }
         } catch (InterruptedException e) {
@@ -513,7 +516,8 @@ public final class Producer implements AutoCloseable {
             if (transactions != null) {
                 transactions.close();
             }
-            failWaiting(new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, ErrorCode.Outcome.FAILED, "the producer was closed"));
+            failWaiting(new TidemarkException(
+                    ErrorCode.REQUEST_TIMED_OUT, ErrorCode.Outcome.FAILED, "the producer was closed"));
             sender.close("the producer was closed");
             cluster.close();
             done.complete(null);

@@ -19,7 +19,13 @@ import java.util.Optional;
  * @param transactional present if the producer writes in transactions, and only in those
  */
 public record ProducerConfig(
-        List<Endpoint> bootstrap, Acks acks, Idempotence idempotence, Codec codec, Limits limits, Times times, Optional<Transactional> transactional) {
+        List<Endpoint> bootstrap,
+        Acks acks,
+        Idempotence idempotence,
+        Codec codec,
+        Limits limits,
+        Times times,
+        Optional<Transactional> transactional) {
     public ProducerConfig {
         bootstrap = List.copyOf(bootstrap);
         if (idempotence == Idempotence.ON && acks != Acks.ALL) {

@@ -145,7 +145,10 @@ final class Sender {
     /** Fails all batches, because their transaction will not commit. */
     void discard(String why) {
         for (PendingBatch batch : takeAll()) {
-            fail(batch, new TidemarkException(ErrorCode.INVALID_TXN_STATE, unresolved(batch, why).outcome(), why));
+            fail(
+                    batch,
+                    new TidemarkException(
+                            ErrorCode.INVALID_TXN_STATE, unresolved(batch, why).outcome(), why));
         }
     }
 

@@ -131,7 +131,8 @@ final class TransactionMachine {
         }
         if (transaction.offsetsRepeated) {
             problem = new TransactionFailedException(
-                    ErrorCode.INVALID_TXN_STATE, "earlier offsets were retried, and a delayed attempt could replace these");
+                    ErrorCode.INVALID_TXN_STATE,
+                    "earlier offsets were retried, and a delayed attempt could replace these");
             throw problem;
         }
         transaction.offsetsOpen = true;
@@ -212,7 +213,8 @@ final class TransactionMachine {
         } else if (phase == Phase.COMMITTING && transaction.maybeCommitted && error != ErrorCode.INVALID_TXN_STATE) {
             phase = Phase.IN_DOUBT;
             fatal = isFencing(error);
-            problem = new CommitUnknownException(error, why, error.isRetriable() && error != ErrorCode.UNKNOWN_SERVER_ERROR);
+            problem = new CommitUnknownException(
+                    error, why, error.isRetriable() && error != ErrorCode.UNKNOWN_SERVER_ERROR);
         } else {
             phase = Phase.OPEN;
             failed(error, why);
@@ -226,8 +228,8 @@ final class TransactionMachine {
     /** Ends the call in progress, and refuses all later ones. */
     void close() {
         String why = "the producer was closed";
-        boolean inDoubt = phase == Phase.IN_DOUBT
-                || (phase == Phase.COMMITTING && (requestOpen || transaction.maybeCommitted));
+        boolean inDoubt =
+                phase == Phase.IN_DOUBT || (phase == Phase.COMMITTING && (requestOpen || transaction.maybeCommitted));
         problem = inDoubt
                 ? new CommitUnknownException(ErrorCode.REQUEST_TIMED_OUT, why, false)
                 : new TidemarkException(ErrorCode.INVALID_REQUEST, why);

@@ -98,9 +98,13 @@ public final class Transactions {
             CompletableFuture<Void> result = new CompletableFuture<>();
             offsetsResult = result;
             cluster.loop().execute(() -> {
-                if (read(() -> result.equals(offsetsResult))) {
+                if (read(() -> result == offsetsResult)) {
                     offsetsCall = groups.call(
-                            member.group(), request, timeout, () -> update(machine::onOffsetsRepeated), this::onOffsets);
+                            member.group(),
+                            request,
+                            timeout,
+                            () -> update(machine::onOffsetsRepeated),
+                            this::onOffsets);
                 }
             });
             return result;
@@ -142,7 +146,8 @@ public final class Transactions {
     /** The blocking form of a call, which continues if the thread is interrupted. */
     void await(Supplier<CompletableFuture<Void>> call, boolean isCommit) {
         if (cluster.loop().inLoop()) {
-            throw new IllegalStateException("this call would deadlock on the producer's own thread; use transactions()");
+            throw new IllegalStateException(
+                    "this call would deadlock on the producer's own thread; use transactions()");
         }
         try {
             call.get().get();

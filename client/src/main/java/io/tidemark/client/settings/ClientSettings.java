@@ -157,7 +157,13 @@ public final class ClientSettings {
         Codec codec = get(Key.CODEC).orElse(Codec.NONE);
         Duration transactionTimeout = get(Key.TRANSACTION_TIMEOUT).orElse(Transactional.DEFAULT_TIMEOUT);
         return new ProducerConfig(
-                bootstrap(), acks, idempotent ? Idempotence.ON : Idempotence.OFF, codec, limits, times, get(Key.TRANSACTIONAL_ID).map(id -> new Transactional(id, transactionTimeout)));
+                bootstrap(),
+                acks,
+                idempotent ? Idempotence.ON : Idempotence.OFF,
+                codec,
+                limits,
+                times,
+                get(Key.TRANSACTIONAL_ID).map(id -> new Transactional(id, transactionTimeout)));
     }
 
     public ConsumerConfig consumer() {

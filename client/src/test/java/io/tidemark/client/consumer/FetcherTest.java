@@ -51,7 +51,12 @@ final class FetcherTest {
                 new ClientRuntime(loop, loop, new NoJitter()),
                 brokers);
         Fetcher made = new Fetcher(
-                new Fetcher.Settings(config.onOutOfRange(), config.fetchMaxWait(), config.request(), Fetcher.ENDLESS, config.isolation()),
+                new Fetcher.Settings(
+                        config.onOutOfRange(),
+                        config.fetchMaxWait(),
+                        config.request(),
+                        Fetcher.ENDLESS,
+                        config.isolation()),
                 cluster,
                 new Shared());
         made.start();

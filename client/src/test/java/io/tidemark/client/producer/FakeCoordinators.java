@@ -40,7 +40,8 @@ final class FakeCoordinators {
             callback.accept(request.reply(response, "1"));
         } else if (!silent) {
             callback.accept(request.reply(
-                    errors.isEmpty() ? response : AdminMapper.refusal(request.method(), errors.remove(), "refused"), "1"));
+                    errors.isEmpty() ? response : AdminMapper.refusal(request.method(), errors.remove(), "refused"),
+                    "1"));
         }
     }
 
@@ -49,12 +50,18 @@ final class FakeCoordinators {
             requests.add("init " + init.getTransactionalId() + " " + init.getTimeoutMs());
             return grant(0);
         } else if (request instanceof EndTransactionRequest end) {
-            requests.add((end.getCommit() ? "commit " : "abort ") + end.getProducer().getEpoch());
+            requests.add(
+                    (end.getCommit() ? "commit " : "abort ") + end.getProducer().getEpoch());
             return grant(end.getProducer().getEpoch() + 1);
         } else if (request instanceof CommitTransactionOffsetsRequest offsets) {
-            requests.add("offsets " + offsets.getProducer().getEpoch() + " of " + offsets.getCommit().getMemberId());
+            requests.add("offsets " + offsets.getProducer().getEpoch() + " of "
+                    + offsets.getCommit().getMemberId());
             CommitOffsetsResponse.Builder response = CommitOffsetsResponse.newBuilder();
-            offsets.getCommit().getOffsetsList().forEach(each -> response.addResultsBuilder().setPartition(each.getPartition()).setError(offsetError));
+            offsets.getCommit()
+                    .getOffsetsList()
+                    .forEach(each -> response.addResultsBuilder()
+                            .setPartition(each.getPartition())
+                            .setError(offsetError));
             return response.build();
         }
         return FindCoordinatorResponse.newBuilder()

@@ -58,7 +58,8 @@ final class TransactionsTest {
     private Cancellable send(int partition) {
         return producer.trySend(
                 new ProducerRecord(FakeCluster.TOPIC, partition, null, null, ByteBuffer.allocate(1), List.of()),
-                (where, offset, failure) -> results.add(failure == null ? "ok" : failure.error() + " " + failure.outcome()));
+                (where, offset, failure) ->
+                        results.add(failure == null ? "ok" : failure.error() + " " + failure.outcome()));
     }
 
     private Produced sendAndTake(int partition) {
@@ -80,13 +81,15 @@ final class TransactionsTest {
 
     private CompletableFuture<Void> sendOffsets() {
         return transactions.sendOffsets(
-                Map.of(new TopicPartition("in", 0), CommittedOffset.of("", 5, -1)), new GroupMembership("g", "m", 3, ""));
+                Map.of(new TopicPartition("in", 0), CommittedOffset.of("", 5, -1)),
+                new GroupMembership("g", "m", 3, ""));
     }
 
     private static String stamp(Produced produced) {
         assertThat(produced.batch().isTransactional()).isTrue();
         assertThat(produced.batch().isCrcValid()).isTrue();
-        return produced.batch().producerId() + "/" + produced.batch().producerEpoch() + "/" + produced.batch().baseSequence();
+        return produced.batch().producerId() + "/" + produced.batch().producerEpoch() + "/"
+                + produced.batch().baseSequence();
     }
 
     private static <T extends TidemarkException> T failure(CompletableFuture<Void> call, Class<T> type) {
@@ -141,7 +144,8 @@ final class TransactionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"INVALID_RECORD", "INVALID_PRODUCER_EPOCH", "OUT_OF_ORDER_SEQUENCE_NUMBER", "UNKNOWN_PRODUCER_ID"})
+    @EnumSource(
+            names = {"INVALID_RECORD", "INVALID_PRODUCER_EPOCH", "OUT_OF_ORDER_SEQUENCE_NUMBER", "UNKNOWN_PRODUCER_ID"})
     void shouldRefuseTheCommitAfterAFailedSendAndTakeNoNewProducerId(ErrorCode error) {
         begin();
         Produced refused = sendAndTake(0);
@@ -150,7 +154,8 @@ final class TransactionsTest {
 
         refused.fail(error);
 
-        assertThat(failure(run(commit), TransactionFailedException.class).error()).isEqualTo(error);
+        assertThat(failure(run(commit), TransactionFailedException.class).error())
+                .isEqualTo(error);
         assertThat(results).containsExactly(error + " FAILED", "INVALID_TXN_STATE UNKNOWN");
         assertThat(brokers.takeProduced()).isEmpty();
         assertThatThrownBy(() -> send(0)).isInstanceOf(TransactionFailedException.class);
@@ -197,7 +202,9 @@ final class TransactionsTest {
         begin();
         Produced inFlight = sendAndTake(0);
         send(0);
-        producer.trySend(ProducerRecord.of("unknown", null, null), (where, offset, failure) -> results.add("parked " + failure.outcome()));
+        producer.trySend(
+                ProducerRecord.of("unknown", null, null),
+                (where, offset, failure) -> results.add("parked " + failure.outcome()));
 
         assertThat(run(transactions.abort())).isCompleted();
 
@@ -242,11 +249,14 @@ final class TransactionsTest {
         beginAndWrite();
         List.of(errors.split(" ", -1)).forEach(error -> coordinators.errors.add(ErrorCode.valueOf(error)));
 
-        Throwable failure = run(transactions.commit()).handle((none, why) -> why).join();
+        Throwable failure =
+                run(transactions.commit()).handle((none, why) -> why).join();
 
         assertThat(failure.getClass().getSimpleName()).isEqualTo(exception);
-        assertThat(failure instanceof CommitUnknownException unknown && unknown.canRepeat()).isFalse();
-        assertThat(failure(run(transactions.abort()), failure.getClass().asSubclass(TidemarkException.class))).isSameAs(failure);
+        assertThat(failure instanceof CommitUnknownException unknown && unknown.canRepeat())
+                .isFalse();
+        assertThat(failure(run(transactions.abort()), failure.getClass().asSubclass(TidemarkException.class)))
+                .isSameAs(failure);
         producer.close();
         loop.run();
         assertThat(coordinators.requests).containsOnly("commit 0");
@@ -338,7 +348,9 @@ final class TransactionsTest {
         CompletableFuture<Void> init = transactions.init();
         loop.advance(Duration.ofSeconds(1));
 
-        assertThat(failure(init, TidemarkException.class)).hasMessageContaining("FORMAT_TOO_OLD").hasMessageContaining("tidemark cluster upgrade-format");
+        assertThat(failure(init, TidemarkException.class))
+                .hasMessageContaining("FORMAT_TOO_OLD")
+                .hasMessageContaining("tidemark cluster upgrade-format");
         coordinators.tooOld = false;
         begin();
     }
@@ -359,7 +371,8 @@ final class TransactionsTest {
         CompletableFuture<Void> commit = run(transactions.commit());
         producer.close();
 
-        assertThat(failure(run(commit), CommitUnknownException.class).canRepeat()).isFalse();
+        assertThat(failure(run(commit), CommitUnknownException.class).canRepeat())
+                .isFalse();
     }
 
     @Test

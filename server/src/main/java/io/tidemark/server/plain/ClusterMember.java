@@ -54,7 +54,11 @@ final class ClusterMember implements GroupPort.Member, SubscribePort.Reading {
         this.records = records;
         this.events = events;
         this.stream = new AssignedStream(
-                selection.topics(), selection.isolation(), cluster, weigher, new ClusterReader.Told("", this::topicId, cluster, records));
+                selection.topics(),
+                selection.isolation(),
+                cluster,
+                weigher,
+                new ClusterReader.Told("", this::topicId, cluster, records));
         Duration rebalanceTimeout = selection.timeouts().revoke().plus(REVOKE_MARGIN);
         this.member = new GroupMember(
                 new GroupMember.Settings(

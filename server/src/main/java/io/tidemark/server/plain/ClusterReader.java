@@ -126,7 +126,11 @@ final class ClusterReader implements SubscribePort, GroupPort, AutoCloseable {
 
         Stream(Plain.Selection selection, ClusterClient view, ToLongFunction<LogRecord> weigher, Listener listener) {
             stream = new RecordStream(
-                    select(selection), selection.isolation(), view, weigher, new Told(selection.topic(), topic -> topicId(), view, listener));
+                    select(selection),
+                    selection.isolation(),
+                    view,
+                    weigher,
+                    new Told(selection.topic(), topic -> topicId(), view, listener));
         }
 
         private String topicId() {

@@ -50,7 +50,8 @@ final class TxnCommandsIT extends CommandsIT {
 
     @BeforeAll
     void connect() {
-        channel = Grpc.newChannelBuilder(brokers.listenerOf(1).toString(), InsecureChannelCredentials.create()).build();
+        channel = Grpc.newChannelBuilder(brokers.listenerOf(1).toString(), InsecureChannelCredentials.create())
+                .build();
     }
 
     @AfterAll
@@ -60,7 +61,8 @@ final class TxnCommandsIT extends CommandsIT {
 
     private Producer producer(String id, String topic) throws Exception {
         brokers.createTopic(topic, 1, Map.of());
-        Producer producer = Tidemark.producer(ProducerConfig.of(List.of(brokers.listenerOf(1))).withTransactions(id, Duration.ofMinutes(2)));
+        Producer producer = Tidemark.producer(
+                ProducerConfig.of(List.of(brokers.listenerOf(1))).withTransactions(id, Duration.ofMinutes(2)));
         producer.initTransactions();
         return producer;
     }
@@ -86,11 +88,14 @@ final class TxnCommandsIT extends CommandsIT {
             assertThat(run("txn abort " + id + " -y").err()).contains("its state is empty");
             begin(producer, "orders", "a");
 
-            assertThat(ok("txn list --state open")).containsPattern("app\\\\u001b\\[2J +ongoing .* 2 min 0 s").doesNotContain("\033");
+            assertThat(ok("txn list --state open"))
+                    .containsPattern("app\\\\u001b\\[2J +ongoing .* 2 min 0 s")
+                    .doesNotContain("\033");
             assertThat(ok("txn list --older-than 0s -o name")).contains("app");
             assertThat(ok("txn list --older-than 1h -o name")).isEmpty();
             assertThat(ok("txn list --state empty,complete-commit -o name")).doesNotContain("app");
-            JsonObject described = JsonParser.parseString(ok("txn describe " + id + " -o json")).getAsJsonObject();
+            JsonObject described = JsonParser.parseString(ok("txn describe " + id + " -o json"))
+                    .getAsJsonObject();
             assertThat(described.get("transactionalId").getAsString()).isEqualTo(id);
             assertThat(described.get("partitions")).hasToString("[{\"topic\":\"orders\",\"partition\":0}]");
             assertThat(run("txn describe nobody").err()).contains("does not exist");
@@ -127,10 +132,16 @@ final class TxnCommandsIT extends CommandsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "txn describe", "txn describe a -p t/0", "txn abort a --force", "txn abort -p t/0", "txn abort -p t --first-offset 1",
-        "txn list --state late", "consume t --isolation serializable"
-    })
+    @ValueSource(
+            strings = {
+                "txn describe",
+                "txn describe a -p t/0",
+                "txn abort a --force",
+                "txn abort -p t/0",
+                "txn abort -p t --first-offset 1",
+                "txn list --state late",
+                "consume t --isolation serializable"
+            })
     void shouldRefuseWrongArguments(String command) {
         assertThat(run(command).code()).isEqualTo(64);
     }
@@ -150,7 +161,9 @@ final class TxnCommandsIT extends CommandsIT {
     private List<String> consume(String options) throws Exception {
         List<String> line = new ArrayList<>(List.of(System.getProperty("tidemark.home") + "/bin/tidemark"));
         line.addAll(List.of(("consume printed -e -b " + brokers.listenerOf(1) + " " + options).split(" ", -1)));
-        return GroupCommandsIT.finish(new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start());
+        return GroupCommandsIT.finish(new ProcessBuilder(line)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start());
     }
 
     private long offset(String group, String topic) {
@@ -163,10 +176,14 @@ final class TxnCommandsIT extends CommandsIT {
         try (Producer producer = producer("publisher", "plain")) {
             writeOneOfEach(producer, "plain");
 
-            assertThat(values(subscribe(Isolation.ISOLATION_UNSPECIFIED).stream())).containsExactly("committed", "aborted", "open");
+            assertThat(values(subscribe(Isolation.ISOLATION_UNSPECIFIED).stream()))
+                    .containsExactly("committed", "aborted", "open");
             List<SubscribeResponse> committed = subscribe(Isolation.ISOLATION_READ_COMMITTED);
             assertThat(values(committed.stream())).containsExactly("committed");
-            assertThat(committed).last().returns(4L, SubscribeResponse::getNextOffset).returns(4L, SubscribeResponse::getHighWatermark);
+            assertThat(committed)
+                    .last()
+                    .returns(4L, SubscribeResponse::getNextOffset)
+                    .returns(4L, SubscribeResponse::getHighWatermark);
         }
     }
 
@@ -175,7 +192,8 @@ final class TxnCommandsIT extends CommandsIT {
         try (Producer producer = producer("feeder", "fed")) {
             writeOneOfEach(producer, "fed");
             Responses<SubscribeGroupResponse> responses = new Responses<>();
-            StreamObserver<SubscribeGroupRequest> requests = PlainServiceGrpc.newStub(channel).subscribeGroup(responses);
+            StreamObserver<SubscribeGroupRequest> requests =
+                    PlainServiceGrpc.newStub(channel).subscribeGroup(responses);
             SubscribeGroupRequest.Builder request = SubscribeGroupRequest.newBuilder();
             request.getStartBuilder().setGroup("fed").addTopics("fed").setIsolation(Isolation.ISOLATION_READ_COMMITTED);
             requests.onNext(request.build());
@@ -188,20 +206,28 @@ final class TxnCommandsIT extends CommandsIT {
             patiently().until(() -> offset("fed", "fed") == 6);
 
             requests.onCompleted();
-            assertThat(values(responses.awaitEnd().stream().map(SubscribeGroupResponse::getRecords))).containsExactly("committed");
+            assertThat(values(responses.awaitEnd().stream().map(SubscribeGroupResponse::getRecords)))
+                    .containsExactly("committed");
         }
     }
 
     private List<SubscribeResponse> subscribe(Isolation isolation) {
         Responses<SubscribeResponse> responses = new Responses<>();
         SubscribeRequest.Builder request = SubscribeRequest.newBuilder();
-        request.getStartBuilder().setTopic("plain").setStopAtEnd(true).setIsolation(isolation).getFromBuilder().setEdge(StartAt.Edge.EDGE_EARLIEST);
+        request.getStartBuilder()
+                .setTopic("plain")
+                .setStopAtEnd(true)
+                .setIsolation(isolation)
+                .getFromBuilder()
+                .setEdge(StartAt.Edge.EDGE_EARLIEST);
         PlainServiceGrpc.newStub(channel).subscribe(responses).onNext(request.build());
         return responses.awaitEnd();
     }
 
     private static Stream<String> values(Stream<SubscribeResponse> responses) {
-        return responses.flatMap(each -> each.getRecordsList().stream()).map(each -> each.getValue().toStringUtf8());
+        return responses
+                .flatMap(each -> each.getRecordsList().stream())
+                .map(each -> each.getValue().toStringUtf8());
     }
 
     private static final class Responses<T> implements StreamObserver<T> {
