@@ -105,9 +105,14 @@ final class SegmentedTransactions implements LogTransactions {
     }
 
     @Override
+    public Object segmentsVersion() {
+        return state.lastView().segments();
+    }
+
+    @Override
     public List<ActiveProducer> producers() {
-        return locked(
-                () -> state.producers.all().stream().map(ProducerState::describe).toList());
+        return locked(() ->
+                state.producers.all().stream().map(ProducerState::describe).toList());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.tidemark.core.log.LogDirectories;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.BrokerCapacity;
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.server.metadata.MetadataCache;
 
@@ -109,16 +110,17 @@ public final class BrokerAssembly {
     private BrokerRegistration registration(Transport.Endpoints advertised) {
         Storage storage = logs.storage();
         BrokerRegistration self = new BrokerRegistration(
-                identity.brokerId(),
-                -1,
-                identity.processNonce(),
-                advertised.client(),
-                advertised.peer(),
-                advertised.http(),
-                context.config().rack(),
-                storage.directoryIds(),
-                storage.continuedEpoch(),
-                new BrokerCapacity(context.environment().budget().maxReplicas(), false));
+                        identity.brokerId(),
+                        -1,
+                        identity.processNonce(),
+                        advertised.client(),
+                        advertised.peer(),
+                        advertised.http(),
+                        context.config().rack(),
+                        storage.directoryIds(),
+                        storage.continuedEpoch(),
+                        new BrokerCapacity(context.environment().budget().maxReplicas(), false))
+                .withMaxFormat(StorageFormat.LATEST);
         return advertised.kafka().map(self::withKafka).orElse(self);
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.coordination.controller.BrokerCommands.LogEndAnswer;
 import io.tidemark.coordination.controller.BrokerCommands.LogEnds;
 import io.tidemark.coordination.controller.BrokerCommands.LogQuery;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
+import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.BrokerRegistration;
 import io.tidemark.model.ClusterUpdate;
 import io.tidemark.model.Endpoint;
@@ -64,13 +65,17 @@ final class MappersTest {
         brokers.put(2, registration());
         brokers.put(
                 3,
-                new BrokerRegistration(3, 1, 1, AT, AT, AT, "", List.of("d"), -1).withKafka(new Endpoint("k", 9094)));
+                new BrokerRegistration(3, 1, 1, AT, AT, AT, "", List.of("d"), -1)
+                        .withKafka(new Endpoint("k", 9094))
+                        .withMaxFormat(2));
         return new ClusterUpdate(
                 true,
                 brokers,
                 2,
                 List.of(new TopicState("orders", TOPIC_ID, configs, partitions)),
-                List.of(new ClusterUpdate.DeletedTopic("old", new TopicId(1, 2))));
+                List.of(new ClusterUpdate.DeletedTopic("old", new TopicId(1, 2))),
+                BrokerPolicy.NONE,
+                2);
     }
 
     private static BrokerRegistration registration() {
@@ -170,7 +175,7 @@ final class MappersTest {
                 1,
                 1 << 20,
                 List.of(
-                        new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19),
+                        new FetchEntry(TOPIC_ID, PARTITION, 11, 1L << 35, 10, 4, 1 << 19, 1L << 34),
                         new FetchEntry(TOPIC_ID, new TopicPartition("orders", 8), 1, 2, 1, 0, 100),
                         new FetchEntry(new TopicId(5, 6), new TopicPartition("other", 0), 1, 2, 1, 0, 100)),
                 List.of(new TopicPartition("orders", 9)));
@@ -188,7 +193,7 @@ final class MappersTest {
                 5,
                 List.of(
                         new ReplicaFetch.Result(
-                                PARTITION, ErrorCode.NONE, 7, 1, ByteBuffer.wrap(new byte[] {1, 2}), null),
+                                PARTITION, ErrorCode.NONE, 7, 1, ByteBuffer.wrap(new byte[] {1, 2}), null, 6),
                         new ReplicaFetch.Result(
                                 new TopicPartition("orders", 4),
                                 ErrorCode.NONE,
