@@ -23,8 +23,10 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.model.Member;
 import io.tidemark.model.Movement;
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.replication.IsrChannel;
 import io.tidemark.replication.partition.DamageReport;
 import io.tidemark.replication.partition.IsrProposal;
@@ -34,6 +36,9 @@ import io.tidemark.server.grpc.MessageLimits;
 import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.Position;
+import io.tidemark.server.txn.TxnPeers;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.txn.TxnResponse;
 import io.tidemark.wire.v1.AdminServiceGrpc;
 import io.tidemark.wire.v1.AdoptTopicRequest;
 import io.tidemark.wire.v1.AdoptTopicResponse;
@@ -45,6 +50,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -68,6 +74,19 @@ final class PeersIT extends TwoBrokers {
                 .measure(two.registration(), List.of(new Position(PARTITION, ID, 0)), Duration.ZERO, lags::add);
 
         assertThat(next(lags)).containsExactly(Lag.unknown(ErrorCode.BROKER_NOT_AVAILABLE));
+    }
+
+    @Test
+    void shouldFailCallsOfTransactionsRetriablyIfTheBrokerLacksTheRpc() throws InterruptedException {
+        BlockingQueue<ErrorCode> errors = new LinkedBlockingQueue<>();
+        ProducerIdAndEpoch producer = new ProducerIdAndEpoch(7, (short) 0);
+        TxnPeers peers = new GrpcTxnPeers(one.connections);
+
+        peers.writeMarkers(two.registration(), List.of(new TxnPeers.MarkerWrite(PARTITION, new TxnMarker(producer, true, 0, 1))), errors::addAll);
+        assertThat(next(errors).isRetriable()).isTrue();
+
+        peers.submit(two.registration(), new TxnRequest.Verify("id", producer, new TreeSet<>(List.of(PARTITION))), response -> errors.add(((TxnResponse.Failed) response).error()));
+        assertThat(next(errors)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }
 
     @ParameterizedTest
