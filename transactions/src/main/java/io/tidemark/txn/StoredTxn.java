@@ -68,12 +68,17 @@ public record StoredTxn(
 
     /** With the second set of entries that tracks the markers. */
     static long heapBytes(SortedSet<TopicPartition> partitions) {
-        return partitions.stream().mapToLong(each -> 160 + each.topic().length()).sum();
+        return partitions.stream()
+                .mapToLong(each -> 160 + each.topic().length())
+                .sum();
     }
 
     /** An upper bound of a batch with this record or any later one of its transaction, under the longest id. */
     public long maxRecordBytes() {
-        return BASE_RECORD_BYTES + partitions.stream().mapToLong(each -> 16 + each.topic().length()).sum();
+        return BASE_RECORD_BYTES
+                + partitions.stream()
+                        .mapToLong(each -> 16 + each.topic().length())
+                        .sum();
     }
 
     /** Whether the transaction is decided, and not yet complete. */
@@ -109,7 +114,10 @@ public record StoredTxn(
 
     @Nullable
     Outcome outcomeOf(ProducerIdAndEpoch sender) {
-        return history.stream().filter(each -> each.producer().equals(sender)).reduce((older, newer) -> newer).orElse(null);
+        return history.stream()
+                .filter(each -> each.producer().equals(sender))
+                .reduce((older, newer) -> newer)
+                .orElse(null);
     }
 
     /** The sender's outcome, unless another has followed it. */
@@ -160,7 +168,8 @@ public record StoredTxn(
     }
 
     /** @param recovering the producer that asked for the new epoch; null if a new one did */
-    StoredTxn initialized(ProducerIdAndEpoch next, @Nullable ProducerIdAndEpoch recovering, int newTimeoutMs, long wallMs) {
+    StoredTxn initialized(
+            ProducerIdAndEpoch next, @Nullable ProducerIdAndEpoch recovering, int newTimeoutMs, long wallMs) {
         Outcome before = latestOutcome(recovering == null ? producer : recovering);
         boolean committed = before != null && before.committed();
         return new StoredTxn(
@@ -177,7 +186,8 @@ public record StoredTxn(
     }
 
     StoredTxn withoutOldestOutcome() {
-        return new StoredTxn(producer, state, number, timeoutMs, sinceMs, partitions, history.subList(1, history.size()));
+        return new StoredTxn(
+                producer, state, number, timeoutMs, sinceMs, partitions, history.subList(1, history.size()));
     }
 
     /** A producer that ends a transaction has had the response to its previous End, so a run of ends takes one entry. */
@@ -186,7 +196,9 @@ public record StoredTxn(
         Outcome last = all.isEmpty() ? null : all.get(all.size() - 1);
         if (last != null
                 && (last.producer().equals(next.producer())
-                        || (last.cause() == Cause.ENDED && next.cause() == Cause.ENDED && last.producer().id() == next.producer().id()))) {
+                        || (last.cause() == Cause.ENDED
+                                && next.cause() == Cause.ENDED
+                                && last.producer().id() == next.producer().id()))) {
             all.remove(all.size() - 1);
         }
         all.add(next);

@@ -51,7 +51,13 @@ import java.util.stream.Stream;
 /** The coordinator of one broker: runs a shard for each partition of the offsets topic that the broker leads, all on one loop. */
 public final class ShardLoop implements GroupCoordinator {
     private static final ShardKind.Names NAMES = new ShardKind.Names(
-            "group", OFFSETS_TOPIC, "offsets topic", "tidemark-groups", "tidemark-group-loader", "tidemark.group", "group.memory.max.bytes");
+            "group",
+            OFFSETS_TOPIC,
+            "offsets topic",
+            "tidemark-groups",
+            "tidemark-group-loader",
+            "tidemark.group",
+            "group.memory.max.bytes");
     private static final List<Assignor> ASSIGNORS = List.of(new UniformAssignor(), new RangeAssignor());
 
     private final GroupSettings settings;
@@ -81,12 +87,15 @@ public final class ShardLoop implements GroupCoordinator {
         this.rules = host.rules();
         this.metrics = new GroupMetrics(host.registry());
         this.finder = finder;
-        this.shards = new ShardSet<>(host, commitTimeout, new ShardKind<GroupDecider, Response>(
-                NAMES,
-                settings.maxHeapBytes(),
-                (error, message) -> new Failed(GroupError.valueOf(error.name()), message),
-                (partition, log) -> replay(log),
-                metrics::census));
+        this.shards = new ShardSet<>(
+                host,
+                commitTimeout,
+                new ShardKind<GroupDecider, Response>(
+                        NAMES,
+                        settings.maxHeapBytes(),
+                        (error, message) -> new Failed(GroupError.valueOf(error.name()), message),
+                        (partition, log) -> replay(log),
+                        metrics::census));
     }
 
     private GroupReplay replay(GroupLog log) {
@@ -166,7 +175,9 @@ public final class ShardLoop implements GroupCoordinator {
     }
 
     private static Response merge(Stream<Listed> parts) {
-        return new Listed(parts.flatMap(part -> part.groups().stream()).sorted(Comparator.comparing(Listing::group)).toList());
+        return new Listed(parts.flatMap(part -> part.groups().stream())
+                .sorted(Comparator.comparing(Listing::group))
+                .toList());
     }
 
     @Override
@@ -191,10 +202,12 @@ public final class ShardLoop implements GroupCoordinator {
     /** Gives the fallback if the coordinator is closed or overloaded. */
     private <T> void query(T fallback, Consumer<T> callback, Supplier<T> read) {
         AtomicReference<T> result = new AtomicReference<>(fallback);
-        shards.query(() -> {
-            result.set(read.get());
-            return new Done();
-        }, unused -> callback.accept(Objects.requireNonNull(result.get())));
+        shards.query(
+                () -> {
+                    result.set(read.get());
+                    return new Done();
+                },
+                unused -> callback.accept(Objects.requireNonNull(result.get())));
     }
 
     /** For the simulator, which has one thread: what a loaded shard stores, unless it waits for a write. Confined to the loop. */
