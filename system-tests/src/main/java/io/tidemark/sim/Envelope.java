@@ -15,6 +15,9 @@ interface Envelope {
     /** It has come to the other host. */
     void arrive();
 
+    /** It is dropped as it is sent. {@link #lost} follows after a delay, which later messages may undercut. */
+    default void dropped() {}
+
     /** It never will. */
     void lost(Loss loss);
 

@@ -71,6 +71,7 @@ final class SimLink {
         long delayNs = ordinaryNs + chances.nextInt(faults.extraDelayMs() * US_PER_MS + 1) * NS_PER_US;
         if (hits(faults.dropPermille())) {
             note(message, "lost");
+            message.dropped();
             later(delayNs, () -> message.lost(Envelope.Loss.TOLD));
             return;
         }

@@ -138,7 +138,8 @@ public final class SimStream implements AutoCloseable {
 
         /** At the caller: the first of what is outstanding has its answer. */
         void answered(Request<?> request) {
-            if (ended) {
+            // Nothing arrives behind a dropped message: the stream is about to break.
+            if (ended || waiting.element().isDropped) {
                 return;
             }
             if (waiting.poll() != request) {
@@ -254,6 +255,7 @@ public final class SimStream implements AutoCloseable {
         private final Consumer<@Nullable A> answer;
         private Cancellable timer = () -> {};
         private boolean ready;
+        private boolean isDropped;
         private @Nullable A result;
 
         Request(Conversation conversation, Consumer<Consumer<@Nullable A>> serve, Consumer<@Nullable A> answer) {
@@ -288,6 +290,11 @@ public final class SimStream implements AutoCloseable {
             }
             conversation.serving.add(this);
             there.enter(() -> serve.accept(this::answered));
+        }
+
+        @Override
+        public void dropped() {
+            isDropped = true;
         }
 
         private void answered(@Nullable A given) {
@@ -333,6 +340,11 @@ public final class SimStream implements AutoCloseable {
         @Override
         public MessageKind kind() {
             return kind.answer();
+        }
+
+        @Override
+        public void dropped() {
+            request.dropped();
         }
 
         @Override
