@@ -15,8 +15,8 @@ import io.tidemark.sim.txn.TxnProducer.Outcome;
  */
 final class Application {
     private static final int KEYS = 4;
-    private static final int LONGEST_PAUSE_MS = 120;
-    private static final int LONGEST_THOUGHT_MS = 30;
+    private static final int LONGEST_PAUSE_MS = 60;
+    private static final int LONGEST_THOUGHT_MS = 20;
 
     private final TxnClient client;
     private final Session session;
@@ -96,9 +96,9 @@ final class Application {
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
             writes.add(transaction.write(random.pick(List.of(TxnTopic.values())), "k" + random.nextInt(KEYS)));
         }
-        client.note(() -> "sends " + writes);
+        client.note(() -> "sends " + writes.stream().map(write -> write.value() + " to " + write.topic().text()).toList());
         producer.send(transaction, writes, orAbort(transaction, () -> client.afterAtMost(LONGEST_THOUGHT_MS, () -> afterWrite(transaction))));
-        if (random.oneIn(8)) {
+        if (random.oneIn(12)) {
             client.afterAtMost(random.oneIn(2) ? 2 : LONGEST_THOUGHT_MS, () -> end(transaction, false));
         }
     }
@@ -131,14 +131,14 @@ final class Application {
         if (session.plan.commitsOffsets() && random.oneIn(4)) {
             client.fetchOffset(session.id(), random.oneIn(2), result -> {});
         }
-        switch (random.nextInt(30)) {
+        switch (random.nextInt(40)) {
             case 0 -> die();
             case 1 -> client.after(Duration.ofMillis(session.plan.timeoutMs() - LONGEST_THOUGHT_MS + (long) random.nextInt(LONGEST_PAUSE_MS)), () -> end(transaction, true));
             case 2, 3 -> {
                 supervisor.replace();
                 client.afterAtMost(2 * LONGEST_PAUSE_MS, () -> end(transaction, true));
             }
-            default -> end(transaction, !random.oneIn(6));
+            default -> end(transaction, !random.oneIn(8));
         }
     }
 

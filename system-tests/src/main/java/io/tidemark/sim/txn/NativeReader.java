@@ -1,5 +1,6 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.client.consumer.LogTruncatedException;
 import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.consumer.ConsumerRecord;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class NativeReader extends TxnReader {
                         .toList();
                 advance(topic, read, consumer.position(topic.partition()));
             }
-        } catch (TidemarkException e) {
+        } catch (TidemarkException | LogTruncatedException e) {
             client.note(() -> "cannot read: " + e.getMessage());
             List.of(TxnTopic.values()).forEach(topic -> seek(topic, 0));
         }

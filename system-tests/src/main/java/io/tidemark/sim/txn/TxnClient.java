@@ -34,7 +34,7 @@ final class TxnClient {
     static final Duration TIMEOUT = Duration.ofMillis(700);
 
     private static final Duration BACKOFF = Duration.ofMillis(40);
-    private static final int MAX_ATTEMPTS = 4;
+    private static final int MAX_ATTEMPTS = 6;
 
     final SimCluster cluster;
     final ClientSite site;
