@@ -85,7 +85,8 @@ final class LogReads {
     }
 
     /** Whole batches below the request's limit, which is the view's end for that isolation (I15). */
-    ConsumerRead forConsumer(ReadRequest request, PartitionView view, Isolation isolation, @Nullable EmptyBatchSkipper skipper) {
+    ConsumerRead forConsumer(
+            ReadRequest request, PartitionView view, Isolation isolation, @Nullable EmptyBatchSkipper skipper) {
         ConsumerRead read;
         do {
             read = tryRead(request, view, isolation, skipper);
@@ -138,7 +139,8 @@ final class LogReads {
      * listed: the client would drop the committed one after it.
      */
     private List<AbortedTxn> abortedIn(ByteBuffer batches, long fetchOffset) {
-        long from = Math.max(fetchOffset, RecordBatch.at(batches, batches.position()).baseOffset());
+        long from = Math.max(
+                fetchOffset, RecordBatch.at(batches, batches.position()).baseOffset());
         return log.transactions().aborted(from, TransactionalBatches.nextOffset(batches));
     }
 
@@ -216,7 +218,15 @@ final class LogReads {
     private ConsumerRead nothing(PartitionView view, long position) {
         long start = log.startOffset();
         return new ConsumerRead.Data(
-                NO_BATCHES, view.highWatermark(), start, position, view.leaderEpoch(), false, view.lastStableOffsetFrom(start), List.of(), 0);
+                NO_BATCHES,
+                view.highWatermark(),
+                start,
+                position,
+                view.leaderEpoch(),
+                false,
+                view.lastStableOffsetFrom(start),
+                List.of(),
+                0);
     }
 
     private ConsumerRead corrupt(ReadResult.Corrupt corrupt, PartitionView view) {

@@ -480,7 +480,8 @@ public final class Partition {
     }
 
     /** @param isolation with READ_COMMITTED the last stable offset takes the place of the high watermark */
-    public OffsetLookup lookupTime(long timestampMs, int clientLeaderEpoch, Isolation isolation, BooleanSupplier isWanted) {
+    public OffsetLookup lookupTime(
+            long timestampMs, int clientLeaderEpoch, Isolation isolation, BooleanSupplier isWanted) {
         return search(clientLeaderEpoch, isolation, bound -> log.search(new TimeSearch(timestampMs, bound, isWanted)));
     }
 

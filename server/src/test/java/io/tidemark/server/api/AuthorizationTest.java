@@ -342,7 +342,14 @@ final class AuthorizationTest {
     }
 
     private static ConsumerFetch.Request fetch() {
-        return new ConsumerFetch.Request(0, 0, 99, List.of(new ConsumerFetch.Entry(SECRET, -1, 0, -1, 99)), true, ReadLease.NONE, Isolation.READ_COMMITTED);
+        return new ConsumerFetch.Request(
+                0,
+                0,
+                99,
+                List.of(new ConsumerFetch.Entry(SECRET, -1, 0, -1, 99)),
+                true,
+                ReadLease.NONE,
+                Isolation.READ_COMMITTED);
     }
 
     private static String name(Method method) {
