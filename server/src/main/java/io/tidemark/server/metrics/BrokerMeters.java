@@ -62,7 +62,7 @@ public final class BrokerMeters {
                 .description("always 1; the label is the running version")
                 .tag("version", sources.version())
                 .register(registry);
-        Gauge.builder("tidemark.storage.format", () -> sources.cluster().get().format())
+        Gauge.builder("tidemark.storage.format", () -> census.format)
                 .description("the cluster's storage format, as this broker knows it")
                 .register(registry);
         for (BrokerState state : BrokerState.values()) {

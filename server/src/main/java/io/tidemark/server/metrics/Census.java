@@ -33,11 +33,13 @@ final class Census {
 
     int offlineReplicas;
     int notPreferred;
+    int format;
 
     private Census() {}
 
     static Census of(List<Partition> replicas, ClusterView cluster) {
         Census census = new Census();
+        census.format = cluster.format();
         replicas.forEach(census::count);
         for (TopicState topic : cluster.topics().values()) {
             for (PartitionState state : topic.partitions().values()) {
