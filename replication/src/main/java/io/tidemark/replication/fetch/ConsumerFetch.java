@@ -106,7 +106,18 @@ public final class ConsumerFetch {
                 @Nullable EpochEnd diverging,
                 int leader,
                 int leaderEpoch) {
-            this(partition, error, message, highWatermark, logStartOffset, batches, diverging, leader, leaderEpoch, highWatermark, List.of());
+            this(
+                    partition,
+                    error,
+                    message,
+                    highWatermark,
+                    logStartOffset,
+                    batches,
+                    diverging,
+                    leader,
+                    leaderEpoch,
+                    highWatermark,
+                    List.of());
         }
     }
 }

@@ -186,7 +186,12 @@ final class ConsumerFetches {
         ConsumerRead outcome;
         try {
             outcome = partition.readForConsumer(
-                    entry, limitBytes, pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH, pass.skipper, pass.lease, pass.isolation);
+                    entry,
+                    limitBytes,
+                    pass.foundData ? Minimum.NONE : Minimum.ONE_BATCH,
+                    pass.skipper,
+                    pass.lease,
+                    pass.isolation);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             pass.mustTell = true;

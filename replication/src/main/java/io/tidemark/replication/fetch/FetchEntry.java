@@ -39,7 +39,15 @@ public record FetchEntry(
     public FetchEntry withFlushedOffset(long offset) {
         return offset == flushedOffset
                 ? this
-                : new FetchEntry(topicId, partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, followerLogStart, maxBytes, offset);
+                : new FetchEntry(
+                        topicId,
+                        partition,
+                        currentLeaderEpoch,
+                        fetchOffset,
+                        lastFetchedEpoch,
+                        followerLogStart,
+                        maxBytes,
+                        offset);
     }
 
     /** If not, the fetch only exchanges log starts, so that trimming frees the follower's disk; it does not keep it in sync. */

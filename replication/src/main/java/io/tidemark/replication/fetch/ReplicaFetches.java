@@ -289,7 +289,8 @@ final class ReplicaFetches {
         } else if (sizeBytes > 0 || session.isNews(at, data.highWatermark(), data.logStartOffset())) {
             pass.told.add(at);
             // The log's own bound covers the followers only, and the leader can lose an unflushed tail too.
-            long replicatedBound = Math.min(log.transactions().replicatedBound(), log.forcedEnd().offset());
+            long replicatedBound = Math.min(
+                    log.transactions().replicatedBound(), log.forcedEnd().offset());
             pass.results.add(new ReplicaFetch.Result(
                     at.entry().partition(),
                     ErrorCode.NONE,

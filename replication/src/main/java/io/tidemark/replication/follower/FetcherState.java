@@ -113,7 +113,11 @@ final class FetcherState {
     }
 
     /** @param flushedOffsets below which a partition's log is on disk; reads volatiles only */
-    FetcherState(FetcherConfig config, Randomness randomness, TargetThrottle throttle, ToLongFunction<TopicPartition> flushedOffsets) {
+    FetcherState(
+            FetcherConfig config,
+            Randomness randomness,
+            TargetThrottle throttle,
+            ToLongFunction<TopicPartition> flushedOffsets) {
         this.flushedOffsets = flushedOffsets;
         this.config = config;
         this.throttle = throttle;

@@ -27,8 +27,23 @@ public sealed interface ConsumerRead {
             int readBytes)
             implements ConsumerRead {
         /** Without transactions. */
-        public Data(ByteBuffer batches, long highWatermark, long logStartOffset, long fetchPosition, int leaderEpoch, boolean onlyEmpty) {
-            this(batches, highWatermark, logStartOffset, fetchPosition, leaderEpoch, onlyEmpty, highWatermark, List.of(), batches.remaining());
+        public Data(
+                ByteBuffer batches,
+                long highWatermark,
+                long logStartOffset,
+                long fetchPosition,
+                int leaderEpoch,
+                boolean onlyEmpty) {
+            this(
+                    batches,
+                    highWatermark,
+                    logStartOffset,
+                    fetchPosition,
+                    leaderEpoch,
+                    onlyEmpty,
+                    highWatermark,
+                    List.of(),
+                    batches.remaining());
         }
 
         /** Batches that count towards the consumer's minimum. */

@@ -42,7 +42,12 @@ final class LeaderAppends {
     private volatile long retriesUntilNs;
 
     /** @param onAppended moves the high watermark after an append in that leader epoch */
-    LeaderAppends(Log log, LogReads reads, int localBrokerId, Supplier<Published> published, IntFunction<Advance> onAppended) {
+    LeaderAppends(
+            Log log,
+            LogReads reads,
+            int localBrokerId,
+            Supplier<Published> published,
+            IntFunction<Advance> onAppended) {
         this.log = log;
         this.reads = reads;
         this.localBrokerId = localBrokerId;
@@ -72,12 +77,13 @@ final class LeaderAppends {
     }
 
     /** See {@link Partition#appendTransactional}. */
-    LeaderAppend transactional(ByteBuffer batches, int clientLeaderEpoch, TxnProtocol protocol, long number, long nowNs) {
+    LeaderAppend transactional(
+            ByteBuffer batches, int clientLeaderEpoch, TxnProtocol protocol, long number, long nowNs) {
         if (protocol == TxnProtocol.V1) {
             return fromKafka(batches, clientLeaderEpoch, Acks.ALL, number, nowNs);
         }
-        LeaderAppend outcome =
-                append(published.get(), batches, clientLeaderEpoch, Acks.ALL, UnknownProducers.FROM_SEQUENCE_ZERO, number);
+        LeaderAppend outcome = append(
+                published.get(), batches, clientLeaderEpoch, Acks.ALL, UnknownProducers.FROM_SEQUENCE_ZERO, number);
         // The batch has overtaken the first one of its transaction, and the client must send both again.
         return outcome instanceof LeaderAppend.Refused refused && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID
                 ? refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, refused.message(), published.get())
@@ -99,7 +105,12 @@ final class LeaderAppends {
     }
 
     private LeaderAppend append(
-            Published now, ByteBuffer batches, int clientLeaderEpoch, Acks acks, UnknownProducers unknown, long number) {
+            Published now,
+            ByteBuffer batches,
+            int clientLeaderEpoch,
+            Acks acks,
+            UnknownProducers unknown,
+            long number) {
         LeaderAppend refusal = refusal(now, clientLeaderEpoch, acks);
         if (refusal != null) {
             return refusal;

@@ -45,7 +45,16 @@ public record PartitionView(
             long highWatermarkPosition,
             boolean gateOpen,
             long truncations) {
-        this(role, leaderEpoch, leader, highWatermark, highWatermarkPosition, gateOpen, truncations, highWatermark, highWatermarkPosition);
+        this(
+                role,
+                leaderEpoch,
+                leader,
+                highWatermark,
+                highWatermarkPosition,
+                gateOpen,
+                truncations,
+                highWatermark,
+                highWatermarkPosition);
     }
 
     /** The first offset that a consumer may not read. */

@@ -58,7 +58,9 @@ final class TransactionalBatches {
                 AbortedTxn begun = aborted.get(nextAborted++);
                 abortedUntil.put(begun.producerId(), begun.markerOffset());
             }
-            if (batch.isControl() || (batch.isTransactional() && batch.baseOffset() < abortedUntil.getOrDefault(batch.producerId(), -1L))) {
+            if (batch.isControl()
+                    || (batch.isTransactional()
+                            && batch.baseOffset() < abortedUntil.getOrDefault(batch.producerId(), -1L))) {
                 Placeholder placeholder = Placeholder.standingFor(batch);
                 if (from + sizeBytes == batches.limit() && !rules.keeps(SafetyRule.LIMIT_SKIPS_NO_RECORD)) {
                     placeholder = placeholder.through(limitOffset - 1);

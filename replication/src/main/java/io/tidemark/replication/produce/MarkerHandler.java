@@ -34,7 +34,11 @@ public final class MarkerHandler {
     public record Producers(ErrorCode error, List<ActiveProducer> producers) {}
 
     /** @param waiting where produces with acks=all wait */
-    public MarkerHandler(LocalReplicas replicas, Purgatory<TopicPartition, DelayedOperation> waiting, Clock clock, SafetyRules rules) {
+    public MarkerHandler(
+            LocalReplicas replicas,
+            Purgatory<TopicPartition, DelayedOperation> waiting,
+            Clock clock,
+            SafetyRules rules) {
         this.replicas = replicas;
         this.waiting = waiting;
         this.clock = clock;
@@ -63,7 +67,8 @@ public final class MarkerHandler {
         }
         try {
             return partition.get().view().role() == PartitionView.Role.LEADER
-                    ? new Producers(ErrorCode.NONE, partition.get().log().transactions().producers())
+                    ? new Producers(
+                            ErrorCode.NONE, partition.get().log().transactions().producers())
                     : new Producers(ErrorCode.NOT_LEADER_OR_FOLLOWER, List.of());
         } catch (LogClosedException e) {
             return new Producers(ErrorCode.NOT_LEADER_OR_FOLLOWER, List.of());
@@ -73,7 +78,8 @@ public final class MarkerHandler {
         }
     }
 
-    private void append(TopicPartition name, Function<Partition, LeaderAppend> write, int timeoutMs, Consumer<ErrorCode> callback) {
+    private void append(
+            TopicPartition name, Function<Partition, LeaderAppend> write, int timeoutMs, Consumer<ErrorCode> callback) {
         Optional<Partition> partition = replicas.partition(name);
         if (partition.isEmpty() || replicas.storageFailures().isTripped()) {
             callback.accept(unlessStorageFailed(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));

@@ -184,7 +184,8 @@ public final class ProduceHandler {
             return appended(partition, appended, request.acks());
         }
         LeaderAppend.Refused refused = (LeaderAppend.Refused) outcome;
-        boolean needsStart = request.origin() == Produce.Origin.KAFKA && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID;
+        boolean needsStart =
+                request.origin() == Produce.Origin.KAFKA && refused.error() == ErrorCode.UNKNOWN_PRODUCER_ID;
         return refused(part, refused, needsStart ? partition.log().startOffset() : -1);
     }
 
@@ -192,7 +193,11 @@ public final class ProduceHandler {
         Produce.Transaction transaction = request.transaction();
         if (transaction != null) {
             return partition.appendTransactional(
-                    part.batches(), part.leaderEpoch(), transaction.protocol(), part.transactionNumber(), clock.monotonicNs());
+                    part.batches(),
+                    part.leaderEpoch(),
+                    transaction.protocol(),
+                    part.transactionNumber(),
+                    clock.monotonicNs());
         }
         return request.origin() == Produce.Origin.KAFKA
                 ? partition.appendFromKafka(part.batches(), part.leaderEpoch(), request.acks(), clock.monotonicNs())

@@ -180,7 +180,8 @@ final class DelayedFetchTest {
 
     private DelayedFetch watch(long minBytes) {
         List<DelayedFetch.Wait> waits = List.of(waitOn(0), waitOn(1), waitOn(2));
-        DelayedFetch operation = new DelayedFetch(waits, Isolation.READ_UNCOMMITTED, minBytes, Duration.ofMillis(500), () -> completions++);
+        DelayedFetch operation = new DelayedFetch(
+                waits, Isolation.READ_UNCOMMITTED, minBytes, Duration.ofMillis(500), () -> completions++);
         purgatory.checkAndMaybeWatch(operation, List.of("p"));
         return operation;
     }

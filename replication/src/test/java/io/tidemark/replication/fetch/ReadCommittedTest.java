@@ -109,7 +109,8 @@ final class ReadCommittedTest {
         log.advanceStartOffset(2);
 
         assertThat(read(2, READ_COMMITTED, NATIVE).result.lastStableOffset()).isEqualTo(2);
-        assertThat(offsetOf(partition.lookup(OffsetLookup.Which.LAST_STABLE, -1))).isEqualTo(2);
+        assertThat(offsetOf(partition.lookup(OffsetLookup.Which.LAST_STABLE, -1)))
+                .isEqualTo(2);
         assertThat(partition.view().lastStableOffset()).isEqualTo(2);
         List<Seen> responses = fetch(500, MAX_BYTES, READ_COMMITTED, NATIVE, entry(P0, 2, -1));
         assertThat(responses).isEmpty();
@@ -144,8 +145,10 @@ final class ReadCommittedTest {
                 .isEqualTo(new OffsetLookup.Refused(ErrorCode.OFFSET_NOT_AVAILABLE, -1, 1));
 
         replicate(2, 1);
-        assertThat(offsetOf(restarted.lookup(OffsetLookup.Which.LAST_STABLE, -1))).isEqualTo(1);
-        assertThat(restarted.view().lastStablePosition()).isEqualTo(restarted.log().positionOf(1));
+        assertThat(offsetOf(restarted.lookup(OffsetLookup.Which.LAST_STABLE, -1)))
+                .isEqualTo(1);
+        assertThat(restarted.view().lastStablePosition())
+                .isEqualTo(restarted.log().positionOf(1));
     }
 
     @Test
@@ -157,7 +160,8 @@ final class ReadCommittedTest {
         assertThat(offsetOf(partition.lookupTime(25, -1, () -> true))).isEqualTo(3);
         assertThat(partition.lookupTime(25, -1, READ_COMMITTED, () -> true)).isEqualTo(new OffsetLookup.Found(2, 0));
         assertThat(offsetOf(partition.lookupLargestTimestamp(-1, () -> true))).isEqualTo(3);
-        assertThat(offsetOf(partition.lookupLargestTimestamp(-1, READ_COMMITTED, () -> true))).isZero();
+        assertThat(offsetOf(partition.lookupLargestTimestamp(-1, READ_COMMITTED, () -> true)))
+                .isZero();
     }
 
     @Test
@@ -169,7 +173,10 @@ final class ReadCommittedTest {
         assertThat(all.batches).containsExactly("a", "marker", "b", "marker");
         assertThat(all.result.aborted()).containsExactly(new AbortedTxn(1, 0, 1), new AbortedTxn(2, 2, 3));
         assertThat(read(2, READ_COMMITTED, KAFKA).result.aborted()).containsExactly(new AbortedTxn(2, 2, 3));
-        assertThat(fetch(0, 1, READ_COMMITTED, KAFKA, entry(P0, 0, -1)).get(0).result.aborted())
+        assertThat(fetch(0, 1, READ_COMMITTED, KAFKA, entry(P0, 0, -1))
+                        .get(0)
+                        .result
+                        .aborted())
                 .containsExactly(new AbortedTxn(1, 0, 1));
         assertThat(read(0, READ_UNCOMMITTED, KAFKA).result.aborted()).isEmpty();
     }
@@ -201,7 +208,11 @@ final class ReadCommittedTest {
         assertThat(seen.lastEpoch).isEqualTo(3);
         assertThat(seen.result.aborted()).isEmpty();
         ConsumerFetch.Entry next = entry(P0, seen.nextOffset, seen.lastEpoch);
-        assertThat(fetch(0, MAX_BYTES, READ_COMMITTED, NATIVE, next).get(0).result.diverging()).isNull();
+        assertThat(fetch(0, MAX_BYTES, READ_COMMITTED, NATIVE, next)
+                        .get(0)
+                        .result
+                        .diverging())
+                .isNull();
     }
 
     @Test
@@ -249,7 +260,8 @@ final class ReadCommittedTest {
         List<String> values = new ArrayList<>();
         long offset = 0;
         for (int i = 0; i < 400 && offset < log.end().offset(); i++) {
-            Seen seen = fetch(0, random.nextInt(600), READ_COMMITTED, NATIVE, entry(P0, offset, 0)).get(0);
+            Seen seen = fetch(0, random.nextInt(600), READ_COMMITTED, NATIVE, entry(P0, offset, 0))
+                    .get(0);
             seen.batches.stream().filter(value -> !value.equals("-")).forEach(values::add);
             offset = seen.nextOffset;
         }
@@ -289,7 +301,9 @@ final class ReadCommittedTest {
             }
             return result;
         };
-        broker.add((Log) Proxy.newProxyInstance(Log.class.getClassLoader(), new Class<?>[] {Log.class}, passing), log.end().offset());
+        broker.add(
+                (Log) Proxy.newProxyInstance(Log.class.getClassLoader(), new Class<?>[] {Log.class}, passing),
+                log.end().offset());
         broker.become(TestStates.led(P0, 1, 1, 1, 1));
     }
 
@@ -322,11 +336,13 @@ final class ReadCommittedTest {
         return fetch(0, MAX_BYTES, isolation, isKafka, entry(P0, offset, -1)).get(0);
     }
 
-    private List<Seen> fetch(int waitMs, int maxBytes, Isolation isolation, boolean isKafka, ConsumerFetch.Entry... entries) {
+    private List<Seen> fetch(
+            int waitMs, int maxBytes, Isolation isolation, boolean isKafka, ConsumerFetch.Entry... entries) {
         List<Seen> responses = new ArrayList<>();
         broker.fetchHandler()
                 .fetch(
-                        new ConsumerFetch.Request(waitMs, 1, maxBytes, Arrays.asList(entries), isKafka, buffers.lease(), isolation),
+                        new ConsumerFetch.Request(
+                                waitMs, 1, maxBytes, Arrays.asList(entries), isKafka, buffers.lease(), isolation),
                         results -> results.forEach(result -> responses.add(seen(result))));
         return responses;
     }

@@ -45,7 +45,9 @@ public final class TestProducer {
     public TestProducer send(String value, long timestampMs) {
         Produce.Part part = new Produce.Part(partition, -1, batch(id, 0, sequence++, value, timestampMs), null, number);
         Produce.Transaction transaction = new Produce.Transaction("tx", TxnProtocol.V1);
-        broker.produce(new Produce.Request(Acks.ALL, TIMEOUT_MS, List.of(part), Produce.Origin.KAFKA, transaction), new ArrayList<>());
+        broker.produce(
+                new Produce.Request(Acks.ALL, TIMEOUT_MS, List.of(part), Produce.Origin.KAFKA, transaction),
+                new ArrayList<>());
         return this;
     }
 

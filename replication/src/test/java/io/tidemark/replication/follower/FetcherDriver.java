@@ -36,7 +36,8 @@ final class FetcherDriver {
     final SeededRandomness randomness = new SeededRandomness(5);
     final ReplicationThrottle throttle = new ReplicationThrottle(SELF.brokerId());
     final TreeSet<TopicPartition> memberOf = new TreeSet<>();
-    final FetcherState state = new FetcherState(CONFIG, randomness, new TargetThrottle(throttle, memberOf::contains), partition -> 0);
+    final FetcherState state =
+            new FetcherState(CONFIG, randomness, new TargetThrottle(throttle, memberOf::contains), partition -> 0);
     long nowNs = 1_000;
 
     void openSession(TopicPartition... partitions) {

@@ -77,7 +77,10 @@ final class ReplicatedBoundTest {
         flushAndWrite(1, 2, 3);
 
         FetchEntry empty = new FetchEntry(TestLogs.TOPIC_ID, P0, 1, 0, -1, 0, 100, 0);
-        cluster.broker(1).partition(P0).countFollowerFetch(empty, cluster.broker(3).asFollower(), cluster.broker(1).nowNs());
+        cluster.broker(1)
+                .partition(P0)
+                .countFollowerFetch(
+                        empty, cluster.broker(3).asFollower(), cluster.broker(1).nowNs());
 
         assertThat(bounds(1)).containsExactly(0L);
     }
@@ -105,6 +108,8 @@ final class ReplicatedBoundTest {
     }
 
     private List<Long> bounds(Integer... ids) {
-        return List.of(ids).stream().map(id -> cluster.log(id, P0).transactions().replicatedBound()).toList();
+        return List.of(ids).stream()
+                .map(id -> cluster.log(id, P0).transactions().replicatedBound())
+                .toList();
     }
 }

@@ -56,12 +56,14 @@ final class TransactionalWritesTest {
 
     @Test
     void shouldNeedANumberOnlyToOpenATransaction() {
-        assertThat(send(TxnProtocol.V2, batch(7, 0, 0), TxnMarker.NO_NUMBER).error()).isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
+        assertThat(send(TxnProtocol.V2, batch(7, 0, 0), TxnMarker.NO_NUMBER).error())
+                .isEqualTo(ErrorCode.CONCURRENT_TRANSACTIONS);
         assertThat(partition.hasOpenTransaction(PRODUCER)).isFalse();
 
         assertThat(send(TxnProtocol.V2, batch(7, 0, 0), 1).baseOffset()).isZero();
         assertThat(partition.hasOpenTransaction(PRODUCER)).isTrue();
-        assertThat(send(TxnProtocol.V2, batch(7, 0, 1), TxnMarker.NO_NUMBER).baseOffset()).isEqualTo(1);
+        assertThat(send(TxnProtocol.V2, batch(7, 0, 1), TxnMarker.NO_NUMBER).baseOffset())
+                .isEqualTo(1);
         assertThat(send(TxnProtocol.V2, batch(7, 0, 0), 1).baseOffset()).isZero();
 
         assertThat(producer.commit()).containsExactly(ErrorCode.NONE);
@@ -71,19 +73,25 @@ final class TransactionalWritesTest {
     @Test
     void shouldRefuseWhatDoesNotMatchTheRequest() {
         Produce.Transaction transaction = new Produce.Transaction("tx", TxnProtocol.V2);
-        assertThat(produce(Acks.LEADER, Produce.Origin.NATIVE, transaction, batch(7, 0, 0), 1).error())
+        assertThat(produce(Acks.LEADER, Produce.Origin.NATIVE, transaction, batch(7, 0, 0), 1)
+                        .error())
                 .isEqualTo(ErrorCode.INVALID_REQUIRED_ACKS);
-        assertThat(produce(Acks.ALL, Produce.Origin.NATIVE, null, batch(7, 0, 0), 1).error()).isEqualTo(ErrorCode.INVALID_RECORD);
+        assertThat(produce(Acks.ALL, Produce.Origin.NATIVE, null, batch(7, 0, 0), 1)
+                        .error())
+                .isEqualTo(ErrorCode.INVALID_RECORD);
         for (ByteBuffer batches : List.of(
                 TestLogs.batch("plain"),
                 MarkerBatch.of(new TxnMarker(PRODUCER, true, 0, 1), 0),
                 joined(batch(7, 0, 0), batch(8, 0, 0)),
                 joined(batch(7, 0, 0), batch(7, 1, 0)))) {
-            assertThat(produce(Acks.ALL, Produce.Origin.NATIVE, transaction, batches, 1).error()).isEqualTo(ErrorCode.INVALID_RECORD);
+            assertThat(produce(Acks.ALL, Produce.Origin.NATIVE, transaction, batches, 1)
+                            .error())
+                    .isEqualTo(ErrorCode.INVALID_RECORD);
         }
         assertThat(log.end().offset()).isZero();
 
-        assertThat(produce(Acks.ALL, Produce.Origin.NATIVE, transaction, joined(batch(7, 0, 0), batch(7, 0, 1)), 1).error())
+        assertThat(produce(Acks.ALL, Produce.Origin.NATIVE, transaction, joined(batch(7, 0, 0), batch(7, 0, 1)), 1)
+                        .error())
                 .isEqualTo(ErrorCode.NONE);
     }
 
@@ -169,7 +177,9 @@ final class TransactionalWritesTest {
     @Test
     void shouldAbortOnlyTheTransactionThatBeginsAtTheOffset() {
         producer.send("a").send("b");
-        assertThat(broker.markers().producers(P0).producers()).extracting(ActiveProducer::openTxnFirstOffset).containsExactly(0L);
+        assertThat(broker.markers().producers(P0).producers())
+                .extracting(ActiveProducer::openTxnFirstOffset)
+                .containsExactly(0L);
 
         List<ErrorCode> outcomes = new ArrayList<>();
         broker.markers().abortOpenAt(P0, 1, 100, outcomes::add);
@@ -184,14 +194,18 @@ final class TransactionalWritesTest {
     }
 
     private static ByteBuffer joined(ByteBuffer first, ByteBuffer second) {
-        return ByteBuffer.allocate(first.remaining() + second.remaining()).put(first).put(second).flip();
+        return ByteBuffer.allocate(first.remaining() + second.remaining())
+                .put(first)
+                .put(second)
+                .flip();
     }
 
     private Produce.Result send(TxnProtocol protocol, ByteBuffer batches, long number) {
         return produce(Acks.ALL, Produce.Origin.KAFKA, new Produce.Transaction("tx", protocol), batches, number);
     }
 
-    private Produce.Result produce(Acks acks, Produce.Origin origin, Produce.Transaction transaction, ByteBuffer batches, long number) {
+    private Produce.Result produce(
+            Acks acks, Produce.Origin origin, Produce.Transaction transaction, ByteBuffer batches, long number) {
         List<List<Produce.Result>> responses = new ArrayList<>();
         Produce.Part part = new Produce.Part(P0, -1, batches, null, number);
         broker.produce(new Produce.Request(acks, 100, List.of(part), origin, transaction), responses);

@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param isolation with READ_COMMITTED the last stable offset takes the place of the high watermark
  */
 public record OffsetQuery(
-        TopicPartition partition, @Nullable TopicId topicId, int leaderEpoch, Position position, long timestampMs, Isolation isolation) {
+        TopicPartition partition,
+        @Nullable TopicId topicId,
+        int leaderEpoch,
+        Position position,
+        long timestampMs,
+        Isolation isolation) {
     /** Which offset is wanted. */
     public enum Position {
         EARLIEST,
@@ -27,7 +32,8 @@ public record OffsetQuery(
     }
 
     /** With READ_UNCOMMITTED. */
-    public OffsetQuery(TopicPartition partition, @Nullable TopicId topicId, int leaderEpoch, Position position, long timestampMs) {
+    public OffsetQuery(
+            TopicPartition partition, @Nullable TopicId topicId, int leaderEpoch, Position position, long timestampMs) {
         this(partition, topicId, leaderEpoch, position, timestampMs, Isolation.READ_UNCOMMITTED);
     }
 

@@ -93,7 +93,11 @@ public final class OffsetsApi {
             case EARLIEST ->
                 ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
             case LATEST ->
-                ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.endFor(query.isolation()), query.leaderEpoch());
+                ends.lookup(
+                        query.partition(),
+                        query.topicId(),
+                        OffsetLookup.Which.endFor(query.isolation()),
+                        query.leaderEpoch());
             case TIMESTAMP, MAX_TIMESTAMP -> null;
         };
     }

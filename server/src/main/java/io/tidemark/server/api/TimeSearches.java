@@ -142,7 +142,8 @@ public final class TimeSearches implements TimeOffsetsPort, AutoCloseable {
         private OffsetLookup search(Partition partition, Question question) {
             return question.timestampMs() == Question.LARGEST
                     ? partition.lookupLargestTimestamp(question.clientLeaderEpoch(), question.isolation(), this::goesOn)
-                    : partition.lookupTime(question.timestampMs(), question.clientLeaderEpoch(), question.isolation(), this::goesOn);
+                    : partition.lookupTime(
+                            question.timestampMs(), question.clientLeaderEpoch(), question.isolation(), this::goesOn);
         }
 
         private OffsetLookup lookup(Question question) {

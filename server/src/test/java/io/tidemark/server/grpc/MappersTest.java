@@ -65,7 +65,9 @@ final class MappersTest {
         brokers.put(2, registration());
         brokers.put(
                 3,
-                new BrokerRegistration(3, 1, 1, AT, AT, AT, "", List.of("d"), -1).withKafka(new Endpoint("k", 9094)).withMaxFormat(2));
+                new BrokerRegistration(3, 1, 1, AT, AT, AT, "", List.of("d"), -1)
+                        .withKafka(new Endpoint("k", 9094))
+                        .withMaxFormat(2));
         return new ClusterUpdate(
                 true,
                 brokers,

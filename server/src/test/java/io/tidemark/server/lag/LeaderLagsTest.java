@@ -113,7 +113,8 @@ final class LeaderLagsTest {
     }
 
     private static ByteBuffer marker(long offset) {
-        ByteBuffer bytes = MarkerBatch.of(new TxnMarker(new ProducerIdAndEpoch(7, (short) 0), true, 0, offset), NOW_MS - 800);
+        ByteBuffer bytes =
+                MarkerBatch.of(new TxnMarker(new ProducerIdAndEpoch(7, (short) 0), true, 0, offset), NOW_MS - 800);
         RecordBatch.at(bytes, 0).assign(offset, 0);
         return bytes;
     }

@@ -133,7 +133,8 @@ final class BrokerMetersTest {
             RecordBatch.at(batch, 0).stampTransactional(new ProducerStamp(7, (short) 0, sequence));
             leader.appendTransactional(batch, -1, TxnProtocol.V2, 1, 0);
         }
-        FetchEntry all = new FetchEntry(leader.topicId(), leader.partition(), leader.view().leaderEpoch(), records, -1, 0, 100);
+        FetchEntry all = new FetchEntry(
+                leader.topicId(), leader.partition(), leader.view().leaderEpoch(), records, -1, 0, 100);
         leader.countFollowerFetch(all, new Follower(2, 102), 0);
     }
 

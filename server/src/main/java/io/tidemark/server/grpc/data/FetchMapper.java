@@ -36,7 +36,8 @@ final class FetchMapper {
         PartOrder<Part<FetchPartitionResult>> order = new PartOrder<>();
         List<ConsumerFetch.Entry> entries = new ArrayList<>(wire.getPartitionsCount());
         for (FetchPartition part : wire.getPartitionsList()) {
-            PartError malformed = PartitionFields.malformed(part.getTopic(), part.getPartition(), part.getTopicId(), wire.getIsolation());
+            PartError malformed = PartitionFields.malformed(
+                    part.getTopic(), part.getPartition(), part.getTopicId(), wire.getIsolation());
             if (malformed != null) {
                 order.completed(new Part<>(
                         refusal(part, api.refuse(caller, part.getTopic(), malformed)), ByteBuffer.allocate(0)));
@@ -47,7 +48,13 @@ final class FetchMapper {
         }
         return new Parsed(
                 new ConsumerFetch.Request(
-                        wire.getMaxWaitMs(), wire.getMinBytes(), wire.getMaxBytes(), entries, false, api.lease(), PartitionFields.isolation(wire.getIsolation())),
+                        wire.getMaxWaitMs(),
+                        wire.getMinBytes(),
+                        wire.getMaxBytes(),
+                        entries,
+                        false,
+                        api.lease(),
+                        PartitionFields.isolation(wire.getIsolation())),
                 order);
     }
 

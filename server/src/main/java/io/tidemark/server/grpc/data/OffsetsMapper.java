@@ -54,7 +54,8 @@ final class OffsetsMapper {
     }
 
     private void read(ListOffsetsPartition part, Isolation isolation) {
-        PartError malformed = PartitionFields.malformed(part.getTopic(), part.getPartition(), part.getTopicId(), isolation);
+        PartError malformed =
+                PartitionFields.malformed(part.getTopic(), part.getPartition(), part.getTopicId(), isolation);
         OffsetQuery.Position position = position(part);
         if (malformed != null || position == null) {
             order.completed(result(part.getTopic(), part.getPartition())

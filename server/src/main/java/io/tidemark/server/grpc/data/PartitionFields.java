@@ -18,13 +18,16 @@ final class PartitionFields {
     }
 
     /** The same for a read. An isolation of a later version is refused: a weaker one in its place would return records that it excludes. */
-    static @Nullable PartError malformed(String topic, int partition, String topicId, io.tidemark.wire.v1.Isolation isolation) {
+    static @Nullable PartError malformed(
+            String topic, int partition, String topicId, io.tidemark.wire.v1.Isolation isolation) {
         return isolation == io.tidemark.wire.v1.Isolation.UNRECOGNIZED
                 ? PartError.invalid("isolation must be READ_UNCOMMITTED or READ_COMMITTED")
                 : malformed(topic, partition, topicId);
     }
 
     static Isolation isolation(io.tidemark.wire.v1.Isolation wire) {
-        return wire == io.tidemark.wire.v1.Isolation.ISOLATION_READ_COMMITTED ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
+        return wire == io.tidemark.wire.v1.Isolation.ISOLATION_READ_COMMITTED
+                ? Isolation.READ_COMMITTED
+                : Isolation.READ_UNCOMMITTED;
     }
 }

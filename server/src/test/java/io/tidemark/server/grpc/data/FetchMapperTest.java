@@ -196,10 +196,7 @@ final class FetchMapperTest {
         assertThat(response.getResults(2).getOffset()).isEqualTo(-1);
         assertThat(ErrorCodes.fromWire(response.getResults(3).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCodes.fromWire(response.getResults(4).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(searched)
-                .containsExactly(
-                        new TimeOffsetsPort.Question(new TopicPartition("a", 0), 1_234, 7, null, Isolation.READ_UNCOMMITTED),
-                        new TimeOffsetsPort.Question(new TopicPartition("a", 2), 0, 7, null, Isolation.READ_UNCOMMITTED));
+        assertThat(searched).containsExactly(question(0, 1_234), question(2, 0));
         assertThat(response.getResults(5).getOffset()).isEqualTo(31);
         assertThat(ErrorCodes.fromWire(response.getResults(6).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCodes.fromWire(response.getResults(7).getError())).isEqualTo(ErrorCode.THROTTLED);
@@ -212,16 +209,30 @@ final class FetchMapperTest {
     void shouldCarryTheIsolationAndTheLastStableOffset() {
         FetchRequest.Builder wire = FetchRequest.newBuilder().addPartitions(part("a", 0));
         ConsumerFetch.Result open = new ConsumerFetch.Result(
-                new TopicPartition("a", 0), ErrorCode.NONE, "", 9, 0, ByteBuffer.allocate(0), null, -1, -1, 0, List.of());
+                new TopicPartition("a", 0),
+                ErrorCode.NONE,
+                "",
+                9,
+                0,
+                ByteBuffer.allocate(0),
+                null,
+                -1,
+                -1,
+                0,
+                List.of());
 
-        assertThat(fetch(wire.build(), empty(0)).getResults(0).hasLastStableOffset()).isFalse();
-        FetchPartitionResult result = fetch(wire.setIsolation(ISOLATION_READ_COMMITTED).build(), open).getResults(0);
+        assertThat(fetch(wire.build(), empty(0)).getResults(0).hasLastStableOffset())
+                .isFalse();
+        FetchPartitionResult result =
+                fetch(wire.setIsolation(ISOLATION_READ_COMMITTED).build(), open).getResults(0);
         assertThat(result.hasLastStableOffset()).isTrue();
         assertThat(result.getLastStableOffset()).isZero();
 
         fetch(wire.setIsolationValue(99).build());
         assertThat(firstError).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(handled).extracting(ConsumerFetch.Request::isolation).containsExactly(Isolation.READ_UNCOMMITTED, Isolation.READ_COMMITTED);
+        assertThat(handled)
+                .extracting(ConsumerFetch.Request::isolation)
+                .containsExactly(Isolation.READ_UNCOMMITTED, Isolation.READ_COMMITTED);
     }
 
     @Test
@@ -242,7 +253,13 @@ final class FetchMapperTest {
         api.list(Caller.ANONYMOUS, new OffsetsMapper(request.build()).queries(), () -> true, lookups -> {});
 
         assertThat(asked).containsExactly(OffsetLookup.Which.LAST_STABLE, Isolation.READ_COMMITTED);
-        assertThat(new OffsetsMapper(request.setIsolationValue(99).build()).queries()).isEmpty();
+        assertThat(new OffsetsMapper(request.setIsolationValue(99).build()).queries())
+                .isEmpty();
+    }
+
+    private static TimeOffsetsPort.Question question(int partition, long timestampMs) {
+        return new TimeOffsetsPort.Question(
+                new TopicPartition("a", partition), timestampMs, 7, null, Isolation.READ_UNCOMMITTED);
     }
 
     private static OffsetLookup lookup(TopicPartition partition, TopicId topicId, OffsetLookup.Which which, int epoch) {
