@@ -196,12 +196,7 @@ final class FetchMapperTest {
         assertThat(response.getResults(2).getOffset()).isEqualTo(-1);
         assertThat(ErrorCodes.fromWire(response.getResults(3).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCodes.fromWire(response.getResults(4).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(searched)
-                .containsExactly(
-                        new TimeOffsetsPort.Question(
-                                new TopicPartition("a", 0), 1_234, 7, null, Isolation.READ_UNCOMMITTED),
-                        new TimeOffsetsPort.Question(
-                                new TopicPartition("a", 2), 0, 7, null, Isolation.READ_UNCOMMITTED));
+        assertThat(searched).containsExactly(question(0, 1_234), question(2, 0));
         assertThat(response.getResults(5).getOffset()).isEqualTo(31);
         assertThat(ErrorCodes.fromWire(response.getResults(6).getError())).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(ErrorCodes.fromWire(response.getResults(7).getError())).isEqualTo(ErrorCode.THROTTLED);
@@ -260,6 +255,11 @@ final class FetchMapperTest {
         assertThat(asked).containsExactly(OffsetLookup.Which.LAST_STABLE, Isolation.READ_COMMITTED);
         assertThat(new OffsetsMapper(request.setIsolationValue(99).build()).queries())
                 .isEmpty();
+    }
+
+    private static TimeOffsetsPort.Question question(int partition, long timestampMs) {
+        return new TimeOffsetsPort.Question(
+                new TopicPartition("a", partition), timestampMs, 7, null, Isolation.READ_UNCOMMITTED);
     }
 
     private static OffsetLookup lookup(TopicPartition partition, TopicId topicId, OffsetLookup.Which which, int epoch) {
