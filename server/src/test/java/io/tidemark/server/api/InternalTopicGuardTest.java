@@ -73,10 +73,7 @@ final class InternalTopicGuardTest {
             }
 
             forward(
-                    ControllerCalls.ALL.stream()
-                            .filter(each -> each.kind().name().equals(call))
-                            .findFirst()
-                            .orElseThrow(),
+                    named(call),
                     request.replace("$", "name: '" + name + "'").replace("@", "key: 'cleanup.policy'"));
         }
 
@@ -89,10 +86,14 @@ final class InternalTopicGuardTest {
         add(TopicNames.OFFSETS, "compact");
         add(TopicNames.TRANSACTIONS, "compact");
 
-        forward(ControllerCalls.DELETE_TOPIC, "name: '__transaction_state'");
-        forward(ControllerCalls.DELETE_TOPIC, "name: '__consumer_offsets'");
+        forward(named("DeleteTopic"), "name: '__transaction_state'");
+        forward(named("DeleteTopic"), "name: '__consumer_offsets'");
 
         assertThat(outcomes).containsExactly(ErrorCode.NONE, ErrorCode.POLICY_VIOLATION);
+    }
+
+    private static ControllerCall<?, ?> named(String call) {
+        return ControllerCalls.ALL.stream().filter(each -> each.kind().name().equals(call)).findFirst().orElseThrow();
     }
 
     private void add(String name, String policy) {
