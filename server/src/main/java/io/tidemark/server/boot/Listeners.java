@@ -67,8 +67,6 @@ import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.metrics.TopicMeters;
 import io.tidemark.server.plain.PlainAccess;
 import io.tidemark.server.txn.TxnService;
-import io.tidemark.wire.v1.GroupServiceGrpc;
-import io.tidemark.wire.v1.TransactionServiceGrpc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -223,7 +221,7 @@ final class Listeners {
                 new ProduceService(api.produce(), clients),
                 new FetchService(api.fetch(), api.offsets(), clients),
                 new MetadataService(api.metadata(), clients),
-                new UnaryService(GroupServiceGrpc.getServiceDescriptor(), groupMethods, clients));
+                new UnaryService(groupMethods, clients));
     }
 
     private GrpcListeners.Services forClients(BrokerRuntime runtime, Components components, StreamContext clients) {
@@ -231,7 +229,6 @@ final class Listeners {
         services.addAll(List.of(
                 new AdminService(api.admin(), clients),
                 new UnaryService(
-                        TransactionServiceGrpc.getServiceDescriptor(),
                         new TransactionMethods(api.transactions(), api.groups(), api.metadata()),
                         clients),
                 new LagService(api.lag(), clients),

@@ -16,12 +16,13 @@ import java.util.function.Consumer;
 
 /** A service of unary calls whose responses carry their errors, on a gRPC listener. */
 public final class UnaryService implements BindableService {
-    private final ServiceDescriptor descriptor;
     private final Methods methods;
     private final RequestMeters meters;
 
     /** All methods of a service, without a transport. */
     public interface Methods {
+        ServiceDescriptor descriptor();
+
         /**
          * Runs one call. The callback runs exactly once, on any thread; every refusal is a response with an error.
          *
@@ -31,8 +32,7 @@ public final class UnaryService implements BindableService {
                 Caller caller, String host, MethodDescriptor<Q, A> method, Q request, Consumer<A> callback);
     }
 
-    public UnaryService(ServiceDescriptor descriptor, Methods methods, StreamContext context) {
-        this.descriptor = descriptor;
+    public UnaryService(Methods methods, StreamContext context) {
         this.methods = methods;
         this.meters = context.meters();
     }
@@ -40,6 +40,7 @@ public final class UnaryService implements BindableService {
     @Override
     @SuppressWarnings("unchecked") // every response is a message
     public ServerServiceDefinition bindService() {
+        ServiceDescriptor descriptor = methods.descriptor();
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor);
         descriptor.getMethods().forEach(method -> bind(service, (MethodDescriptor<?, ? extends Message>) method));
         return service.build();

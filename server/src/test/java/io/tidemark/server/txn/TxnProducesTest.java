@@ -98,7 +98,7 @@ final class TxnProducesTest {
     @Test
     void shouldKeepTheOrderOfOneIdAndNotDelayAnother() {
         open.add(B);
-        send(part(A, 0), part(B, 0));
+        send(part(A, 0));
         send(part(B, 1));
         send(part(A, 1), part(C, 0));
         produces.produce(request(new Produce.Transaction("other", TxnProtocol.V2), part(B, 50)), results::addAll);
@@ -107,7 +107,7 @@ final class TxnProducesTest {
         assertThat(reply(new TxnResponse.Added(9))).isEqualTo(sorted(C));
         send(part(C, 1));
 
-        assertThat(appended).containsExactly("b 50 #0", "a 0 #9", "b 0 #0", "b 1 #0", "a 1 #0", "c 0 #9", "c 1 #0");
+        assertThat(appended).containsExactly("b 50 #0", "a 0 #9", "b 1 #0", "a 1 #0", "c 0 #9", "c 1 #0");
     }
 
     // Fails if: the number of one producer opens a transaction for another

@@ -2,6 +2,7 @@ package io.tidemark.server.grpc.group;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.Response;
@@ -50,6 +51,11 @@ public final class GroupMethods implements UnaryService.Methods {
         this.api = api;
         this.metadata = metadata;
         this.sessionTimeoutMs = sessionTimeoutMs;
+    }
+
+    @Override
+    public ServiceDescriptor descriptor() {
+        return GroupServiceGrpc.getServiceDescriptor();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tidemark.server.grpc.txn;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.Response;
 import io.tidemark.mapping.AdminMapper;
@@ -43,6 +44,7 @@ import io.tidemark.wire.v1.ListTransactionsResponse;
 import io.tidemark.wire.v1.Transaction;
 import io.tidemark.wire.v1.TransactionProducer;
 import io.tidemark.wire.v1.TransactionProducerResponse;
+import io.tidemark.wire.v1.TransactionServiceGrpc;
 import io.tidemark.wire.v1.TransactionState;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -57,6 +59,11 @@ public final class TransactionMethods implements UnaryService.Methods {
         this.api = api;
         this.groups = groups;
         this.metadata = metadata;
+    }
+
+    @Override
+    public ServiceDescriptor descriptor() {
+        return TransactionServiceGrpc.getServiceDescriptor();
     }
 
     @Override
