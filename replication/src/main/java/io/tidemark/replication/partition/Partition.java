@@ -282,11 +282,14 @@ public final class Partition {
         if (error != ErrorCode.NONE) {
             return refusedRead(error, now.view());
         }
-        long end = now.view().endOffset(isolation);
-        ReadRequest request = new ReadRequest(entry.fetchOffset(), maxBytes, end, minimum, lease);
         ConsumerRead read;
         try {
-            read = reads.forConsumer(request, entry.lastFetchedEpoch(), now.view(), isolation, skipper);
+            read = reads.withoutBatches(entry, now.view(), isolation, maxBytes);
+            if (read == null) {
+                long end = now.view().endOffset(isolation);
+                ReadRequest request = new ReadRequest(entry.fetchOffset(), maxBytes, end, minimum, lease);
+                read = reads.forConsumer(request, now.view(), isolation, skipper);
+            }
         } catch (LogClosedException e) {
             return refusedRead(goneError(), view());
         }
@@ -477,7 +480,8 @@ public final class Partition {
     }
 
     /** @param isolation with READ_COMMITTED the last stable offset takes the place of the high watermark */
-    public OffsetLookup lookupTime(long timestampMs, int clientLeaderEpoch, Isolation isolation, BooleanSupplier isWanted) {
+    public OffsetLookup lookupTime(
+            long timestampMs, int clientLeaderEpoch, Isolation isolation, BooleanSupplier isWanted) {
         return search(clientLeaderEpoch, isolation, bound -> log.search(new TimeSearch(timestampMs, bound, isWanted)));
     }
 
