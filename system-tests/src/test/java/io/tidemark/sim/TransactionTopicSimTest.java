@@ -54,7 +54,8 @@ final class TransactionTopicSimTest {
         assertThat(topic()).isNull();
         cluster.await("a coordinator", () -> find() instanceof Located, PATIENCE);
 
-        assertThat(topic().partitions().values()).allMatch(state -> state.replicas().size() == 3);
+        assertThat(topic().partitions().values())
+                .allMatch(state -> state.replicas().size() == 3);
         assertThat(topic().configs())
                 .containsEntry("cleanup.policy", "compact")
                 .containsEntry("min.insync.replicas", "2");
@@ -99,7 +100,8 @@ final class TransactionTopicSimTest {
     }
 
     private void raiseFormat() {
-        cluster.ask(token -> new ClusterEvent.FormatUpgradeRequested(token, StorageFormat.TRANSACTIONS, ClusterEvent.Effect.APPLIED));
+        cluster.ask(token -> new ClusterEvent.FormatUpgradeRequested(
+                token, StorageFormat.TRANSACTIONS, ClusterEvent.Effect.APPLIED));
         cluster.run(Duration.ofSeconds(1));
     }
 

@@ -19,7 +19,8 @@ final class GroupKeys {
                     "The segment.bytes of __consumer_offsets, when it is created. Smaller segments are compacted sooner, and load faster.");
     static final ConfigKey<Duration> COMMIT_TIMEOUT = ConfigKey.millis("offsets.commit.timeout.ms", 1)
             .withDefault("5000")
-            .doc("How long a request to the coordinator of a group or a transaction waits for its write to be committed.");
+            .doc(
+                    "How long a request to the coordinator of a group or a transaction waits for its write to be committed.");
     static final ConfigKey<Integer> RETENTION_MINUTES = ConfigKey.integer("offsets.retention.minutes", 1, MAX)
             .withDefault("10080")
             .doc(

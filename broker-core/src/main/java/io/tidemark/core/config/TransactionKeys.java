@@ -9,24 +9,29 @@ final class TransactionKeys {
     static final ConfigKey<Integer> PARTITIONS = ConfigKey.integer("transaction.state.log.num.partitions", 1, 1000)
             .withDefault("50")
             .doc("Partitions of __transaction_state, when it is created.");
-    static final ConfigKey<Integer> REPLICATION_FACTOR = ConfigKey.integer("transaction.state.log.replication.factor", 1, 100)
+    static final ConfigKey<Integer> REPLICATION_FACTOR = ConfigKey.integer(
+                    "transaction.state.log.replication.factor", 1, 100)
             .withDefault("3")
-            .doc("Replicas of __transaction_state, when it is created. Transactions are unavailable until that many brokers are live.");
+            .doc(
+                    "Replicas of __transaction_state, when it is created. Transactions are unavailable until that many brokers are live.");
     static final ConfigKey<Integer> MIN_ISR = ConfigKey.integer("transaction.state.log.min.isr", 1, 100)
             .withDefault("2")
-            .doc("The min.insync.replicas of __transaction_state, when it is created; it is lowered to the number of replicas.");
+            .doc(
+                    "The min.insync.replicas of __transaction_state, when it is created; it is lowered to the number of replicas.");
     static final ConfigKey<Integer> SEGMENT_BYTES = ConfigKey.integer("transaction.state.log.segment.bytes", 1024, MAX)
             .withDefault("16777216")
             .doc("The segment.bytes of __transaction_state, when it is created.");
     static final ConfigKey<Integer> MAX_TIMEOUT = ConfigKey.integer("transaction.max.timeout.ms", 1, MAX)
             .withDefault("900000")
-            .doc("The longest transaction timeout that a producer may ask for, and so how long one can hold back readers of committed records.");
+            .doc(
+                    "The longest transaction timeout that a producer may ask for, and so how long one can hold back readers of committed records.");
     static final ConfigKey<Duration> ID_EXPIRATION = ConfigKey.millis("transactional.id.expiration.ms", 1)
             .withDefault("604800000")
             .doc("How long the coordinator keeps a transactional id that is unused and has no open transaction.");
     static final ConfigKey<Long> MEMORY_BYTES = ConfigKey.longInteger("transaction.memory.max.bytes", 0, Long.MAX_VALUE)
             .withDefault("0")
-            .doc("The heap that the transactional ids and their transactions on this broker may take; 0 means 1/16 of the heap.");
+            .doc(
+                    "The heap that the transactional ids and their transactions on this broker may take; 0 means 1/16 of the heap.");
 
     private TransactionKeys() {}
 

@@ -271,15 +271,42 @@ public final class ErrorGuide {
                     ErrorCode.OFFSET_METADATA_TOO_LARGE,
                     "the metadata of an offset is longer than offset.metadata.max.bytes",
                     "Commit shorter metadata, or raise offset.metadata.max.bytes."),
-entry(ErrorCode.INVALID_TXN_STATE, "the transaction is not in a state that allows the request: it has ended, or ended the other way", "Abort the transaction, and begin a new one."),
-entry(ErrorCode.INVALID_PRODUCER_ID_MAPPING, "the transactional id has expired, or has another producer id", "Create a new producer."),
-entry(ErrorCode.INVALID_TRANSACTION_TIMEOUT, "the transaction timeout is not positive, or exceeds transaction.max.timeout.ms", "Lower the producer's transaction.timeout.ms."),
-entry(ErrorCode.CONCURRENT_TRANSACTIONS, "the producer's previous transaction is still being completed", "Retry; if it persists, see tidemark txn describe."),
-entry(ErrorCode.PRODUCER_FENCED, "another producer has taken over the transactional id, or an operator aborted its transaction", "Close this producer; give each running producer its own transactional id."),
-entry(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, "the coordinator knows no such transactional id", "List the ids with tidemark txn list."),
-entry(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "the principal may not use this transactional id", "Allow WRITE on the transactional id with tidemark acl."),
-entry(ErrorCode.UNSTABLE_OFFSET_COMMIT, "an open transaction has committed offsets for the partition", "Retry; if it persists, see tidemark txn list."),
-entry(ErrorCode.FORMAT_TOO_OLD, "the cluster's storage format does not have the feature", "Upgrade all brokers, then run tidemark cluster upgrade-format."));
+            entry(
+                    ErrorCode.INVALID_TXN_STATE,
+                    "the transaction is not in a state that allows the request: it has ended, or ended the other way",
+                    "Abort the transaction, and begin a new one."),
+            entry(
+                    ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+                    "the transactional id has expired, or has another producer id",
+                    "Create a new producer."),
+            entry(
+                    ErrorCode.INVALID_TRANSACTION_TIMEOUT,
+                    "the transaction timeout is not positive, or exceeds transaction.max.timeout.ms",
+                    "Lower the producer's transaction.timeout.ms."),
+            entry(
+                    ErrorCode.CONCURRENT_TRANSACTIONS,
+                    "the producer's previous transaction is still being completed",
+                    "Retry; if it persists, see tidemark txn describe."),
+            entry(
+                    ErrorCode.PRODUCER_FENCED,
+                    "another producer has taken over the transactional id, or an operator aborted its transaction",
+                    "Close this producer; give each running producer its own transactional id."),
+            entry(
+                    ErrorCode.TRANSACTIONAL_ID_NOT_FOUND,
+                    "the coordinator knows no such transactional id",
+                    "List the ids with tidemark txn list."),
+            entry(
+                    ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    "the principal may not use this transactional id",
+                    "Allow WRITE on the transactional id with tidemark acl."),
+            entry(
+                    ErrorCode.UNSTABLE_OFFSET_COMMIT,
+                    "an open transaction has committed offsets for the partition",
+                    "Retry; if it persists, see tidemark txn list."),
+            entry(
+                    ErrorCode.FORMAT_TOO_OLD,
+                    "the cluster's storage format does not have the feature",
+                    "Upgrade all brokers, then run tidemark cluster upgrade-format."));
 
     private ErrorGuide() {}
 

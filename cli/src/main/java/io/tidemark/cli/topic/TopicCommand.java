@@ -63,7 +63,10 @@ public final class TopicCommand {
         @Mixin
         private OutputOption output = new OutputOption();
 
-        @Option(names = "--internal", description = "include " + TopicNames.OFFSETS + " and " + TopicNames.TRANSACTIONS + "; default: omit them")
+        @Option(
+                names = "--internal",
+                description =
+                        "include " + TopicNames.OFFSETS + " and " + TopicNames.TRANSACTIONS + "; default: omit them")
         private boolean internal;
 
         @Override

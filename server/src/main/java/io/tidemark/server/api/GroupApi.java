@@ -82,7 +82,8 @@ public final class GroupApi {
             return NOTHING_TO_CANCEL;
         } else if (subject(request) instanceof CommitInTransaction) {
             // Only TransactionApi checks the transactional id and asks its coordinator.
-            callback.accept(new Failed(GroupError.INVALID_REQUEST, "offsets of a transaction need its transactional id"));
+            callback.accept(
+                    new Failed(GroupError.INVALID_REQUEST, "offsets of a transaction need its transactional id"));
             return NOTHING_TO_CANCEL;
         } else if (request instanceof ConsumerHeartbeat heartbeat) {
             heartbeat(caller, heartbeat, callback);
@@ -189,7 +190,8 @@ public final class GroupApi {
 
     /** Submits the allowed part of a request, as a validation if the request is one. */
     private void submitAs(GroupRequest request, GroupRequest allowed, Consumer<Response> callback) {
-        coordinator.submit(request instanceof Validation ? new Validation(allowed.group(), allowed) : allowed, callback);
+        coordinator.submit(
+                request instanceof Validation ? new Validation(allowed.group(), allowed) : allowed, callback);
     }
 
     /** Checks the rights of a commit as {@link #call} does, and gives what is allowed to {@code submit}. */
@@ -209,7 +211,13 @@ public final class GroupApi {
             BiConsumer<CommitOffsets, Consumer<Response>> submit,
             Consumer<Response> callback) {
         SortedMap<TopicPartition, Commit> offsets = new TreeMap<>(request.offsets());
-        change(caller, offsets.keySet(), done -> submit.accept(new CommitOffsets(request.token(), request.group(), request.member(), request.epoch(), offsets), done), callback);
+        change(
+                caller,
+                offsets.keySet(),
+                done -> submit.accept(
+                        new CommitOffsets(request.token(), request.group(), request.member(), request.epoch(), offsets),
+                        done),
+                callback);
     }
 
     private static void deleteOffsets(
@@ -218,7 +226,11 @@ public final class GroupApi {
             BiConsumer<DeleteOffsets, Consumer<Response>> submit,
             Consumer<Response> callback) {
         SortedSet<TopicPartition> partitions = new TreeSet<>(request.partitions());
-        change(caller, partitions, done -> submit.accept(new DeleteOffsets(request.token(), request.group(), partitions), done), callback);
+        change(
+                caller,
+                partitions,
+                done -> submit.accept(new DeleteOffsets(request.token(), request.group(), partitions), done),
+                callback);
     }
 
     /** Removes the refused ones from a request's partitions, submits the request, and adds them to its results. */
@@ -249,14 +261,21 @@ public final class GroupApi {
         SortedSet<TopicPartition> refused =
                 allowed == null ? new TreeSet<>() : removeRefused(caller, Operation.DESCRIBE, allowed);
         return coordinator.submit(
-                new FetchOffsets(request.token(), request.group(), request.member(), request.epoch(), allowed, request.requireStable()),
+                new FetchOffsets(
+                        request.token(),
+                        request.group(),
+                        request.member(),
+                        request.epoch(),
+                        allowed,
+                        request.requireStable()),
                 response -> {
                     if (response instanceof Response.Fetched fetched) {
                         SortedMap<TopicPartition, Offset> visible = new TreeMap<>(fetched.offsets());
                         SortedSet<TopicPartition> unstable = new TreeSet<>(fetched.unstable());
                         if (allowed == null) {
                             Map<String, Boolean> sees = new HashMap<>();
-                            Predicate<TopicPartition> isHidden = each -> !sees.computeIfAbsent(each.topic(), caller::sees);
+                            Predicate<TopicPartition> isHidden =
+                                    each -> !sees.computeIfAbsent(each.topic(), caller::sees);
                             visible.keySet().removeIf(isHidden);
                             unstable.removeIf(isHidden);
                         }

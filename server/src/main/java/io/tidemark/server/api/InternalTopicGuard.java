@@ -68,7 +68,8 @@ public final class InternalTopicGuard implements AdminRoute {
         } else if (existing != null && (!isCompacted(existing.configs()) || view.format() < topic.format())) {
             // The first release lets users create an ordinary topic of this name. They must be able to delete it.
             return null;
-        } else if (request instanceof DeleteTopicRequest delete && delete.getName().equals(name)) {
+        } else if (request instanceof DeleteTopicRequest delete
+                && delete.getName().equals(name)) {
             return "it stores " + topic.content();
         } else if (request instanceof AddPartitionsRequest add && add.getName().equals(name)) {
             return "its number of partitions determines where each " + topic.user() + " is stored";

@@ -50,7 +50,11 @@ public final class ProduceApi {
         }
         return handler.produce(
                 new Produce.Request(
-                        request.acks(), Math.min(MAX_TIMEOUT_MS, request.timeoutMs()), accepted, request.origin(), request.transaction()),
+                        request.acks(),
+                        Math.min(MAX_TIMEOUT_MS, request.timeoutMs()),
+                        accepted,
+                        request.origin(),
+                        request.transaction()),
                 results -> callback.accept(order.merge(results)));
     }
 

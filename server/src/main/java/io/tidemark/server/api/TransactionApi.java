@@ -140,7 +140,8 @@ public final class TransactionApi {
     private static Optional<Failed> malformed(String id) {
         return id.isEmpty() || id.length() > TxnSettings.MAX_ID_LENGTH
                 ? Optional.of(new Failed(
-                        ErrorCode.INVALID_REQUEST, "a transactional id must have 1 to " + TxnSettings.MAX_ID_LENGTH + " characters"))
+                        ErrorCode.INVALID_REQUEST,
+                        "a transactional id must have 1 to " + TxnSettings.MAX_ID_LENGTH + " characters"))
                 : Optional.empty();
     }
 
@@ -168,7 +169,12 @@ public final class TransactionApi {
             Map<String, Boolean> sees = new HashMap<>();
             partitions.removeIf(each -> !sees.computeIfAbsent(each.topic(), caller::sees));
             return new TxnResponse.Described(new TxnDescription(
-                    all.transactionalId(), all.state(), all.producer(), all.timeoutMs(), all.startTimeMs(), partitions));
+                    all.transactionalId(),
+                    all.state(),
+                    all.producer(),
+                    all.timeoutMs(),
+                    all.startTimeMs(),
+                    partitions));
         }
         return response;
     }

@@ -192,7 +192,8 @@ final class Listeners {
         LimitMeters.register(runtime.registry(), readBuffers);
         return new BrokerApi(
                 new ProduceApi(
-                        components.topics().produces(components.transactions()::produce), components.producerIds()::allocate),
+                        components.topics().produces(components.transactions()::produce),
+                        components.producerIds()::allocate),
                 new FetchApi(
                         components.topics().fetches(budgets.fetches(replicas.fetches()::fetch)),
                         config.requests().fetchMaxBytes(),

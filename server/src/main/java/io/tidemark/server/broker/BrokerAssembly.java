@@ -59,7 +59,8 @@ public final class BrokerAssembly {
                 Transactions::close);
         commands = steps.start(
                 "controller commands",
-                () -> new ControllerCommands(context, logs, replicas, this::updateCoordinators, peers, epoch, readiness),
+                () -> new ControllerCommands(
+                        context, logs, replicas, this::updateCoordinators, peers, epoch, readiness),
                 ControllerCommands::close);
         steps.start("scrubber", () -> new Scrubber(context, logs, replicas), Scrubber::close);
         diskSpace = steps.start(

@@ -46,7 +46,14 @@ final class CoordinatorTopic {
      * @param factorKey the setting that {@code factor} comes from
      */
     record Spec(
-            String name, int format, String feature, String factorKey, int partitions, int factor, int minIsr, int segmentBytes) {}
+            String name,
+            int format,
+            String feature,
+            String factorKey,
+            int partitions,
+            int factor,
+            int minIsr,
+            int segmentBytes) {}
 
     /**
      * @param partitions of the topic; 0 if there is no usable one

@@ -69,13 +69,15 @@ final class Transactions implements TxnService {
                 brokerId, metadata::view, markers::write, groups.coordinator()::endTransaction, peers.transactions());
         coordinator = new TxnLoop(
                 CoordinatorTopic.host(environment, "transactions"),
-                new TxnSettings(config.maxTimeoutMs(), config.idExpiration().toMillis(), config.maxMemoryBytes() > 0 ? config.maxMemoryBytes() : heapShare),
+                new TxnSettings(
+                        config.maxTimeoutMs(),
+                        config.idExpiration().toMillis(),
+                        config.maxMemoryBytes() > 0 ? config.maxMemoryBytes() : heapShare),
                 context.config().groups().commitTimeout(),
                 new Ports(producerIds));
         CoordinatorRoute route = new CoordinatorRoute(brokerId, metadata::view, coordinator, peers.transactions());
         appends = environment.loops().open("tidemark-txn-appends");
-        produces = new TxnProduces(
-                new Leader(replicas.replication(), environment.clock()), route, appends, heapShare);
+        produces = new TxnProduces(new Leader(replicas.replication(), environment.clock()), route, appends, heapShare);
         offsets = new TxnOffsets(brokerId, groups.topic()::find, groups.coordinator(), coordinator, route);
         LimitMeters.register(
                 environment.registry(),

@@ -116,11 +116,14 @@ public final class MarkerRoute {
         if (requests.isEmpty()) {
             callback.accept(List.of());
         }
-        IntStream.range(0, requests.size()).forEach(i -> call.accept(requests.get(i), result -> {
-            results.set(i, result);
-            if (open.decrementAndGet() == 0) {
-                callback.accept(IntStream.range(0, requests.size()).mapToObj(results::get).toList());
-            }
-        }));
+        IntStream.range(0, requests.size())
+                .forEach(i -> call.accept(requests.get(i), result -> {
+                    results.set(i, result);
+                    if (open.decrementAndGet() == 0) {
+                        callback.accept(IntStream.range(0, requests.size())
+                                .mapToObj(results::get)
+                                .toList());
+                    }
+                }));
     }
 }

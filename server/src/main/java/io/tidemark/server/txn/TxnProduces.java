@@ -75,7 +75,9 @@ public final class TxnProduces {
     public Cancellable produce(Produce.Request request, Consumer<List<Produce.Result>> callback) {
         Produce.Transaction transaction = request.transaction();
         // The leader refuses a transactional produce with other acks.
-        if (transaction == null || request.acks() != Acks.ALL || (!isWaiting(transaction.id()) && opening(request.parts()) == null)) {
+        if (transaction == null
+                || request.acks() != Acks.ALL
+                || (!isWaiting(transaction.id()) && opening(request.parts()) == null)) {
             return leader.produce(request, callback);
         }
         HeldProduce held = new HeldProduce(leader, request, transaction, callback);

@@ -106,7 +106,12 @@ final class AuthorizationTest {
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .map(AuthorizationTest::name)
                 // A token, a lease or the format reveals nothing, and a listing is filtered instead of refused.
-                .filter(name -> !List.of("FetchApi.lease", "GroupApi.newToken", "GroupApi.list", "TransactionApi.isEnabled", "TransactionApi.list")
+                .filter(name -> !List.of(
+                                "FetchApi.lease",
+                                "GroupApi.newToken",
+                                "GroupApi.list",
+                                "TransactionApi.isEnabled",
+                                "TransactionApi.list")
                         .contains(name));
     }
 
@@ -295,10 +300,14 @@ final class AuthorizationTest {
         var transaction = new Produce.Transaction("secret", TxnProtocol.V2);
         return switch (operation) {
             case "TransactionApi.find" -> () -> transactions.find(caller, "secret", this::noteIdRefusal);
-            case "TransactionApi.call" -> () -> transactions.call(caller, new TxnRequest.Describe("secret"), this::noteIdRefusal);
-            case "TransactionApi.addGroup" -> () -> transactions.addGroup(caller, "secret", producer, "g", this::noteIdRefusal);
-            case "TransactionApi.commitOffsets" -> () -> transactions.commitOffsets(caller, transaction, producer, null, this::noteIdRefusal, null);
-            case "TransactionApi.producers" -> () -> errors.add(transactions.producers(caller, SECRET).error());
+            case "TransactionApi.call" ->
+                () -> transactions.call(caller, new TxnRequest.Describe("secret"), this::noteIdRefusal);
+            case "TransactionApi.addGroup" ->
+                () -> transactions.addGroup(caller, "secret", producer, "g", this::noteIdRefusal);
+            case "TransactionApi.commitOffsets" ->
+                () -> transactions.commitOffsets(caller, transaction, producer, null, this::noteIdRefusal, null);
+            case "TransactionApi.producers" ->
+                () -> errors.add(transactions.producers(caller, SECRET).error());
             case "TransactionApi.abortOpenAt" -> () -> transactions.abortOpenAt(caller, SECRET, 0, errors::add);
             default -> throw new AssertionError(operation + " needs a case in this test");
         };

@@ -99,7 +99,8 @@ final class GroupApiTest {
     // Fails if: a request kind needs another right than in Kafka, or a new kind has no case here
     @Test
     void shouldNeedExactlyKafkasRightOnTheGroup() {
-        assertThat(Stream.concat(RIGHTS.keySet().stream(), Stream.of(IN_TRANSACTION)).<Class<?>>map(Object::getClass))
+        assertThat(Stream.concat(RIGHTS.keySet().stream(), Stream.of(IN_TRANSACTION))
+                        .<Class<?>>map(Object::getClass))
                 .containsExactlyInAnyOrder(GroupRequest.class.getPermittedSubclasses());
         for (Operation granted : List.of(READ, DESCRIBE, DELETE)) {
             allow(Access.toGroup(granted, "g"), Access.toGroup(Operation.ALL, "h"));

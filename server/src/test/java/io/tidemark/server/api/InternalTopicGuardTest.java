@@ -96,7 +96,13 @@ final class InternalTopicGuardTest {
     }
 
     private void add(String name, String policy) {
-        topics.put(name, new TopicState(name, new TopicId(1, name.length()), new TreeMap<>(Map.of("cleanup.policy", policy)), new TreeMap<>()));
+        topics.put(
+                name,
+                new TopicState(
+                        name,
+                        new TopicId(1, name.length()),
+                        new TreeMap<>(Map.of("cleanup.policy", policy)),
+                        new TreeMap<>()));
     }
 
     @SuppressWarnings("unchecked") // The rpc's marshaller knows the type of its request.

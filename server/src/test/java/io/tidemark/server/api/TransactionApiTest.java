@@ -58,12 +58,18 @@ final class TransactionApiTest {
     private static final TxnRequest INIT = new TxnRequest.Init("id", 1, null);
     private static final TxnRequest END = new TxnRequest.End("id", PRODUCER, true, TxnProtocol.V2);
     private static final Map<TxnRequest, Access> RIGHTS = Map.of(
-            INIT, WRITE_ID,
-            add(), WRITE_ID,
-            new TxnRequest.Verify("id", PRODUCER, sorted()), WRITE_ID,
-            END, WRITE_ID,
-            new TxnRequest.Describe("id"), DESCRIBE_ID,
-            new TxnRequest.Abort("id", true), Access.toCluster(ALTER));
+            INIT,
+            WRITE_ID,
+            add(),
+            WRITE_ID,
+            new TxnRequest.Verify("id", PRODUCER, sorted()),
+            WRITE_ID,
+            END,
+            WRITE_ID,
+            new TxnRequest.Describe("id"),
+            DESCRIBE_ID,
+            new TxnRequest.Abort("id", true),
+            Access.toCluster(ALTER));
 
     /** The arguments of each call that got through. */
     private final List<List<Object>> reached = new ArrayList<>();
@@ -84,7 +90,9 @@ final class TransactionApiTest {
             RIGHTS.forEach((request, needed) -> {
                 reached.clear();
                 boolean passes = needed.equals(granted) || (needed.equals(DESCRIBE_ID) && granted.equals(WRITE_ID));
-                ErrorCode denial = request instanceof TxnRequest.Abort ? AUTHORIZATION_FAILED : TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+                ErrorCode denial = request instanceof TxnRequest.Abort
+                        ? AUTHORIZATION_FAILED
+                        : TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 
                 assertThat(error(request)).as("%s with %s", request, granted).isEqualTo(passes ? NONE : denial);
                 assertThat(reached).hasSize(passes ? 1 : 0);
@@ -102,19 +110,28 @@ final class TransactionApiTest {
         assertThat(error(new TxnRequest.Verify("id", PRODUCER, sorted(SECRET)))).isEqualTo(AUTHORIZATION_FAILED);
         assertThat(error(add(new TopicPartition(TopicNames.OFFSETS, 0)))).isEqualTo(ErrorCode.INVALID_TOPIC);
         assertThat(error(add(new TopicPartition(TopicNames.TRANSACTIONS, 0)))).isEqualTo(ErrorCode.INVALID_TOPIC);
-        assertThat(error(done -> api.addGroup(caller, "id", PRODUCER, "h", done))).isEqualTo(AUTHORIZATION_FAILED);
+        assertThat(error(done -> api.addGroup(caller, "id", PRODUCER, "h", done)))
+                .isEqualTo(AUTHORIZATION_FAILED);
         assertThat(reached).isEmpty();
 
         assertThat(error(add(OPEN))).isEqualTo(NONE);
-        assertThat(error(done -> api.addGroup(caller, "id", PRODUCER, "g", done))).isEqualTo(NONE);
+        assertThat(error(done -> api.addGroup(caller, "id", PRODUCER, "g", done)))
+                .isEqualTo(NONE);
     }
 
     @Test
     void shouldCommitOnlyTheOffsetsOfTopicsThatTheCallerMayRead() {
         List<Object> outcomes = new ArrayList<>();
         Runnable commit = () -> api.commitOffsets(
-                caller, TXN, PRODUCER, commit(OPEN, SECRET), refused -> outcomes.add(refused.error()), response -> outcomes.add(
-                        response instanceof Response.Failed failed ? failed.error() : ((Response.PartitionResults) response).errors()));
+                caller,
+                TXN,
+                PRODUCER,
+                commit(OPEN, SECRET),
+                refused -> outcomes.add(refused.error()),
+                response -> outcomes.add(
+                        response instanceof Response.Failed failed
+                                ? failed.error()
+                                : ((Response.PartitionResults) response).errors()));
         next = new Response.PartitionResults(new TreeMap<>(Map.of(OPEN, GroupError.NONE)));
 
         allow(DESCRIBE_ID, Access.toGroup(READ, "g"), Access.toTopic(READ, "open"));
@@ -133,7 +150,8 @@ final class TransactionApiTest {
         assertThat(reached.get(0)).startsWith(TXN, PRODUCER, commit(OPEN));
     }
 
-    // Fails if: a right on the topic is enough for a transactional produce, or the copy of the request loses its transaction
+    // Fails if: a right on the topic is enough for a transactional produce, or the copy of the request loses its
+    // transaction
     @Test
     void shouldProduceOnlyWithWriteOnTheId() {
         Produce.Request request = new Produce.Request(
@@ -144,7 +162,8 @@ final class TransactionApiTest {
 
         for (Access onId : List.of(DESCRIBE_ID, WRITE_ID)) {
             allow(onId, Access.toTopic(WRITE, "open"));
-            produces.produce(caller, request, results -> errors.add(results.get(0).error()));
+            produces.produce(
+                    caller, request, results -> errors.add(results.get(0).error()));
         }
 
         assertThat(errors).containsExactly(TRANSACTIONAL_ID_AUTHORIZATION_FAILED, NONE);
@@ -187,7 +206,8 @@ final class TransactionApiTest {
 
     @Test
     void shouldRefuseAnIdThatIsEmptyOrTooLong() {
-        assertThat(Stream.of(0, 1, 1024, 1025).map(length -> error(done -> api.find(Caller.ANONYMOUS, "x".repeat(length), done))))
+        assertThat(Stream.of(0, 1, 1024, 1025)
+                        .map(length -> error(done -> api.find(Caller.ANONYMOUS, "x".repeat(length), done))))
                 .containsExactly(ErrorCode.INVALID_REQUEST, NONE, NONE, ErrorCode.INVALID_REQUEST);
     }
 
@@ -207,7 +227,9 @@ final class TransactionApiTest {
         policy = new AclPolicy(
                 true,
                 List.of(),
-                Stream.of(rights).map(right -> new Acl(Acl.Permission.ALLOW, "eve", right)).toList());
+                Stream.of(rights)
+                        .map(right -> new Acl(Acl.Permission.ALLOW, "eve", right))
+                        .toList());
     }
 
     @SuppressWarnings("unchecked") // The last argument of each method that is used is its callback.

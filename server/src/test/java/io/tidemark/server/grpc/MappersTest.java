@@ -113,13 +113,17 @@ final class MappersTest {
         ProducerIdAndEpoch producer = new ProducerIdAndEpoch(7, Short.MAX_VALUE);
         TopicPartition partition = new TopicPartition("a", 2);
         SortedSet<TopicPartition> partitions = new TreeSet<>(List.of(partition));
-        List<TxnPeers.MarkerWrite> writes = List.of(new TxnPeers.MarkerWrite(partition, new TxnMarker(producer, true, 4, 9)));
+        List<TxnPeers.MarkerWrite> writes =
+                List.of(new TxnPeers.MarkerWrite(partition, new TxnMarker(producer, true, 4, 9)));
 
         assertThat(TxnMapper.fromWire(TxnMapper.toWire(writes))).isEqualTo(writes);
-        for (TxnRequest request : List.of(new TxnRequest.Verify("id", producer, partitions), new TxnRequest.Add("id", producer, partitions, TxnProtocol.V2))) {
+        for (TxnRequest request : List.of(
+                new TxnRequest.Verify("id", producer, partitions),
+                new TxnRequest.Add("id", producer, partitions, TxnProtocol.V2))) {
             assertThat(TxnMapper.fromWire(TxnMapper.toWire(request))).isEqualTo(request);
         }
-        for (TxnResponse response : List.of(new TxnResponse.Added(9), new TxnResponse.Failed(io.tidemark.model.ErrorCode.PRODUCER_FENCED, "why"))) {
+        for (TxnResponse response : List.of(
+                new TxnResponse.Added(9), new TxnResponse.Failed(io.tidemark.model.ErrorCode.PRODUCER_FENCED, "why"))) {
             assertThat(TxnMapper.fromWire(TxnMapper.toWire(response))).isEqualTo(response);
         }
     }

@@ -82,10 +82,16 @@ final class PeersIT extends TwoBrokers {
         ProducerIdAndEpoch producer = new ProducerIdAndEpoch(7, (short) 0);
         TxnPeers peers = new GrpcTxnPeers(one.connections);
 
-        peers.writeMarkers(two.registration(), List.of(new TxnPeers.MarkerWrite(PARTITION, new TxnMarker(producer, true, 0, 1))), errors::addAll);
+        peers.writeMarkers(
+                two.registration(),
+                List.of(new TxnPeers.MarkerWrite(PARTITION, new TxnMarker(producer, true, 0, 1))),
+                errors::addAll);
         assertThat(next(errors).isRetriable()).isTrue();
 
-        peers.submit(two.registration(), new TxnRequest.Verify("id", producer, new TreeSet<>(List.of(PARTITION))), response -> errors.add(((TxnResponse.Failed) response).error()));
+        peers.submit(
+                two.registration(),
+                new TxnRequest.Verify("id", producer, new TreeSet<>(List.of(PARTITION))),
+                response -> errors.add(((TxnResponse.Failed) response).error()));
         assertThat(next(errors)).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     }
 

@@ -49,8 +49,14 @@ final class PlainGroupsIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         brokers = new ThreeBrokers(
-                directory, Map.of("offsets.topic.num.partitions", "3",
-                "transaction.state.log.num.partitions", "3", "group.consumer.heartbeat.interval.ms", "100"));
+                directory,
+                Map.of(
+                        "offsets.topic.num.partitions",
+                        "3",
+                        "transaction.state.log.num.partitions",
+                        "3",
+                        "group.consumer.heartbeat.interval.ms",
+                        "100"));
     }
 
     @AfterAll

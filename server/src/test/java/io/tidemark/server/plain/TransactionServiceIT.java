@@ -76,7 +76,10 @@ final class TransactionServiceIT {
     void createTopic(TestInfo test) {
         id = test.getTestMethod().orElseThrow().getName();
         eventually(() -> ErrorCodes.fromWire(brokers.createTopic(id, PARTITIONS.size())) == NONE);
-        eventually(() -> PARTITIONS.stream().map(this::leader).collect(Collectors.toSet()).equals(Set.of(1, 2, 3)));
+        eventually(() -> PARTITIONS.stream()
+                .map(this::leader)
+                .collect(Collectors.toSet())
+                .equals(Set.of(1, 2, 3)));
         coordinator = retried(1, TransactionServiceGrpc.getFindTransactionCoordinatorMethod(), "transactional_id: $")
                 .getCoordinator()
                 .getId();
@@ -85,24 +88,32 @@ final class TransactionServiceIT {
     @Test
     void shouldShowRecordsAndOffsetsOnlyAfterTheCommit() {
         ProducerIdAndEpoch producer = init();
-        PARTITIONS.forEach(partition -> assertThat(produce(producer, partition, "a", "b", "c")).containsOnly(NONE));
-        int group = retried(1, GroupServiceGrpc.getFindCoordinatorMethod(), "group: $").getCoordinator().getId();
+        PARTITIONS.forEach(partition ->
+                assertThat(produce(producer, partition, "a", "b", "c")).containsOnly(NONE));
+        int group = retried(1, GroupServiceGrpc.getFindCoordinatorMethod(), "group: $")
+                .getCoordinator()
+                .getId();
         String offsets = of(producer) + "commit { group: $ offsets { partition { topic: $ } offset: 5 } }";
-        assertThat(retried(group, TransactionServiceGrpc.getCommitTransactionOffsetsMethod(), offsets).getResultsList())
+        assertThat(retried(group, TransactionServiceGrpc.getCommitTransactionOffsetsMethod(), offsets)
+                        .getResultsList())
                 .extracting(result -> ErrorCodes.fromWire(result.getError()))
                 .containsExactly(NONE);
 
         assertThat(describe().getPartitionsCount()).isEqualTo(4);
-        assertThat(call(coordinator, TransactionServiceGrpc.getListTransactionsMethod(), "").getTransactionsList())
-                .anyMatch(each -> each.getTransactionalId().equals(id) && each.getState() == TransactionState.TRANSACTION_STATE_ONGOING);
+        assertThat(call(coordinator, TransactionServiceGrpc.getListTransactionsMethod(), "")
+                        .getTransactionsList())
+                .anyMatch(each -> each.getTransactionalId().equals(id)
+                        && each.getState() == TransactionState.TRANSACTION_STATE_ONGOING);
         PARTITIONS.forEach(partition -> assertThat(committed(partition)).isEmpty());
         String stable = "group: $ require_stable: true";
-        assertThat(error(group, GroupServiceGrpc.getFetchOffsetsMethod(), stable)).isEqualTo(ErrorCode.UNSTABLE_OFFSET_COMMIT);
+        assertThat(error(group, GroupServiceGrpc.getFetchOffsetsMethod(), stable))
+                .isEqualTo(ErrorCode.UNSTABLE_OFFSET_COMMIT);
 
         end(producer, true);
 
         PARTITIONS.forEach(partition -> eventually(() -> committed(partition).equals(List.of("a", "b", "c"))));
-        assertThat(retried(group, GroupServiceGrpc.getFetchOffsetsMethod(), stable).getOffsetsList())
+        assertThat(retried(group, GroupServiceGrpc.getFetchOffsetsMethod(), stable)
+                        .getOffsetsList())
                 .extracting(GroupOffset::getOffset)
                 .containsExactly(5L);
         eventually(() -> describe().getState() == TransactionState.TRANSACTION_STATE_COMPLETE_COMMIT);
@@ -117,7 +128,8 @@ final class TransactionServiceIT {
 
         ProducerIdAndEpoch third = init();
 
-        PARTITIONS.forEach(partition -> assertThat(produce(second, partition, "late")).containsOnly(ErrorCode.INVALID_PRODUCER_EPOCH));
+        PARTITIONS.forEach(partition ->
+                assertThat(produce(second, partition, "late")).containsOnly(ErrorCode.INVALID_PRODUCER_EPOCH));
         assertThat(error(coordinator, TransactionServiceGrpc.getEndTransactionMethod(), of(second) + "commit: true"))
                 .isEqualTo(ErrorCode.PRODUCER_FENCED);
         assertThat(produce(third, 0, "kept")).containsOnly(NONE);
@@ -128,16 +140,19 @@ final class TransactionServiceIT {
     @Test
     void shouldLetAnOperatorAbortInOnePartitionOrAtTheCoordinator() {
         ProducerIdAndEpoch producer = init();
-        PARTITIONS.forEach(partition -> assertThat(produce(producer, partition, "a")).containsOnly(NONE));
+        PARTITIONS.forEach(
+                partition -> assertThat(produce(producer, partition, "a")).containsOnly(NONE));
         assertThat(openAt(0)).containsExactly(0L);
 
         var abortHanging = TransactionServiceGrpc.getAbortHangingTransactionMethod();
-        assertThat(error(leader(0), abortHanging, "partition { topic: $ } first_offset: 1")).isEqualTo(ErrorCode.INVALID_TXN_STATE);
+        assertThat(error(leader(0), abortHanging, "partition { topic: $ } first_offset: 1"))
+                .isEqualTo(ErrorCode.INVALID_TXN_STATE);
         assertThat(error(leader(0), abortHanging, "partition { topic: $ }")).isEqualTo(NONE);
         assertThat(openAt(0)).containsExactly(-1L);
 
         var abort = TransactionServiceGrpc.getAbortTransactionMethod();
-        assertThat(error(coordinator, abort, "transactional_id: $ validate_only: true")).isEqualTo(NONE);
+        assertThat(error(coordinator, abort, "transactional_id: $ validate_only: true"))
+                .isEqualTo(NONE);
         assertThat(describe().getState()).isEqualTo(TransactionState.TRANSACTION_STATE_ONGOING);
         assertThat(error(coordinator, abort, "transactional_id: $")).isEqualTo(NONE);
         eventually(() -> openAt(1).equals(List.of(-1L)));
@@ -147,7 +162,8 @@ final class TransactionServiceIT {
     @Test
     void shouldCompleteAfterTheCoordinatorMovedAndATopicWasDeleted() {
         ProducerIdAndEpoch producer = init();
-        PARTITIONS.forEach(partition -> assertThat(produce(producer, partition, "a")).containsOnly(NONE));
+        PARTITIONS.forEach(
+                partition -> assertThat(produce(producer, partition, "a")).containsOnly(NONE));
         brokers.deleteTopic(id);
         coordinator = brokers.otherThan(coordinator);
         eventually(() -> ErrorCodes.fromWire(brokers.transfer(TopicNames.TRANSACTIONS, 0, coordinator)) == NONE);
@@ -166,26 +182,41 @@ final class TransactionServiceIT {
                         error(coordinator, end, "transactional_id: $ producer { epoch: 65536 }"),
                         error(1, TransactionServiceGrpc.getDescribeProducersMethod(), "")))
                 .containsOnly(INVALID_REQUEST);
-        assertThat(error(coordinator, TransactionServiceGrpc.getInitTransactionsMethod(), "transactional_id: $ timeout_ms: 900001"))
+        assertThat(error(
+                        coordinator,
+                        TransactionServiceGrpc.getInitTransactionsMethod(),
+                        "transactional_id: $ timeout_ms: 900001"))
                 .isEqualTo(ErrorCode.INVALID_TRANSACTION_TIMEOUT);
         assertThat(error(1, AdminServiceGrpc.getDeleteTopicMethod(), "name: '__transaction_state'"))
                 .isEqualTo(ErrorCode.POLICY_VIOLATION);
     }
 
     private ProducerIdAndEpoch init() {
-        return TxnMapper.fromWire(retried(coordinator, TransactionServiceGrpc.getInitTransactionsMethod(), "transactional_id: $ timeout_ms: 60000").getProducer());
+        return TxnMapper.fromWire(retried(
+                        coordinator,
+                        TransactionServiceGrpc.getInitTransactionsMethod(),
+                        "transactional_id: $ timeout_ms: 60000")
+                .getProducer());
     }
 
     private ProducerIdAndEpoch end(ProducerIdAndEpoch producer, boolean commit) {
-        return TxnMapper.fromWire(retried(coordinator, TransactionServiceGrpc.getEndTransactionMethod(), of(producer) + "commit: " + commit).getProducer());
+        return TxnMapper.fromWire(retried(
+                        coordinator,
+                        TransactionServiceGrpc.getEndTransactionMethod(),
+                        of(producer) + "commit: " + commit)
+                .getProducer());
     }
 
     private Transaction describe() {
-        return retried(coordinator, TransactionServiceGrpc.getDescribeTransactionMethod(), "transactional_id: $").getTransaction();
+        return retried(coordinator, TransactionServiceGrpc.getDescribeTransactionMethod(), "transactional_id: $")
+                .getTransaction();
     }
 
     private List<Long> openAt(int partition) {
-        return retried(leader(partition), TransactionServiceGrpc.getDescribeProducersMethod(), "partition { topic: $ partition: " + partition + " }")
+        return retried(
+                        leader(partition),
+                        TransactionServiceGrpc.getDescribeProducersMethod(),
+                        "partition { topic: $ partition: " + partition + " }")
                 .getProducersList()
                 .stream()
                 .map(DescribeProducersResponse.Producer::getOpenTransactionFirstOffset)
@@ -194,29 +225,34 @@ final class TransactionServiceIT {
 
     /** Sends a request for each value, from sequence 0, without waiting between them; and all again after a retriable error. */
     private List<ErrorCode> produce(ProducerIdAndEpoch producer, int partition, String... values) {
-        return await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(
-                () -> {
-                    Received<ProduceResponse> responses = new Received<>();
-                    StreamObserver<ProduceRequest> stream = ProduceServiceGrpc.newStub(brokers.channel(leader(partition))).produce(responses);
-                    for (int i = 0; i < values.length; i++) {
-                        ProduceRequest.Builder request = ProduceRequest.newBuilder()
-                                .setTransactionalId(id)
-                                .setAcks(Acks.ACKS_ALL)
-                                .setTimeoutMs(10_000);
-                        request.addPartitionsBuilder()
-                                .setTopic(id)
-                                .setPartition(partition)
-                                .setLeaderEpoch(-1)
-                                .setBatches(ByteString.copyFrom(batch(producer, i, values[i])));
-                        stream.onNext(request.build());
-                    }
-                    stream.onCompleted();
-                    responses.awaitEnd();
-                    return responses.messages().stream()
-                            .map(response -> ErrorCodes.fromWire(response.getResults(0).getError()))
-                            .toList();
-                },
-                errors -> errors.stream().noneMatch(ErrorCode::isRetriable));
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> {
+                            Received<ProduceResponse> responses = new Received<>();
+                            StreamObserver<ProduceRequest> stream = ProduceServiceGrpc.newStub(
+                                            brokers.channel(leader(partition)))
+                                    .produce(responses);
+                            for (int i = 0; i < values.length; i++) {
+                                ProduceRequest.Builder request = ProduceRequest.newBuilder()
+                                        .setTransactionalId(id)
+                                        .setAcks(Acks.ACKS_ALL)
+                                        .setTimeoutMs(10_000);
+                                request.addPartitionsBuilder()
+                                        .setTopic(id)
+                                        .setPartition(partition)
+                                        .setLeaderEpoch(-1)
+                                        .setBatches(ByteString.copyFrom(batch(producer, i, values[i])));
+                                stream.onNext(request.build());
+                            }
+                            stream.onCompleted();
+                            responses.awaitEnd();
+                            return responses.messages().stream()
+                                    .map(response -> ErrorCodes.fromWire(
+                                            response.getResults(0).getError()))
+                                    .toList();
+                        },
+                        errors -> errors.stream().noneMatch(ErrorCode::isRetriable));
     }
 
     private List<String> committed(int partition) {
@@ -230,7 +266,8 @@ final class TransactionServiceIT {
         List<String> values = new ArrayList<>();
         RecordBatches.of(result.getBatches().asReadOnlyByteBuffer())
                 .forEach(batch -> batch.records()
-                        .forEach(each -> values.add(StandardCharsets.UTF_8.decode(each.value()).toString())));
+                        .forEach(each -> values.add(
+                                StandardCharsets.UTF_8.decode(each.value()).toString())));
         return values;
     }
 
@@ -250,8 +287,12 @@ final class TransactionServiceIT {
     private <A extends Message> A retried(int broker, MethodDescriptor<?, A> method, String request) {
         A response = await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
-                .until(() -> call(broker, method, request), each -> !AdminMapper.error(each).isRetriable());
-        assertThat(AdminMapper.error(response)).as(AdminMapper.errorMessage(response)).isEqualTo(NONE);
+                .until(
+                        () -> call(broker, method, request),
+                        each -> !AdminMapper.error(each).isRetriable());
+        assertThat(AdminMapper.error(response))
+                .as(AdminMapper.errorMessage(response))
+                .isEqualTo(NONE);
         return response;
     }
 
@@ -259,8 +300,7 @@ final class TransactionServiceIT {
     @SuppressWarnings("unchecked") // The rpc's marshaller knows the type of its request.
     private <Q, A> A call(int broker, MethodDescriptor<Q, A> method, String request) {
         Message.Builder builder = ((MethodDescriptor.PrototypeMarshaller<Message>) method.getRequestMarshaller())
-                .getMessagePrototype()
-                .toBuilder();
+                .getMessagePrototype().toBuilder();
         try {
             TextFormat.merge(request.replace("$", "'" + id + "'"), builder);
         } catch (TextFormat.ParseException e) {

@@ -40,7 +40,7 @@ final class PlainBehindNatIT {
                             advertised,
                             "offsets.topic.num.partitions",
                             "3",
-                "transaction.state.log.num.partitions",
+                            "transaction.state.log.num.partitions",
                             "3"));
             await().atMost(Duration.ofSeconds(30))
                     .until(() ->

@@ -64,7 +64,8 @@ import org.slf4j.LoggerFactory;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SecurityIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Pattern RIGHT = Pattern.compile("^\\| (\\w+) on (?:a|the) (topic|group|transactional id|cluster) \\|(.*)");
+    private static final Pattern RIGHT =
+            Pattern.compile("^\\| (\\w+) on (?:a|the) (topic|group|transactional id|cluster) \\|(.*)");
 
     private SecuredBrokers cluster;
     private TestAuthority foreign;
@@ -187,7 +188,8 @@ final class SecurityIT {
                     "DeleteGroup",
                     "DescribeLag" -> "group: 'secret'";
             case "Heartbeat" -> "group: 'secret' member_id: 'm'";
-            case "FindTransactionCoordinator", "InitTransactions", "DescribeTransaction" -> "transactional_id: 'secret'";
+            case "FindTransactionCoordinator", "InitTransactions", "DescribeTransaction" ->
+                "transactional_id: 'secret'";
             case "EndTransaction", "CommitTransactionOffsets" -> "transactional_id: 'secret' producer {}";
             default -> "";
         };

@@ -72,7 +72,8 @@ final class TxnProducesTest {
 
         requests.forEach(request -> produces.produce(request, results::addAll));
 
-        assertThat(handled).zipSatisfy(requests, (actual, sent) -> assertThat(actual).isSameAs(sent));
+        assertThat(handled)
+                .zipSatisfy(requests, (actual, sent) -> assertThat(actual).isSameAs(sent));
         assertThat(asked).isEmpty();
     }
 
@@ -83,7 +84,9 @@ final class TxnProducesTest {
         Produce.Request request = request(TXN, part(A, 1), part(B, 2), part(C, 3));
 
         produces.produce(request, results::addAll);
-        request.parts().forEach(part -> part.batches().duplicate().put(new byte[part.batches().remaining()]));
+        request.parts()
+                .forEach(part ->
+                        part.batches().duplicate().put(new byte[part.batches().remaining()]));
         assertThat(appended).isEmpty();
 
         assertThat(reply(new TxnResponse.Added(9))).isEqualTo(sorted(A, C));
@@ -258,7 +261,8 @@ final class TxnProducesTest {
 
         private Produce.Result append(Produce.Part part) {
             if (part.batches().get(RecordBatch.MAGIC_AT) == RecordBatch.MAGIC) {
-                appended.add(part.partition().topic() + " " + RecordBatch.at(part.batches(), 0).baseSequence() + " #" + part.transactionNumber());
+                appended.add(part.partition().topic() + " "
+                        + RecordBatch.at(part.batches(), 0).baseSequence() + " #" + part.transactionNumber());
             }
             if (part.transactionNumber() != TxnMarker.NO_NUMBER) {
                 open.add(part.partition());

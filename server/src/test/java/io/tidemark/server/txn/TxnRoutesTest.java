@@ -207,7 +207,8 @@ final class TxnRoutesTest {
         @Override
         public void writeMarkers(
                 BrokerRegistration leader, List<MarkerWrite> writes, Consumer<List<ErrorCode>> callback) {
-            List<TopicPartition> partitions = writes.stream().map(MarkerWrite::partition).toList();
+            List<TopicPartition> partitions =
+                    writes.stream().map(MarkerWrite::partition).toList();
             calls.add("broker " + leader.id() + ": " + partitions);
             remoteMarkers.add(() -> callback.accept(partitions.stream()
                     .map(each -> each.equals(at(2)) ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE)

@@ -33,11 +33,11 @@ public record GroupPlan(String name, List<MemberKind> members) {
             Long.toString(SESSION_TIMEOUT.toMillis()),
             "offsets.topic.num.partitions",
             "3",
-                "transaction.state.log.num.partitions",
+            "transaction.state.log.num.partitions",
             "3",
             "offsets.topic.segment.bytes",
             "65536",
-                "transaction.state.log.segment.bytes",
+            "transaction.state.log.segment.bytes",
             "65536");
 
     /** A client library and a protocol. */

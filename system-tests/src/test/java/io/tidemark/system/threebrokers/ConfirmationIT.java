@@ -87,9 +87,16 @@ final class ConfirmationIT extends CommandsIT {
     @Override
     ThreeBrokers newCluster(Path directory) throws Exception {
         return new ThreeBrokers(
-                directory, Map.of("offsets.topic.num.partitions", "1",
-                "transaction.state.log.num.partitions", "1", "offsets.topic.replication.factor", "1",
-                "transaction.state.log.replication.factor", "1"));
+                directory,
+                Map.of(
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "transaction.state.log.num.partitions",
+                        "1",
+                        "offsets.topic.replication.factor",
+                        "1",
+                        "transaction.state.log.replication.factor",
+                        "1"));
     }
 
     @BeforeAll

@@ -49,12 +49,18 @@ final class GroupCommandsIT extends CommandsIT {
         return new ThreeBrokers(
                 directory,
                 Map.of(
-                        "kafka.listeners", "127.0.0.1:0",
-                        "offsets.topic.num.partitions", "3",
-                "transaction.state.log.num.partitions", "3",
-                        "offsets.topic.replication.factor", "1",
-                "transaction.state.log.replication.factor", "1",
-                        "group.initial.rebalance.delay.ms", "0"));
+                        "kafka.listeners",
+                        "127.0.0.1:0",
+                        "offsets.topic.num.partitions",
+                        "3",
+                        "transaction.state.log.num.partitions",
+                        "3",
+                        "offsets.topic.replication.factor",
+                        "1",
+                        "transaction.state.log.replication.factor",
+                        "1",
+                        "group.initial.rebalance.delay.ms",
+                        "0"));
     }
 
     @BeforeAll

@@ -33,7 +33,7 @@ final class LagIT extends CommandsIT {
                         "100",
                         "offsets.topic.num.partitions",
                         "1",
-                "transaction.state.log.num.partitions",
+                        "transaction.state.log.num.partitions",
                         "1",
                         "controlled.shutdown.enable",
                         "false"));

@@ -38,8 +38,14 @@ final class MonitoringIT extends CommandsIT {
     @Override
     ThreeBrokers newCluster(Path directory) throws Exception {
         return new ThreeBrokers(
-                directory, Map.of("group.lag.sample.interval.ms", "100", "offsets.topic.num.partitions", "1",
-                "transaction.state.log.num.partitions", "1"));
+                directory,
+                Map.of(
+                        "group.lag.sample.interval.ms",
+                        "100",
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "transaction.state.log.num.partitions",
+                        "1"));
     }
 
     @Test

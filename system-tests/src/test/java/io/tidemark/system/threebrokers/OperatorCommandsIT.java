@@ -41,11 +41,11 @@ final class OperatorCommandsIT extends CommandsIT {
                 Map.of(
                         "offsets.topic.num.partitions",
                         "1",
-                "transaction.state.log.num.partitions",
+                        "transaction.state.log.num.partitions",
                         "1",
                         "offsets.topic.replication.factor",
                         "2",
-                "transaction.state.log.replication.factor",
+                        "transaction.state.log.replication.factor",
                         "2",
                         "max.partitions.per.broker",
                         "40"));

@@ -98,16 +98,24 @@ public final class LeaderService extends LeaderServiceGrpc.LeaderServiceImplBase
         UnaryResponder<WriteMarkersResponse> responder = new UnaryResponder<>(observer, meters.of("WriteMarkers"));
         List<MarkerWrite> writes = parse(() -> TxnMapper.fromWire(request), responder);
         if (writes != null) {
-            transactions.writeMarkers(writes, errors -> responder.respond(
-                    WriteMarkersResponse.newBuilder()
-                            .addAllErrors(errors.stream().map(ErrorCodes::toWire).toList())
-                            .build(),
-                    errors.stream().filter(error -> error != ErrorCode.NONE).findFirst().orElse(ErrorCode.NONE)));
+            transactions.writeMarkers(
+                    writes,
+                    errors -> responder.respond(
+                            WriteMarkersResponse.newBuilder()
+                                    .addAllErrors(errors.stream()
+                                            .map(ErrorCodes::toWire)
+                                            .toList())
+                                    .build(),
+                            errors.stream()
+                                    .filter(error -> error != ErrorCode.NONE)
+                                    .findFirst()
+                                    .orElse(ErrorCode.NONE)));
         }
     }
 
     @Override
-    public void confirmPartitions(ConfirmPartitionsRequest request, StreamObserver<ConfirmPartitionsResponse> observer) {
+    public void confirmPartitions(
+            ConfirmPartitionsRequest request, StreamObserver<ConfirmPartitionsResponse> observer) {
         UnaryResponder<ConfirmPartitionsResponse> responder =
                 new UnaryResponder<>(observer, meters.of("ConfirmPartitions"));
         TxnRequest parsed = parse(() -> TxnMapper.fromWire(request), responder);

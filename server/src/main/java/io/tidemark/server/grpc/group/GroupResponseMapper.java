@@ -99,7 +99,8 @@ public final class GroupResponseMapper {
             return Responses.withError(
                     FetchOffsetsResponse.getDefaultInstance(),
                     ErrorCode.UNSTABLE_OFFSET_COMMIT,
-                    "an open transaction has an offset for " + fetched.unstable().first());
+                    "an open transaction has an offset for "
+                            + fetched.unstable().first());
         }
         FetchOffsetsResponse.Builder wire = FetchOffsetsResponse.newBuilder();
         fetched.offsets().forEach((partition, offset) -> {

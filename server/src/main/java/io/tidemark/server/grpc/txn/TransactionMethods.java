@@ -63,8 +63,8 @@ public final class TransactionMethods implements UnaryService.Methods {
     @SuppressWarnings("unchecked") // each request type belongs to one method, and is mapped to that method's response
     public <Q, A extends Message> Cancellable call(
             Caller caller, String host, MethodDescriptor<Q, A> method, Q request, Consumer<A> callback) {
-        Consumer<Failed> fail =
-                failed -> callback.accept(AdminMapper.refusal(method, failed.error(), Responses.brief(failed.message())));
+        Consumer<Failed> fail = failed ->
+                callback.accept(AdminMapper.refusal(method, failed.error(), Responses.brief(failed.message())));
         Runnable call;
         try {
             call = parse(caller, request, fail, response -> callback.accept((A) response));
@@ -179,19 +179,25 @@ public final class TransactionMethods implements UnaryService.Methods {
                         .build();
     }
 
-    private static DescribeProducersResponse toWire(Caller caller, TopicPartition partition, MarkerHandler.Producers found) {
+    private static DescribeProducersResponse toWire(
+            Caller caller, TopicPartition partition, MarkerHandler.Producers found) {
         DescribeProducersResponse.Builder wire = DescribeProducersResponse.newBuilder();
-        found.producers().forEach(each -> wire.addProducersBuilder()
-                .setProducer(TxnMapper.toWire(each.producer()))
-                .setLastSequence(each.lastSequence())
-                .setLastTimestampMs(each.lastTimestampMs())
-                .setCoordinatorEpoch(each.coordinatorEpoch())
-                .setOpenTransactionFirstOffset(each.openTxnFirstOffset()));
+        found.producers()
+                .forEach(each -> wire.addProducersBuilder()
+                        .setProducer(TxnMapper.toWire(each.producer()))
+                        .setLastSequence(each.lastSequence())
+                        .setLastTimestampMs(each.lastTimestampMs())
+                        .setCoordinatorEpoch(each.coordinatorEpoch())
+                        .setOpenTransactionFirstOffset(each.openTxnFirstOffset()));
         return withError(
-                wire.build(), found.error(), partition, caller.objection(Access.toTopic(Access.Operation.READ, partition.topic())));
+                wire.build(),
+                found.error(),
+                partition,
+                caller.objection(Access.toTopic(Access.Operation.READ, partition.topic())));
     }
 
-    private static <A extends Message> A withError(A response, ErrorCode error, TopicPartition partition, Optional<String> denial) {
+    private static <A extends Message> A withError(
+            A response, ErrorCode error, TopicPartition partition, Optional<String> denial) {
         String message = switch (error) {
             case NONE -> "";
             case AUTHORIZATION_FAILED -> denial.orElse("the ACLs did not allow the call");
