@@ -44,9 +44,6 @@ final class KafkaCompatibilityTest {
             "FetchRequestData.clusterId",
             "FetchRequestData.replicaState",
             "PartitionData.snapshotId",
-            "ApiVersionsResponseData.supportedFeatures",
-            "ApiVersionsResponseData.finalizedFeaturesEpoch",
-            "ApiVersionsResponseData.finalizedFeatures",
             "ApiVersionsResponseData.zkMigrationReady");
 
     private final RandomMessages random = new RandomMessages(new Random(SEED));

@@ -22,13 +22,42 @@ public final class ApiVersionsMessages {
         }
     }
 
-    /** Has no feature flags. */
-    public record Response(KafkaError errorCode, List<ApiVersion> apiKeys) {
+    /** Clients keep the finalized features of the greatest epoch that they have seen (KIP-584); -1 if there are none. */
+    public record Response(
+            KafkaError errorCode,
+            List<ApiVersion> apiKeys,
+            List<SupportedFeature> supportedFeatures,
+            long finalizedFeaturesEpoch,
+            List<FinalizedFeature> finalizedFeatures) {
+        /** A response without features. */
+        public static Response of(KafkaError errorCode, List<ApiVersion> apiKeys) {
+            return new Response(errorCode, apiKeys, List.of(), -1, List.of());
+        }
+
         private void write(WireWriter out) {
             out.error(errorCode).structs(apiKeys, ApiVersion::write);
             if (out.since(1)) {
                 out.noThrottle();
             }
+            if (out.since(3) && finalizedFeaturesEpoch != -1) {
+                out.tag(0, tag -> tag.structs(supportedFeatures, SupportedFeature::write));
+                out.tag(1, tag -> tag.int64(finalizedFeaturesEpoch));
+                out.tag(2, tag -> tag.structs(finalizedFeatures, FinalizedFeature::write));
+            }
+        }
+    }
+
+    /** The levels of a feature that this broker has. Before version 4, clients fail on a minimum of 0 (KAFKA-17011). */
+    public record SupportedFeature(String name, int minVersion, int maxVersion) {
+        private void write(WireWriter out) {
+            out.string(name).int16(minVersion).int16(maxVersion);
+        }
+    }
+
+    /** The level of a feature that the cluster uses. */
+    public record FinalizedFeature(String name, int maxVersionLevel, int minVersionLevel) {
+        private void write(WireWriter out) {
+            out.string(name).int16(maxVersionLevel).int16(minVersionLevel);
         }
     }
 
@@ -47,6 +76,6 @@ public final class ApiVersionsMessages {
     /** The frame for a request whose version is too new: our range, in the layout of version 0, which every client reads. */
     public static List<ByteBuffer> writeUnsupportedVersion(int correlationId) {
         return API.writeResponse(
-                correlationId, 0, new Response(KafkaError.UNSUPPORTED_VERSION, List.of(ApiVersion.of(API))));
+                correlationId, 0, Response.of(KafkaError.UNSUPPORTED_VERSION, List.of(ApiVersion.of(API))));
     }
 }

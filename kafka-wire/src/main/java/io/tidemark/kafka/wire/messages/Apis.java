@@ -45,7 +45,15 @@ public final class Apis {
             DeleteGroupsMessages.API,
             OffsetDeleteMessages.API,
             ConsumerGroupHeartbeatMessages.API,
-            ConsumerGroupDescribeMessages.API);
+            ConsumerGroupDescribeMessages.API,
+            AddPartitionsToTxnMessages.API,
+            AddOffsetsToTxnMessages.API,
+            EndTxnMessages.API,
+            TxnOffsetCommitMessages.API,
+            WriteTxnMarkersMessages.API,
+            DescribeProducersMessages.API,
+            DescribeTransactionsMessages.API,
+            ListTransactionsMessages.API);
 
     private Apis() {}
 }

@@ -64,7 +64,7 @@ public final class OffsetCommitMessages {
 
     /** The results of one topic. */
     public record TopicResult(String name, List<PartitionResult> partitions) {
-        private void write(WireWriter out) {
+        void write(WireWriter out) {
             out.string(name).structs(partitions, PartitionResult::write);
         }
     }

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /** Produce: appends record batches. */
 public final class ProduceMessages {
     public static final Api<Request, Response> API =
-            new Codec<>(0, "Produce", 3, 11, 9, Request::read, Response::write);
+            new Codec<>(0, "Produce", 3, 12, 9, Request::read, Response::write);
 
     private ProduceMessages() {}
 
-    /** The batches to append. */
+    /** From version 12, a transactional request also adds its partitions to the transaction (KIP-890). */
     public record Request(@Nullable String transactionalId, int acks, int timeoutMs, List<Topic> topicData) {
         private static Request read(WireReader in) {
             return new Request(in.nullableString(), in.int16(), in.int32(), in.structs(Topic::read));

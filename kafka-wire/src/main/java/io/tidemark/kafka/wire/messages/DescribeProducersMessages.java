@@ -1,0 +1,67 @@
+package io.tidemark.kafka.wire.messages;
+
+import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.Codec;
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.WireReader;
+import io.tidemark.kafka.wire.WireWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** DescribeProducers: the producers that partitions know. */
+public final class DescribeProducersMessages {
+    public static final Api<Request, Response> API =
+            new Codec<>(61, "DescribeProducers", 0, 0, 0, Request::read, Response::write);
+
+    private DescribeProducersMessages() {}
+
+    /** The partitions to describe. */
+    public record Request(List<Topic> topics) {
+        private static Request read(WireReader in) {
+            return new Request(in.structs(Topic::read));
+        }
+    }
+
+    /** The partitions of one topic. */
+    public record Topic(String name, List<Integer> partitionIndexes) {
+        private static Topic read(WireReader in) {
+            return new Topic(in.string(), in.array(WireReader::int32));
+        }
+    }
+
+    /** The results by topic. */
+    public record Response(List<TopicResult> topics) {
+        private void write(WireWriter out) {
+            out.noThrottle().structs(topics, TopicResult::write);
+        }
+    }
+
+    /** The results of one topic. */
+    public record TopicResult(String name, List<PartitionResult> partitions) {
+        private void write(WireWriter out) {
+            out.string(name).structs(partitions, PartitionResult::write);
+        }
+    }
+
+    /** The producers of one partition. */
+    public record PartitionResult(
+            int partitionIndex, KafkaError errorCode, @Nullable String errorMessage, List<Producer> activeProducers) {
+        private void write(WireWriter out) {
+            out.int32(partitionIndex).error(errorCode).nullableString(errorMessage).structs(activeProducers, Producer::write);
+        }
+    }
+
+    /** The start offset is -1 unless the producer has an open transaction in the partition. */
+    public record Producer(
+            long producerId,
+            int producerEpoch,
+            int lastSequence,
+            long lastTimestamp,
+            int coordinatorEpoch,
+            long currentTxnStartOffset) {
+        private void write(WireWriter out) {
+            out.int64(producerId).int32(producerEpoch).int32(lastSequence).int64(lastTimestamp);
+            out.int32(coordinatorEpoch).int64(currentTxnStartOffset);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.tidemark.kafka.wire.messages;
+
+import io.tidemark.kafka.wire.Api;
+import io.tidemark.kafka.wire.Codec;
+import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.WireReader;
+import io.tidemark.kafka.wire.WireWriter;
+import java.util.List;
+
+/** ListTransactions: the transactional ids that one broker coordinates. */
+public final class ListTransactionsMessages {
+    public static final Api<Request, Response> API =
+            new Codec<>(66, "ListTransactions", 0, 1, 0, Request::read, Response::write);
+
+    private ListTransactionsMessages() {}
+
+    /** An empty filter, or a negative duration, matches every id. The duration is in milliseconds. */
+    public record Request(List<String> stateFilters, List<Long> producerIdFilters, long durationFilter) {
+        private static Request read(WireReader in) {
+            return new Request(in.array(WireReader::string), in.array(WireReader::int64), in.since(1) ? in.int64() : -1);
+        }
+    }
+
+    /** The ids that match all filters. */
+    public record Response(KafkaError errorCode, List<String> unknownStateFilters, List<Transaction> transactionStates) {
+        private void write(WireWriter out) {
+            out.noThrottle().error(errorCode).strings(unknownStateFilters).structs(transactionStates, Transaction::write);
+        }
+    }
+
+    /** The last transaction of one id. */
+    public record Transaction(String transactionalId, long producerId, String transactionState) {
+        private void write(WireWriter out) {
+            out.string(transactionalId).int64(producerId).string(transactionState);
+        }
+    }
+}
