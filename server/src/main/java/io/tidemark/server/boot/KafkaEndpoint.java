@@ -1,5 +1,6 @@
 package io.tidemark.server.boot;
 
+import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.micrometer.core.instrument.Gauge;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.core.config.BrokerConfig;
@@ -64,7 +65,8 @@ final class KafkaEndpoint {
     private List<Route<?, ?>> routes(BrokerApi api) {
         List<Route<?, ?>> routes = new ArrayList<>(
                 DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
-        routes.addAll(GroupRoutes.routes(api.groups(), api.metadata()));
+        routes.addAll(GroupRoutes.routes(api, runtime.clock()));
+        routes.addAll(TxnRoutes.routes(api, runtime.clock()));
         routes.addAll(UserRoutes.routes(api.users()));
         routes.addAll(AdminRoutes.routes(
                 api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness("kafka")));
@@ -83,7 +85,7 @@ final class KafkaEndpoint {
                 new InFlightBytes(config.requests().clientBudgetBytes()),
                 budgets);
         return new KafkaContext(
-                new Routes(routes(api)),
+                new Routes(routes(api), api.transactions()::isEnabled),
                 limits,
                 new RequestMeters(runtime.registry(), runtime.clock()),
                 new Disconnects(runtime.registry(), refusals(), runtime.clock()),

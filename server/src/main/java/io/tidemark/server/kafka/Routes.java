@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka;
 
+import java.util.function.BooleanSupplier;
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.ApiVersionsMessages;
@@ -20,11 +21,14 @@ public final class Routes {
     private static final List<Api<?, ?>> BUILT_IN =
             List.of(ApiVersionsMessages.API, SaslHandshakeMessages.API, SaslAuthenticateMessages.API);
 
+    /** From level 2, Java's producer uses the second version of KIP-890. */
+    private static final String TRANSACTION_VERSION = "transaction.version";
+
     private final Map<Integer, Route<?, ?>> byKey = new HashMap<>();
     private final List<ApiVersion> advertised;
 
     /** Throws {@link IllegalArgumentException} if an API has two routes. */
-    public Routes(List<Route<?, ?>> routes) {
+    public Routes(List<Route<?, ?>> routes, BooleanSupplier hasTransactions) {
         for (Route<?, ?> route : routes) {
             if (BUILT_IN.contains(route.api()) || byKey.put(route.api().key(), route) != null) {
                 throw new IllegalArgumentException(route.api().name() + " has two routes");
@@ -34,10 +38,16 @@ public final class Routes {
                 .map(ApiVersion::of)
                 .sorted(Comparator.comparingInt(ApiVersion::apiKey))
                 .toList();
-        var versions = new ApiVersionsMessages.Response(KafkaError.NONE, advertised);
+        var withoutFeatures = ApiVersionsMessages.Response.of(KafkaError.NONE, advertised);
+        var withFeatures = new ApiVersionsMessages.Response(
+                KafkaError.NONE,
+                advertised,
+                List.of(new ApiVersionsMessages.SupportedFeature(TRANSACTION_VERSION, 2, 2)),
+                1,
+                List.of(new ApiVersionsMessages.FinalizedFeature(TRANSACTION_VERSION, 2, 2)));
         byKey.put(
                 ApiVersionsMessages.API.key(),
-                Route.of(ApiVersionsMessages.API, (request, exchange) -> exchange.respond(versions, ErrorCode.NONE)));
+                Route.of(ApiVersionsMessages.API, (request, exchange) -> exchange.respond(hasTransactions.getAsBoolean() ? withFeatures : withoutFeatures, ErrorCode.NONE)));
     }
 
     /** What ApiVersions lists, by key. */

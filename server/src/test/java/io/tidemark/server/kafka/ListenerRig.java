@@ -63,10 +63,11 @@ final class ListenerRig {
     final List<String> warnings = new CopyOnWriteArrayList<>();
     volatile boolean ready = true;
     volatile boolean storageFailed;
+    volatile boolean hasTransactions;
 
     KafkaContext context(List<Route<?, ?>> routes) {
         return new KafkaContext(
-                new Routes(routes),
+                new Routes(routes, () -> hasTransactions),
                 new KafkaLimits(MAX_PRODUCE_BYTES, MAX_IDLE, budget, shared),
                 new RequestMeters(registry, clock),
                 new Disconnects(registry, refusals, clock),

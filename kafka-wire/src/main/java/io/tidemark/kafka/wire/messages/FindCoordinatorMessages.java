@@ -48,6 +48,11 @@ public final class FindCoordinatorMessages {
             int port,
             KafkaError errorCode,
             @Nullable String errorMessage) {
+        /** The result for a key whose coordinator is not known. */
+        public static Coordinator none(String key, KafkaError error, @Nullable String message) {
+            return new Coordinator(key, -1, "", -1, error, message);
+        }
+
         private void write(WireWriter out) {
             out.string(key)
                     .int32(nodeId)

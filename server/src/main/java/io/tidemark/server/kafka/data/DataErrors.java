@@ -39,10 +39,35 @@ final class DataErrors {
             case INVALID_REQUEST -> KafkaError.INVALID_REQUEST;
             case POLICY_VIOLATION -> KafkaError.POLICY_VIOLATION;
             case OUT_OF_ORDER_SEQUENCE_NUMBER -> KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER;
-            case INVALID_PRODUCER_EPOCH -> KafkaError.INVALID_PRODUCER_EPOCH;
+            // No version of Produce has PRODUCER_FENCED.
+            case INVALID_PRODUCER_EPOCH, PRODUCER_FENCED -> KafkaError.INVALID_PRODUCER_EPOCH;
             case UNKNOWN_PRODUCER_ID ->
                 version >= 5 ? KafkaError.UNKNOWN_PRODUCER_ID : KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER;
+            default -> ofProduceInTransaction(error, version);
+        };
+    }
+
+    /** The leader asks the coordinator before it appends, so after these errors the batch is not written. */
+    private static KafkaError ofProduceInTransaction(ErrorCode error, int version) {
+        return switch (error) {
+            // Clients do not expect a coordinator's codes from Produce, but all retry this one.
+            case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS, FORMAT_TOO_OLD ->
+                KafkaError.NOT_ENOUGH_REPLICAS;
+            case CONCURRENT_TRANSACTIONS ->
+                version >= 12 ? KafkaError.CONCURRENT_TRANSACTIONS : KafkaError.NOT_ENOUGH_REPLICAS;
+            case INVALID_TXN_STATE -> version >= 11 ? KafkaError.TRANSACTION_ABORTABLE : KafkaError.INVALID_TXN_STATE;
+            case INVALID_PRODUCER_ID_MAPPING -> KafkaError.INVALID_PRODUCER_ID_MAPPING;
+            case TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
             default -> KafkaError.UNKNOWN_SERVER_ERROR;
+        };
+    }
+
+    /** Of WriteTxnMarkers. An admin client repeats the abort after NOT_LEADER_OR_FOLLOWER, so that code promises nothing. */
+    static KafkaError ofAbort(ErrorCode error) {
+        return switch (error) {
+            case AUTHORIZATION_FAILED -> KafkaError.CLUSTER_AUTHORIZATION_FAILED;
+            case INVALID_TXN_STATE -> KafkaError.INVALID_TXN_STATE;
+            default -> ofProduce(error, false, 0);
         };
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.server.kafka.data;
 
+import io.tidemark.kafka.wire.messages.WriteTxnMarkersMessages;
+import io.tidemark.kafka.wire.messages.DescribeProducersMessages;
 import io.tidemark.kafka.wire.messages.DescribeClusterMessages;
 import io.tidemark.kafka.wire.messages.FetchMessages;
 import io.tidemark.kafka.wire.messages.InitProducerIdMessages;
@@ -12,7 +14,7 @@ import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.kafka.Route;
 import java.util.List;
 
-/** The Kafka APIs that producers and consumers use. */
+/** The Kafka APIs that read and write partitions, and find their leaders. */
 public final class DataRoutes {
     private DataRoutes() {}
 
@@ -21,6 +23,7 @@ public final class DataRoutes {
         KafkaMetadata metadata =
                 new KafkaMetadata(api.metadata(), autoCreateTopics ? new AutoCreation(api.admin(), scheduler) : null);
         KafkaOffsets offsets = new KafkaOffsets(api);
+        PartitionProducers producers = new PartitionProducers(api);
         return List.of(
                 new Route<>(ProduceMessages.API, true, new KafkaProduce(api)::produce),
                 Route.of(FetchMessages.API, new KafkaFetch(api, scheduler)::fetch),
@@ -28,6 +31,7 @@ public final class DataRoutes {
                 Route.of(OffsetForLeaderEpochMessages.API, offsets::endsOfEpochs),
                 Route.of(MetadataMessages.API, metadata::metadata),
                 Route.of(DescribeClusterMessages.API, metadata::describeCluster),
-                Route.of(InitProducerIdMessages.API, new KafkaProducerIds(api.produce())::initProducerId));
+                Route.of(DescribeProducersMessages.API, producers::describe),
+                Route.of(WriteTxnMarkersMessages.API, producers::writeMarkers));
     }
 }

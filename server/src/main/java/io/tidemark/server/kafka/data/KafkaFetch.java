@@ -1,5 +1,9 @@
 package io.tidemark.server.kafka.data;
 
+import io.tidemark.kafka.wire.messages.FetchMessages.AbortedTransaction;
+import java.util.Comparator;
+import io.tidemark.model.AbortedTxn;
+import io.tidemark.model.Isolation;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.kafka.wire.KafkaError;
@@ -26,10 +30,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves Fetch, without sessions. Every client is a consumer, whatever its replica id: followers use the peer listener. There are no
- * transactions, so both isolation levels read up to the high watermark.
- */
+/** Serves Fetch, without sessions. Every client is a consumer, whatever its replica id: followers use the peer listener. */
 final class KafkaFetch {
     /** Delays a response that is empty because the broker is overloaded, so that the client does not spin. */
     static final Duration THROTTLE_PAUSE = Duration.ofMillis(100);
@@ -53,8 +54,13 @@ final class KafkaFetch {
                     new FetchMessages.Response(KafkaError.FETCH_SESSION_ID_NOT_FOUND, NO_SESSION, List.of(), List.of()),
                     ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         } else {
-            new Call(exchange, request.isolationLevel() != 0).start(request);
+            new Call(exchange, isolation(request.isolationLevel())).start(request);
         }
+    }
+
+    /** An unknown level gets the stricter one. */
+    static Isolation isolation(int level) {
+        return level == 0 ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED;
     }
 
     private static ConsumerFetch.Entry entry(
@@ -86,15 +92,15 @@ final class KafkaFetch {
     /** One request. Its steps follow each other, so it needs no lock. */
     private final class Call {
         private final Exchange<FetchMessages.Response> exchange;
-        private final @Nullable List<FetchMessages.AbortedTransaction> aborted;
+        private final Isolation isolation;
         private final Leaders leaders;
         private final ReadLease lease = api.fetch().lease();
         private final Parts<ConsumerFetch.Result, PartitionResult> parts = new Parts<>();
         private final List<ConsumerFetch.Entry> entries = new ArrayList<>();
 
-        Call(Exchange<FetchMessages.Response> exchange, boolean readCommitted) {
+        Call(Exchange<FetchMessages.Response> exchange, Isolation isolation) {
             this.exchange = exchange;
-            this.aborted = readCommitted ? List.of() : null;
+            this.isolation = isolation;
             this.leaders = new Leaders(api.metadata(), exchange.caller());
         }
 
@@ -113,7 +119,7 @@ final class KafkaFetch {
                     .fetch(
                             exchange.caller(),
                             new ConsumerFetch.Request(
-                                    Math.max(0, request.maxWaitMs()), minBytes, maxBytes, entries, true, lease),
+                                    Math.max(0, request.maxWaitMs()), minBytes, maxBytes, entries, true, lease, isolation),
                             this::onResults));
         }
 
@@ -129,7 +135,7 @@ final class KafkaFetch {
             }
             KafkaError error =
                     found.error().isDenial() ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.UNKNOWN_TOPIC_ID;
-            topic.partitions().forEach(asked -> parts.refuse(found.error(), empty(asked.partition(), error, -1, null)));
+            topic.partitions().forEach(asked -> parts.refuse(found.error(), failed(asked.partition(), error, null)));
         }
 
         private void add(FetchMessages.Topic topic, String name, @Nullable TopicId id) {
@@ -139,7 +145,7 @@ final class KafkaFetch {
                 if (partition == null) {
                     parts.refuse(
                             ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                            empty(asked.partition(), KafkaError.UNKNOWN_TOPIC_OR_PARTITION, -1, null));
+                            failed(asked.partition(), KafkaError.UNKNOWN_TOPIC_OR_PARTITION, null));
                 } else {
                     entries.add(entry(partition, id, asked));
                     parts.accept(convert);
@@ -172,36 +178,61 @@ final class KafkaFetch {
             TopicPartition partition = result.partition();
             if (result.error() != ErrorCode.NONE) {
                 KafkaError error = DataErrors.ofFetch(leaders.refine(partition, result.error()), exchange.version());
-                long highWatermark = error == KafkaError.NONE ? highWatermark(partition, id) : -1;
-                return empty(partition.partition(), error, highWatermark, leaders.hint(partition, error));
+                return error == KafkaError.NONE
+                        ? throttled(partition, id)
+                        : failed(partition.partition(), error, leaders.hint(partition, error));
             }
             LeaderEpochs.EpochEnd diverging = result.diverging();
             return new PartitionResult(
                     partition.partition(),
                     KafkaError.NONE,
                     result.highWatermark(),
-                    result.highWatermark(),
+                    result.lastStableOffset(),
                     result.logStartOffset(),
                     diverging == null ? null : new EpochEndOffset(diverging.epoch(), diverging.endOffset()),
                     null,
-                    aborted,
+                    aborted(result.aborted()),
                     -1,
                     exchange.version() == OLDEST_VERSION && isEmptyEnd(result)
                             ? ByteBuffer.allocate(0)
                             : result.batches());
         }
 
-        /** Clients compute their lag and the end of the partition from it, also when there are no records; -1 if it is unknown. */
-        private long highWatermark(TopicPartition partition, @Nullable TopicId id) {
-            return api.offsets().latest(exchange.caller(), partition, id) instanceof OffsetLookup.Found found
+        /** By first offset, because kafkajs takes the list for sorted. */
+        private @Nullable List<AbortedTransaction> aborted(List<AbortedTxn> found) {
+            if (isolation == Isolation.READ_UNCOMMITTED) {
+                return null;
+            }
+            return found.isEmpty()
+                    ? List.of()
+                    : found.stream()
+                            .sorted(Comparator.comparingLong(AbortedTxn::firstOffset))
+                            .map(each -> new AbortedTransaction(each.producerId(), each.firstOffset()))
+                            .toList();
+        }
+
+        /** Clients compute their lag and the end of the partition from both offsets, also when there are no records. */
+        private PartitionResult throttled(TopicPartition partition, @Nullable TopicId id) {
+            // In this order, so that the stable offset is not the greater one.
+            long stable = end(partition, id, Isolation.READ_COMMITTED);
+            return empty(partition.partition(), KafkaError.NONE, end(partition, id, Isolation.READ_UNCOMMITTED), stable, null);
+        }
+
+        /** -1 if it is unknown. */
+        private long end(TopicPartition partition, @Nullable TopicId id, Isolation level) {
+            return api.offsets().latest(exchange.caller(), partition, id, level) instanceof OffsetLookup.Found found
                     ? found.offset()
                     : -1;
         }
 
+        private PartitionResult failed(int index, KafkaError error, @Nullable LeaderIdAndEpoch leader) {
+            return empty(index, error, -1, -1, leader);
+        }
+
         private PartitionResult empty(
-                int index, KafkaError error, long highWatermark, @Nullable LeaderIdAndEpoch leader) {
+                int index, KafkaError error, long highWatermark, long stable, @Nullable LeaderIdAndEpoch leader) {
             return new PartitionResult(
-                    index, error, highWatermark, highWatermark, -1, null, leader, aborted, -1, ByteBuffer.allocate(0));
+                    index, error, highWatermark, stable, -1, null, leader, aborted(List.of()), -1, ByteBuffer.allocate(0));
         }
     }
 }

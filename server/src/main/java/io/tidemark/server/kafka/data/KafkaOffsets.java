@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Serves ListOffsets and OffsetForLeaderEpoch. As in {@link KafkaFetch}, replica ids and isolation levels make no difference. */
+/** Serves ListOffsets and OffsetForLeaderEpoch. As in {@link KafkaFetch}, replica ids make no difference. */
 final class KafkaOffsets {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
@@ -52,7 +52,7 @@ final class KafkaOffsets {
                     parts.refuse(ErrorCode.INVALID_REQUEST, noOffset(index, KafkaError.UNSUPPORTED_VERSION));
                 } else {
                     OffsetQuery query =
-                            new OffsetQuery(partition, null, asked.currentLeaderEpoch(), position, asked.timestamp());
+                            new OffsetQuery(partition, null, asked.currentLeaderEpoch(), position, asked.timestamp(), KafkaFetch.isolation(request.isolationLevel()));
                     queries.add(query);
                     parts.accept(lookup -> convert(query, lookup, leaders, version));
                 }

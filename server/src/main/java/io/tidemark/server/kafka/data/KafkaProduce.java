@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.data;
 
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.ProduceMessages;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Serves Produce. */
 final class KafkaProduce {
     private static final int FIRST_VERSION_WITH_ZSTD = 7;
+    private static final int FIRST_VERSION_OF_V2 = 12;
     private static final int CODEC_MASK = 0x07;
 
     private final BrokerApi api;
@@ -57,16 +59,13 @@ final class KafkaProduce {
                 }
             }
         }
-        Acks acks = switch (request.acks()) {
-            case 0 -> Acks.NONE;
-            case 1 -> Acks.LEADER;
-            default -> Acks.ALL;
-        };
+        Produce.Request converted = convert(request, accepted, version);
+        Acks acks = converted.acks();
         // The callback must not refer to the request, whose buffers are released while it waits.
         exchange.cancelOnClose(api.produce()
                 .produce(
                         exchange.caller(),
-                        new Produce.Request(acks, Math.max(0, request.timeoutMs()), accepted, Produce.Origin.KAFKA),
+                        converted,
                         results -> {
                             List<TopicResult> topics =
                                     parts.merge(results, (name, id, partitions) -> new TopicResult(name, partitions));
@@ -80,13 +79,22 @@ final class KafkaProduce {
                         }));
     }
 
+    private static Produce.Request convert(ProduceMessages.Request request, List<Produce.Part> parts, int version) {
+        Acks acks = switch (request.acks()) {
+            case 0 -> Acks.NONE;
+            case 1 -> Acks.LEADER;
+            default -> Acks.ALL;
+        };
+        String id = request.transactionalId();
+        Produce.Transaction transaction = id == null || id.isEmpty()
+                ? null
+                : new Produce.Transaction(id, version >= FIRST_VERSION_OF_V2 ? TxnProtocol.V2 : TxnProtocol.V1);
+        return new Produce.Request(acks, Math.max(0, request.timeoutMs()), parts, Produce.Origin.KAFKA, transaction);
+    }
+
     /** What Kafka's protocol forbids, whatever the topic. */
     private static @Nullable PartitionResult refusal(
             ProduceMessages.Request request, int index, ByteBuffer batches, int version) {
-        String transactionalId = request.transactionalId();
-        if (transactionalId != null && !transactionalId.isEmpty()) {
-            return failed(index, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, KafkaProducerIds.NO_TRANSACTIONS);
-        }
         if (request.acks() < -1 || request.acks() > 1) {
             return failed(index, KafkaError.INVALID_REQUIRED_ACKS, "acks must be -1, 0 or 1, not " + request.acks());
         }

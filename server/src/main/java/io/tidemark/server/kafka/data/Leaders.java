@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.data;
 
+import io.tidemark.kafka.wire.messages.FindCoordinatorMessages.Coordinator;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
 import io.tidemark.kafka.wire.messages.NodeEndpoint;
@@ -40,6 +41,16 @@ public final class Leaders {
                                 address.host(),
                                 address.port(),
                                 broker.rack().isEmpty() ? null : broker.rack()));
+    }
+
+    /** FindCoordinator's result for a group or transactional id whose coordinator is {@code brokerId}. */
+    public static Coordinator coordinator(MetadataApi metadata, Caller caller, String key, int brokerId) {
+        return endpoint(metadata.lookUp(caller, new TopicSelection.ByName(List.of())), brokerId)
+                .map(node -> new Coordinator(key, node.nodeId(), node.host(), node.port(), KafkaError.NONE, null))
+                .orElseGet(() -> Coordinator.none(
+                        key,
+                        KafkaError.COORDINATOR_NOT_AVAILABLE,
+                        "the coordinator, broker " + brokerId + ", is down or has no Kafka listener"));
     }
 
     /** A partition that exists but has no replica here is not unknown: some clients fail their records if they hear that. */

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.groups;
 
+import io.tidemark.server.kafka.common.Gather;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent.GroupRequest;
 import io.tidemark.groups.GroupRecord.Client;
@@ -48,27 +49,15 @@ final class Calls {
             BiConsumer<K, Consumer<Response>> call,
             BiFunction<K, Response, P> convert,
             Function<List<P>, R> join) {
-        Response[] responses = new Response[keys.size()];
-        AtomicInteger open = new AtomicInteger(keys.size() + 1);
-        Runnable countDown = () -> {
-            if (open.decrementAndGet() == 0) {
-                List<P> parts = new ArrayList<>();
-                Response firstFailure = new Response.Done();
-                for (int i = 0; i < responses.length; i++) {
-                    parts.add(convert.apply(keys.get(i), responses[i]));
-                    firstFailure = firstFailure instanceof Response.Failed ? firstFailure : responses[i];
-                }
-                respond(exchange, firstFailure, join.apply(parts));
+        Gather.all(keys, call, responses -> {
+            List<P> parts = new ArrayList<>();
+            Response firstFailure = new Response.Done();
+            for (int i = 0; i < responses.size(); i++) {
+                parts.add(convert.apply(keys.get(i), responses.get(i)));
+                firstFailure = firstFailure instanceof Response.Failed ? firstFailure : responses.get(i);
             }
-        };
-        for (int i = 0; i < responses.length; i++) {
-            int index = i;
-            call.accept(keys.get(i), response -> {
-                responses[index] = response;
-                countDown.run();
-            });
-        }
-        countDown.run();
+            respond(exchange, firstFailure, join.apply(parts));
+        });
     }
 
     /** Each id once, or a small request could ask for a response of any size. */

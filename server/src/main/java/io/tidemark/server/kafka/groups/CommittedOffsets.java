@@ -1,5 +1,15 @@
 package io.tidemark.server.kafka.groups;
 
+import io.tidemark.server.kafka.txn.TxnResults;
+import io.tidemark.server.kafka.txn.TxnErrors;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TxnProtocol;
+import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
+import io.tidemark.server.api.TransactionApi;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.GroupEvent.Identity;
@@ -25,47 +35,78 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Serves OffsetCommit, OffsetDelete and OffsetFetch. */
+/** Serves OffsetCommit, TxnOffsetCommit, OffsetDelete and OffsetFetch. */
 final class CommittedOffsets {
-    private final GroupApi groups;
+    private static final int FIRST_TXN_COMMIT_OF_V2 = 5;
 
-    CommittedOffsets(GroupApi groups) {
+    private final GroupApi groups;
+    private final TransactionApi transactions;
+
+    CommittedOffsets(GroupApi groups, TransactionApi transactions) {
         this.groups = groups;
+        this.transactions = transactions;
     }
 
-    /** The retention time of versions 2 to 4 is ignored. Of a partition that is named twice, the last offset counts. */
+    /** The retention time of versions 2 to 4 is ignored. */
     void commit(OffsetCommitMessages.Request request, Exchange<OffsetCommitMessages.Response> exchange) {
+        var commit = new GroupEvent.CommitOffsets(
+                groups.newToken(),
+                request.groupId(),
+                new Identity(request.memberId(), request.groupInstanceId()),
+                request.generationIdOrMemberEpoch(),
+                offsets(request.topics()));
+        Calls.one(groups, exchange, commit, response -> new OffsetCommitMessages.Response(results(request.topics(), (topic, index) -> {
+            KafkaError error = error(response, topic, index);
+            return error == KafkaError.GROUP_ID_NOT_FOUND && exchange.version() < 9 ? KafkaError.ILLEGAL_GENERATION : error;
+        })));
+    }
+
+    void commitInTransaction(TxnOffsetCommitMessages.Request request, Exchange<TxnOffsetCommitMessages.Response> exchange) {
+        int version = exchange.version();
+        Function<BiFunction<String, Integer, KafkaError>, TxnOffsetCommitMessages.Response> convert =
+                errors -> new TxnOffsetCommitMessages.Response(results(request.topics(), errors));
+        transactions.commitOffsets(
+                exchange.caller(),
+                new Produce.Transaction(
+                        request.transactionalId(), version >= FIRST_TXN_COMMIT_OF_V2 ? TxnProtocol.V2 : TxnProtocol.V1),
+                new ProducerIdAndEpoch(request.producerId(), (short) request.producerEpoch()),
+                new GroupEvent.CommitOffsets(
+                        groups.newToken(),
+                        request.groupId(),
+                        new Identity(request.memberId(), request.groupInstanceId()),
+                        request.generationIdOrMemberEpoch(),
+                        offsets(request.topics())),
+                refused -> TxnResults.respond(
+                        exchange, refused, convert.apply((topic, index) -> TxnErrors.ofOffsetCommit(refused.error(), version))),
+                response -> Calls.respond(
+                        exchange,
+                        response,
+                        convert.apply((topic, index) -> TxnErrors.ofCommittedOffset(error(response, topic, index), version))));
+    }
+
+    /** Of a partition that is named twice, the last offset counts. */
+    private static SortedMap<TopicPartition, GroupEvent.Commit> offsets(List<OffsetCommitMessages.Topic> topics) {
         SortedMap<TopicPartition, GroupEvent.Commit> offsets = new TreeMap<>();
-        for (OffsetCommitMessages.Topic topic : request.topics()) {
+        for (OffsetCommitMessages.Topic topic : topics) {
             for (OffsetCommitMessages.Partition each : topic.partitions()) {
                 String metadata = Objects.requireNonNullElse(each.committedMetadata(), "");
                 var offset = new GroupEvent.Commit(each.committedOffset(), each.committedLeaderEpoch(), metadata, null);
                 partition(topic.name(), each.partitionIndex()).ifPresent(partition -> offsets.put(partition, offset));
             }
         }
-        var commit = new GroupEvent.CommitOffsets(
-                groups.newToken(),
-                request.groupId(),
-                new Identity(request.memberId(), request.groupInstanceId()),
-                request.generationIdOrMemberEpoch(),
-                offsets);
-        Calls.one(groups, exchange, commit, response -> committed(request, response, exchange.version()));
+        return offsets;
     }
 
-    private static OffsetCommitMessages.Response committed(
-            OffsetCommitMessages.Request request, Response response, int version) {
-        List<OffsetCommitMessages.TopicResult> topics = new ArrayList<>();
-        for (OffsetCommitMessages.Topic topic : request.topics()) {
-            List<OffsetCommitMessages.PartitionResult> partitions = new ArrayList<>();
-            for (OffsetCommitMessages.Partition each : topic.partitions()) {
-                KafkaError error = error(response, topic.name(), each.partitionIndex());
-                partitions.add(new OffsetCommitMessages.PartitionResult(
-                        each.partitionIndex(),
-                        error == KafkaError.GROUP_ID_NOT_FOUND && version < 9 ? KafkaError.ILLEGAL_GENERATION : error));
-            }
-            topics.add(new OffsetCommitMessages.TopicResult(topic.name(), partitions));
-        }
-        return new OffsetCommitMessages.Response(topics);
+    private static List<OffsetCommitMessages.TopicResult> results(
+            List<OffsetCommitMessages.Topic> topics, BiFunction<String, Integer, KafkaError> errors) {
+        return topics.stream()
+                .map(topic -> new OffsetCommitMessages.TopicResult(
+                        topic.name(),
+                        topic.partitions().stream()
+                                .map(OffsetCommitMessages.Partition::partitionIndex)
+                                .map(index -> new OffsetCommitMessages.PartitionResult(index, errors.apply(topic.name(), index)))
+                                .toList()))
+                .toList();
     }
 
     void delete(OffsetDeleteMessages.Request request, Exchange<OffsetDeleteMessages.Response> exchange) {
@@ -105,14 +146,14 @@ final class CommittedOffsets {
                 : Codes.error(response);
     }
 
-    /** Each group and partition once, or a small request could ask for a response of any size. Without transactions all are stable. */
+    /** Each group and partition once, or a small request could ask for a response of any size. */
     void fetch(OffsetFetchMessages.Request request, Exchange<OffsetFetchMessages.Response> exchange) {
         Map<String, OffsetFetchMessages.Group> byId = new LinkedHashMap<>();
         request.groups().forEach(group -> byId.putIfAbsent(group.groupId(), group));
         Calls.each(
                 exchange,
                 List.copyOf(byId.values()),
-                (group, done) -> groups.call(exchange.caller(), fetchOffsets(group), done),
+                (group, done) -> groups.call(exchange.caller(), fetchOffsets(group, request.requireStable()), done),
                 (group, response) -> {
                     if (response instanceof Response.Fetched fetched) {
                         return fetched(group, fetched);
@@ -124,7 +165,7 @@ final class CommittedOffsets {
                 OffsetFetchMessages.Response::new);
     }
 
-    private GroupEvent.FetchOffsets fetchOffsets(OffsetFetchMessages.Group group) {
+    private GroupEvent.FetchOffsets fetchOffsets(OffsetFetchMessages.Group group, boolean requireStable) {
         SortedSet<TopicPartition> partitions = new TreeSet<>();
         named(group)
                 .forEach((topic, indexes) ->
@@ -134,13 +175,13 @@ final class CommittedOffsets {
                 group.groupId(),
                 new Identity(Objects.requireNonNullElse(group.memberId(), ""), null),
                 group.memberEpoch(),
-                group.topics() == null ? null : partitions);
+                group.topics() == null ? null : partitions,
+                requireStable);
     }
 
     private static GroupResult fetched(OffsetFetchMessages.Group group, Response.Fetched fetched) {
         SortedMap<String, SortedSet<Integer>> shown = named(group);
-        fetched.offsets()
-                .keySet()
+        Stream.concat(fetched.offsets().keySet().stream(), fetched.unstable().stream())
                 .forEach(found -> indexes(shown, found.topic()).add(found.partition()));
         List<OffsetFetchMessages.TopicResult> topics = new ArrayList<>();
         shown.forEach((topic, indexes) -> topics.add(new OffsetFetchMessages.TopicResult(
@@ -155,9 +196,13 @@ final class CommittedOffsets {
         if (found != null) {
             return new PartitionResult(index, found.offset(), found.leaderEpoch(), found.metadata(), KafkaError.NONE);
         }
-        boolean isRefused = partition != null && fetched.refused().contains(partition);
-        return new PartitionResult(
-                index, -1, -1, "", isRefused ? KafkaError.TOPIC_AUTHORIZATION_FAILED : KafkaError.NONE);
+        KafkaError error = KafkaError.NONE;
+        if (partition != null && fetched.refused().contains(partition)) {
+            error = KafkaError.TOPIC_AUTHORIZATION_FAILED;
+        } else if (partition != null && fetched.unstable().contains(partition)) {
+            error = KafkaError.UNSTABLE_OFFSET_COMMIT;
+        }
+        return new PartitionResult(index, -1, -1, "", error);
     }
 
     private static SortedMap<String, SortedSet<Integer>> named(OffsetFetchMessages.Group group) {

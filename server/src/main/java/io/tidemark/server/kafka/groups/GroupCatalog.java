@@ -12,7 +12,7 @@ import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.api.TopicSelection;
 import io.tidemark.server.kafka.Exchange;
-import io.tidemark.server.kafka.data.KafkaProducerIds;
+import io.tidemark.server.kafka.txn.TxnCatalog;
 import io.tidemark.server.kafka.data.Leaders;
 import java.util.List;
 import java.util.Set;
@@ -27,46 +27,31 @@ final class GroupCatalog {
 
     private final GroupApi groups;
     private final MetadataApi metadata;
+    private final TxnCatalog transactions;
 
-    GroupCatalog(GroupApi groups, MetadataApi metadata) {
+    GroupCatalog(GroupApi groups, MetadataApi metadata, TxnCatalog transactions) {
         this.groups = groups;
         this.metadata = metadata;
+        this.transactions = transactions;
     }
 
     void find(FindCoordinatorMessages.Request request, Exchange<FindCoordinatorMessages.Response> exchange) {
-        if (request.keyType() == GROUP) {
-            Calls.each(
+        switch (request.keyType()) {
+            case GROUP -> Calls.each(
                     exchange,
                     request.coordinatorKeys(),
                     (group, done) -> groups.find(exchange.caller(), group, done),
-                    (group, response) -> coordinator(exchange.caller(), group, response),
+                    (group, response) -> response instanceof Response.Located located
+                            ? Leaders.coordinator(metadata, exchange.caller(), group, located.brokerId())
+                            : Coordinator.none(group, Codes.error(response), Codes.message(response)),
                     FindCoordinatorMessages.Response::new);
-            return;
+            case TRANSACTION -> transactions.find(request, exchange);
+            default -> exchange.respond(
+                    new FindCoordinatorMessages.Response(request.coordinatorKeys().stream()
+                            .map(key -> Coordinator.none(key, KafkaError.INVALID_REQUEST, "unknown key type"))
+                            .toList()),
+                    ErrorCode.INVALID_REQUEST);
         }
-        // CLUSTER_AUTHORIZATION_FAILED is the only code on which both Java's client and librdkafka stop and show the
-        // message.
-        List<Coordinator> refused = request.coordinatorKeys().stream()
-                .map(key -> request.keyType() == TRANSACTION
-                        ? none(key, KafkaError.CLUSTER_AUTHORIZATION_FAILED, KafkaProducerIds.NO_TRANSACTIONS)
-                        : none(key, KafkaError.INVALID_REQUEST, "unknown key type"))
-                .toList();
-        exchange.respond(new FindCoordinatorMessages.Response(refused), ErrorCode.INVALID_REQUEST);
-    }
-
-    private Coordinator coordinator(Caller caller, String group, Response response) {
-        if (!(response instanceof Response.Located located)) {
-            return none(group, Codes.error(response), Codes.message(response));
-        }
-        return Leaders.endpoint(metadata.lookUp(caller, new TopicSelection.ByName(List.of())), located.brokerId())
-                .map(node -> new Coordinator(group, node.nodeId(), node.host(), node.port(), KafkaError.NONE, null))
-                .orElseGet(() -> none(
-                        group,
-                        KafkaError.COORDINATOR_NOT_AVAILABLE,
-                        "the coordinator, broker " + located.brokerId() + ", is down or has no Kafka listener"));
-    }
-
-    private static Coordinator none(String key, KafkaError error, @Nullable String message) {
-        return new Coordinator(key, -1, "", -1, error, message);
     }
 
     void list(ListGroupsMessages.Request request, Exchange<ListGroupsMessages.Response> exchange) {

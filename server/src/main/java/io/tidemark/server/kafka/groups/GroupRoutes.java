@@ -1,5 +1,9 @@
 package io.tidemark.server.kafka.groups;
 
+import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
+import io.tidemark.server.kafka.txn.TxnCatalog;
+import io.tidemark.runtime.Clock;
+import io.tidemark.server.api.BrokerApi;
 import io.tidemark.kafka.wire.messages.ConsumerGroupDescribeMessages;
 import io.tidemark.kafka.wire.messages.ConsumerGroupHeartbeatMessages;
 import io.tidemark.kafka.wire.messages.DeleteGroupsMessages;
@@ -18,20 +22,22 @@ import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.kafka.Route;
 import java.util.List;
 
-/** The Kafka APIs of consumer groups and their offsets. */
+/** The Kafka APIs of consumer groups and their offsets, and FindCoordinator. */
 public final class GroupRoutes {
     private GroupRoutes() {}
 
-    public static List<Route<?, ?>> routes(GroupApi groups, MetadataApi metadata) {
+    public static List<Route<?, ?>> routes(BrokerApi api, Clock clock) {
+        GroupApi groups = api.groups();
         ClassicMembers classic = new ClassicMembers(groups);
-        ConsumerMembers consumers = new ConsumerMembers(groups, metadata);
-        CommittedOffsets offsets = new CommittedOffsets(groups);
-        GroupCatalog catalog = new GroupCatalog(groups, metadata);
+        ConsumerMembers consumers = new ConsumerMembers(groups, api.metadata());
+        CommittedOffsets offsets = new CommittedOffsets(groups, api.transactions());
+        GroupCatalog catalog = new GroupCatalog(groups, api.metadata(), new TxnCatalog(api, clock));
         return List.of(
                 Route.of(FindCoordinatorMessages.API, catalog::find),
                 Route.of(ListGroupsMessages.API, catalog::list),
                 Route.of(DeleteGroupsMessages.API, catalog::delete),
                 new Route<>(OffsetCommitMessages.API, true, offsets::commit),
+                Route.of(TxnOffsetCommitMessages.API, offsets::commitInTransaction),
                 Route.of(OffsetFetchMessages.API, offsets::fetch),
                 Route.of(OffsetDeleteMessages.API, offsets::delete),
                 Route.of(JoinGroupMessages.API, classic::join),

@@ -1,0 +1,32 @@
+package io.tidemark.server.kafka.txn;
+
+import io.tidemark.kafka.wire.messages.AddOffsetsToTxnMessages;
+import io.tidemark.kafka.wire.messages.AddPartitionsToTxnMessages;
+import io.tidemark.kafka.wire.messages.DescribeTransactionsMessages;
+import io.tidemark.kafka.wire.messages.EndTxnMessages;
+import io.tidemark.kafka.wire.messages.InitProducerIdMessages;
+import io.tidemark.kafka.wire.messages.ListTransactionsMessages;
+import io.tidemark.runtime.Clock;
+import io.tidemark.server.api.BrokerApi;
+import io.tidemark.server.kafka.Route;
+import java.util.List;
+
+/**
+ * The Kafka APIs of the transaction coordinator. A request that waits for the markers of the previous transaction holds back its
+ * connection, but cannot deadlock: markers travel between brokers.
+ */
+public final class TxnRoutes {
+    private TxnRoutes() {}
+
+    public static List<Route<?, ?>> routes(BrokerApi api, Clock clock) {
+        TxnSteps steps = new TxnSteps(api);
+        TxnCatalog catalog = new TxnCatalog(api, clock);
+        return List.of(
+                Route.of(InitProducerIdMessages.API, new ProducerIdRequests(api)::init),
+                Route.of(AddPartitionsToTxnMessages.API, steps::addPartitions),
+                Route.of(AddOffsetsToTxnMessages.API, steps::addOffsets),
+                Route.of(EndTxnMessages.API, steps::end),
+                Route.of(DescribeTransactionsMessages.API, catalog::describe),
+                Route.of(ListTransactionsMessages.API, catalog::list));
+    }
+}
