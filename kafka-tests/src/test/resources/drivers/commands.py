@@ -31,13 +31,17 @@ def until_terminated():
         yield
 
 
-def serve(produce, consume, offset_at, member):
+def serve(produce, consume, offset_at, member, transact=None):
     for line in sys.stdin:
         command, topic, *rest = line.split()
         if command == "produce":
             print(produce(topic, int(rest[0]), rest[1], rest[2], [parse(word) for word in rest[3:]]), flush=True)
         elif command == "consume":
             print(" ".join(map(text, consume(topic, *map(int, rest)))), flush=True)
+        elif command == "read":
+            print(" ".join(map(text, consume(topic, int(rest[0]), 0, 1000000, rest[1]))), flush=True)
+        elif command == "transact":
+            print(transact(topic, int(rest[0]), [step.partition("=")[::2] for step in rest[1:]]), flush=True)
         elif command == "member":
             for partition, offset in member(topic, *rest):
                 print(f"{partition}@{offset}", flush=True)

@@ -26,8 +26,8 @@ def produce(topic, partition, codec, acks, records):
     return [checked(message).offset() for message in delivered][-1]
 
 
-def consume(topic, partition, offset, max_bytes):
-    with closing(Consumer({**CONSUMER, "max.partition.fetch.bytes": max_bytes})) as consumer:
+def consume(topic, partition, offset, max_bytes, isolation="read_committed"):
+    with closing(Consumer({**CONSUMER, "max.partition.fetch.bytes": max_bytes, "isolation.level": isolation})) as consumer:
         consumer.assign([TopicPartition(topic, partition, offset)])
         while True:
             m = consumer.poll()
@@ -53,6 +53,30 @@ def member(topic, group, name):
                 yield checked(m).partition(), m.offset()
 
 
-serve(produce, consume, offset_at, member)
+def transact(topic, partitions, steps, producers=[]):
+    try:
+        for step, value in steps:
+            if step == "init":
+                producers.insert(0, Producer({"bootstrap.servers": BOOTSTRAP, "transactional.id": topic}))
+                producers[0].init_transactions(60)
+                # Otherwise the first record waits for a scan that runs once a second.
+                producers[0].list_topics(topic, 60)
+            elif step == "zombie":
+                producers[:2] = producers[1], producers[0]
+            elif step == "send":
+                for partition in range(partitions):
+                    producers[0].produce(topic, value, partition=partition)
+                producers[0].flush()
+            elif step == "offset":
+                with closing(Consumer({**CONSUMER, "group.id": topic})) as consumer:
+                    producers[0].send_offsets_to_transaction([TopicPartition(topic, 0, int(value))], consumer.consumer_group_metadata(), 60)
+            else:
+                getattr(producers[0], step + "_transaction")()
+        return "ok"
+    except KafkaException as e:
+        return e.args[0].name()
+
+
+serve(produce, consume, offset_at, member, transact)
 # Version 1.7.0 loses a reference to None for each null header value, which aborts Python's normal exit.
 os._exit(0)

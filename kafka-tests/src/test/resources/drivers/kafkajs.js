@@ -6,6 +6,7 @@ const logCreator = () => entry => console.error(JSON.stringify(entry.log))
 const settings = { brokers: bootstrap.split(','), connectionTimeout: 30000, logLevel: logLevel.WARN, logCreator }
 const kafka = new Kafka(settings)
 const admin = kafka.admin()
+const transactional = []
 
 function parse(word) {
   const [, timestamp, ...rest] = word.split(':')
@@ -35,10 +36,10 @@ const commands = {
   },
 
   // This client never passes an empty batch at the end of a log, so the end is a series of fetches without a batch to process.
-  async consume(topic, partition, offset, maxBytes) {
+  async consume(topic, partition, offset, maxBytes, readUncommitted) {
     const { topics } = await admin.fetchTopicMetadata({ topics: [topic] })
     const { leader } = topics[0].partitions.find(each => each.partitionId === partition)
-    const consumer = kafka.consumer({ groupId: require('crypto').randomUUID(), maxBytesPerPartition: Number(maxBytes), maxWaitTimeInMs: 20 })
+    const consumer = kafka.consumer({ groupId: require('crypto').randomUUID(), maxBytesPerPartition: Number(maxBytes), maxWaitTimeInMs: 20, readUncommitted })
     const records = []
     let idleFetches = 0
     consumer.on(consumer.events.END_BATCH_PROCESS, () => (idleFetches = 0))
@@ -52,6 +53,31 @@ const commands = {
     await end
     await consumer.disconnect()
     return records.join(' ')
+  },
+
+  read: (topic, partition, isolation) => commands.consume(topic, partition, '0', 1000000, isolation === 'read_uncommitted'),
+
+  // This client gets its epoch when it begins its first transaction.
+  async transact(topic, partitions, ...steps) {
+    const run = {
+      async init() {
+        const producer = kafka.producer({ transactionalId: topic, maxInFlightRequests: 1, createPartitioner: Partitioners.DefaultPartitioner })
+        transactional.unshift({ producer })
+        await producer.connect()
+      },
+      zombie: () => transactional.unshift(...transactional.splice(0, 2).reverse()),
+      begin: async current => (current.open = await current.producer.transaction()),
+      send: ({ open }, value) => open.send({ topic, messages: Array.from({ length: partitions }, (_, partition) => ({ partition, value })) }),
+      offset: ({ open }, offset) => open.sendOffsets({ consumerGroupId: topic, topics: [{ topic, partitions: [{ partition: 0, offset }] }] }),
+      commit: ({ open }) => open.commit(),
+      abort: ({ open }) => open.abort(),
+    }
+    try {
+      for (const [step, value] of steps.map(word => word.split('='))) await run[step](transactional[0], value)
+      return 'ok'
+    } catch (e) {
+      return e.type ?? e.message
+    }
   },
 
   // This client reports the high watermark if no record is late enough.
@@ -77,7 +103,7 @@ async function main() {
     await admin.connect()
     console.log(String(await commands[command](topic, Number(rest[0]), ...rest.slice(1))))
   }
-  await admin.disconnect()
+  await Promise.all([admin, ...transactional.map(each => each.producer)].map(each => each.disconnect()))
 }
 
 main()

@@ -31,8 +31,9 @@ def produce(topic, partition, codec, acks, records):
     return re.findall(r"delivered to partition \d+ \(offset (-?\d+)\)", done.stderr.decode())[-1]
 
 
-def consume(topic, partition, offset, max_bytes):
-    settings = {"max.partition.fetch.bytes": max_bytes, "fetch.wait.max.ms": 20, "check.crcs": "true", "auto.offset.reset": "error"}
+def consume(topic, partition, offset, max_bytes, isolation="read_committed"):
+    settings = {"max.partition.fetch.bytes": max_bytes, "fetch.wait.max.ms": 20, "check.crcs": "true", "auto.offset.reset": "error",
+                "isolation.level": isolation}
     out = io.BytesIO(kcat(["-C", "-e", "-t", topic, "-p", str(partition), "-o", str(offset), "-f", r"%o %T %K %S %h\n%k%s"], settings).stdout)
     for line in out:
         *numbers, headers = line[:-1].split(b" ", 4)

@@ -1,5 +1,12 @@
 package io.tidemark.kafkatests;
 
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -39,7 +46,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** For each API that needs a right, a valid request about the topic or group {@link #TOPIC}, or the cluster. */
+/** For each API that needs a right, a valid request about the topic, group or transactional id {@link #TOPIC}, or the cluster. */
 final class GuardedRequests {
     static final String TOPIC = "secret";
 
@@ -95,6 +102,31 @@ final class GuardedRequests {
                         .setTopics(List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic()
                                 .setName(TOPIC)
                                 .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition()))));
+            default -> transaction(api);
+        };
+    }
+
+    private static ApiMessage transaction(ApiKeys api) {
+        List<Integer> first = List.of(0);
+        return switch (api) {
+            case ADD_PARTITIONS_TO_TXN -> {
+                var add = new AddPartitionsToTxnRequestData().setV3AndBelowTransactionalId(TOPIC);
+                add.v3AndBelowTopics().add(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic().setName(TOPIC).setPartitions(first));
+                yield add;
+            }
+            case ADD_OFFSETS_TO_TXN -> new AddOffsetsToTxnRequestData().setTransactionalId(TOPIC).setGroupId(TOPIC);
+            case END_TXN -> new EndTxnRequestData().setTransactionalId(TOPIC);
+            case TXN_OFFSET_COMMIT -> new TxnOffsetCommitRequestData().setTransactionalId(TOPIC).setGroupId(TOPIC)
+                    .setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic().setName(TOPIC)
+                            .setPartitions(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()))));
+            case DESCRIBE_TRANSACTIONS -> new DescribeTransactionsRequestData().setTransactionalIds(List.of(TOPIC));
+            case DESCRIBE_PRODUCERS -> {
+                var describe = new DescribeProducersRequestData();
+                describe.topics().add(new DescribeProducersRequestData.TopicRequest().setName(TOPIC).setPartitionIndexes(first));
+                yield describe;
+            }
+            case WRITE_TXN_MARKERS -> new WriteTxnMarkersRequestData().setMarkers(List.of(new WriteTxnMarkersRequestData.WritableTxnMarker()
+                    .setTopics(List.of(new WriteTxnMarkersRequestData.WritableTxnMarkerTopic().setName(TOPIC).setPartitionIndexes(first)))));
             default -> admin(api);
         };
     }

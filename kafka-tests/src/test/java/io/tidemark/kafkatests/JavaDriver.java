@@ -28,14 +28,19 @@ record JavaDriver(String bootstrap) implements Driver {
 
     @Override
     public List<String> run(List<String> commands) {
-        return commands.stream().map(command -> run(command.split(" ", 6))).toList();
+        try (JavaTransactions transactions = new JavaTransactions(bootstrap)) {
+            return commands.stream()
+                    .map(command -> command.startsWith("transact ") ? transactions.run(command) : run(command.split(" ", 6)))
+                    .toList();
+        }
     }
 
     private String run(String[] words) {
         TopicPartition partition = new TopicPartition(words[1], Integer.parseInt(words[2]));
         return switch (words[0]) {
             case "produce" -> Long.toString(produce(partition, words[3], words[4], TextRecord.parse(words[5])));
-            case "consume" -> TextRecord.line(consume(partition, Long.parseLong(words[3]), words[4]));
+            case "consume" -> TextRecord.line(consume(partition, Long.parseLong(words[3]), words[4], "read_uncommitted"));
+            case "read" -> TextRecord.line(consume(partition, 0, "1000000", words[3]));
             default -> Long.toString(offsetAt(partition, Long.parseLong(words[3])));
         };
     }
@@ -61,8 +66,8 @@ record JavaDriver(String bootstrap) implements Driver {
         }
     }
 
-    private List<TextRecord> consume(TopicPartition from, long offset, String maxBytes) {
-        try (var consumer = consumer(maxBytes)) {
+    private List<TextRecord> consume(TopicPartition from, long offset, String maxBytes, String isolation) {
+        try (var consumer = consumer(maxBytes, isolation)) {
             consumer.assign(List.of(from));
             consumer.seek(from, offset);
             long end = consumer.endOffsets(List.of(from)).get(from);
@@ -82,19 +87,21 @@ record JavaDriver(String bootstrap) implements Driver {
     }
 
     private long offsetAt(TopicPartition in, long timestampMs) {
-        try (var consumer = consumer("1")) {
+        try (var consumer = consumer("1", "read_uncommitted")) {
             OffsetAndTimestamp found =
                     consumer.offsetsForTimes(Map.of(in, timestampMs)).get(in);
             return found == null ? -1 : found.offset();
         }
     }
 
-    private KafkaConsumer<byte[], byte[]> consumer(String maxBytes) {
+    private KafkaConsumer<byte[], byte[]> consumer(String maxBytes, String isolation) {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",
                 bootstrap,
                 "max.partition.fetch.bytes",
                 maxBytes,
+                "isolation.level",
+                isolation,
                 "fetch.max.wait.ms",
                 20,
                 "auto.offset.reset",

@@ -223,20 +223,9 @@ final class KafkaClientsIT {
         assertThat(results).as("%s", expected.keySet()).containsExactlyElementsOf(expected.values());
     }
 
-    @Test
-    @Order(5)
-    void shouldRefuseTransactionsAtOnceAndSayWhy() {
-        assumeFalse(PEER, "Kafka has transactions");
-        try (var producer = producer(Map.of("transactional.id", "payments", "max.block.ms", 20_000))) {
-            assertThatThrownBy(producer::initTransactions)
-                    .isExactlyInstanceOf(KafkaException.class)
-                    .hasMessageContaining("Tidemark does not support transactions");
-        }
-    }
-
     /** The last test, because it leaves a broker dead. */
     @Test
-    @Order(6)
+    @Order(5)
     void shouldProduceAndConsumeThroughTheKillOfTheLeader() throws Exception {
         // given
         assumeFalse(PEER, "Kafka runs with one broker");

@@ -60,6 +60,9 @@ public final class KafkaCluster implements Cluster {
                 "4194304",
                 "offsets.topic.replication.factor",
                 "1"));
+        settings.put("transaction.state.log.replication.factor", "1");
+        settings.put("transaction.state.log.min.isr", "1");
+        settings.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "100");
         settings.putAll(overrides);
         String file = Files.write(
                         home.resolve("server.properties"),

@@ -1,5 +1,10 @@
 package io.tidemark.kafkatests;
 
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.admin.TransactionListing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -76,12 +81,13 @@ final class KafkaSecurityIT {
     private static final String WRONG_PASSWORD = "not-the-right-one";
     private static final String OTHER_PASSWORD = "second-of-its-kind";
     private static final String TOPIC = "orders";
-    /** As in Kafka, these need no right. ListGroups lists only what the caller may describe. */
+    /** As in Kafka, these need no right. ListGroups and ListTransactions list only what the caller may describe. */
     private static final Set<ApiKeys> OPEN = Set.of(
             ApiKeys.API_VERSIONS,
             ApiKeys.SASL_HANDSHAKE,
             ApiKeys.SASL_AUTHENTICATE,
             ApiKeys.LIST_GROUPS,
+            ApiKeys.LIST_TRANSACTIONS,
             ApiKeys.DESCRIBE_CLUSTER);
 
     private final List<String> secrets = new ArrayList<>(List.of(
@@ -250,10 +256,10 @@ final class KafkaSecurityIT {
                         ? Math.min(12, advertised.maxVersion())
                         : advertised.maxVersion();
                 if (!OPEN.contains(api)) {
-                    // The authorization error of a topic, a group or the cluster.
+                    // The authorization error of a topic, a group, the cluster or a transactional id.
                     assertThat(call(socket, GuardedRequests.of(api), version).toString())
                             .as(api.name)
-                            .containsPattern("errorCode=(29|30|31)\\b");
+                            .containsPattern("[eE]rrorCode=(29|30|31|53)\\b");
                 }
             }
             assertThat(((ListGroupsResponseData) call(socket, new ListGroupsRequestData(), 5)).groups())
@@ -263,6 +269,50 @@ final class KafkaSecurityIT {
                 .extracting(GroupListing::groupId)
                 .contains(GuardedRequests.TOPIC);
         assertThat(admin.listTopics().names().get()).containsExactlyInAnyOrder(TOPIC, GuardedRequests.TOPIC);
+    }
+
+    @Test
+    void shouldNeedRightsOnTheTransactionalIdAndOnWhatItsTransactionsInclude() throws Exception {
+        admin.createAcls(List.of(new AclBinding(
+                        new ResourcePattern(ResourceType.TRANSACTIONAL_ID, "app-", PatternType.PREFIXED),
+                        new AccessControlEntry("User:app", "*", AclOperation.WRITE, AclPermissionType.ALLOW))))
+                .all()
+                .get();
+        admin.fenceProducers(List.of("other")).all().get();
+        try (var producer = transactional("other")) {
+            assertThatThrownBy(producer::initTransactions).isInstanceOf(TransactionalIdAuthorizationException.class);
+        }
+
+        try (var producer = transactional("app-1")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            assertThatThrownBy(() -> sendOffset(producer, GuardedRequests.TOPIC, TOPIC)).isInstanceOf(GroupAuthorizationException.class);
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(TOPIC, "java"));
+            sendOffset(producer, "app", TOPIC);
+            producer.commitTransaction();
+            producer.beginTransaction();
+            assertThatThrownBy(() -> sendOffset(producer, "app", GuardedRequests.TOPIC)).hasMessageContaining("Topic authorization failed");
+        }
+
+        try (Admin app = Admin.create(cluster.sasl("PLAIN", "app", PASSWORD))) {
+            assertThat(app.listTransactions().all().get()).extracting(TransactionListing::transactionalId).containsExactly("app-1");
+        }
+    }
+
+    private KafkaProducer<String, String> transactional(String id) {
+        Map<String, Object> settings = cluster.sasl("PLAIN", "app", PASSWORD);
+        settings.put("transactional.id", id);
+        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    }
+
+    private void sendOffset(KafkaProducer<String, String> producer, String group, String topic) {
+        Map<String, Object> settings = cluster.sasl("PLAIN", "app", PASSWORD);
+        settings.put("group.id", group);
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            producer.sendOffsetsToTransaction(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(1)), consumer.groupMetadata());
+        }
     }
 
     @Test

@@ -38,6 +38,8 @@ public final class SecuredCluster implements Cluster {
                         digest.toString(),
                         "offsets.topic.num.partitions",
                         "1",
+                        "transaction.state.log.num.partitions",
+                        "1",
                         "group.initial.rebalance.delay.ms",
                         "0",
                         "acl.enable",

@@ -13,7 +13,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
-/** Processes that share the work of carrying numbers from an input to an output, at least once. */
+/** Processes that share the work of carrying numbers from an input to an output. */
 abstract class Application implements AutoCloseable {
     /** Names the jars that include Streams. */
     static final String VERSION = "apps-" + Clients.NEWEST;

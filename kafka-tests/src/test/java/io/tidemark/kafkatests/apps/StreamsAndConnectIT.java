@@ -27,9 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Kafka Streams and Kafka Connect, while a group's coordinator and one of two instances are killed together, twice.
+ * Kafka Streams and Kafka Connect, while a group's coordinator and one of two instances are killed together, several times.
  *
- * <p>Delivery is at least once, so a number that is in flight may be repeated. A lost record or changelog shows as a missing number. A lost
+ * <p>Without transactions, delivery is at least once, so a number that is in flight may be repeated. A lost record or changelog shows as a missing number. A lost
  * offset shows as a repetition of a number whose offset was committed before the kill.
  */
 @Tag("slow")
@@ -53,7 +53,6 @@ final class StreamsAndConnectIT {
         cluster = new TidemarkCluster(
                 directory.resolve("cluster"), 3, Map.of("default.replication.factor", "3", "min.insync.replicas", "2"));
         admin = cluster.admin();
-        StreamsApplication.createTopics(admin);
     }
 
     @BeforeEach
@@ -71,7 +70,7 @@ final class StreamsAndConnectIT {
 
     @Test
     void shouldKeepTheStateOfStreamsThroughKills() throws Exception {
-        try (var streams = new StreamsApplication(directory.resolve("streams"), admin, cluster.bootstrap())) {
+        try (var streams = new StreamsApplication(directory, admin, cluster.bootstrap(), "collect", false)) {
             streams.startInstance();
 
             killAndCheck(streams, 0);
@@ -79,8 +78,20 @@ final class StreamsAndConnectIT {
 
             until(
                     "Streams purges its repartition topic",
-                    () -> !streams.offsets(StreamsApplication.REPARTITION, OffsetSpec.earliest())
+                    () -> !streams.offsets(streams.repartition, OffsetSpec.earliest())
                             .containsValue(0L));
+        }
+    }
+
+    @Test
+    void shouldProcessEachNumberExactlyOnceThroughKills() throws Exception {
+        try (var streams = new StreamsApplication(directory, admin, cluster.bootstrap(), "exact", true)) {
+            streams.startInstance();
+
+            for (int round = 0; round < Integer.getInteger("tidemark.rounds", 3); round++) {
+                killAndCheck(streams, round);
+                assertThat(streams.output()).doesNotHaveDuplicates().hasSize(sent);
+            }
         }
     }
 
@@ -98,16 +109,13 @@ final class StreamsAndConnectIT {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "transactional, processing.guarantee=exactly_once_v2, does not support transactions",
-        "streams-group, group.protocol=streams, UnsupportedVersionException"
-    })
-    void shouldStopStreamsWithAnUnsupportedSetting(String id, String setting, String error) {
-        List<String> command = StreamsApplication.command(id, cluster.bootstrap(), directory.resolve(id));
-        command.add(setting);
+    @Test
+    void shouldStopStreamsWithItsOwnGroupProtocol() throws Exception {
+        StreamsApplication.createTopics(admin, "refused");
+        List<String> command = StreamsApplication.command("refused", cluster.bootstrap(), directory.resolve("refused"));
+        command.add("group.protocol=streams");
 
-        assertThat(Program.run(command).err()).contains(error, "to PENDING_ERROR");
+        assertThat(Program.run(command).err()).contains("UnsupportedVersionException", "to PENDING_ERROR");
     }
 
     private void killAndCheck(Application application, int round) throws Exception {

@@ -20,9 +20,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Instances of {@code apps/Collect.java}. They share no state directory, so a task that moves is restored from its changelog. */
 final class StreamsApplication extends Application {
-    static final String REPARTITION = "collect-lists-repartition";
-    private static final String GROUP = "collect";
-    private static final TopicPartition OUTPUT = new TopicPartition("lists", 0);
+    final String repartition;
+    private final String group;
+    private final TopicPartition output;
+    private final boolean exactlyOnce;
 
     /** Of all records, so that they fall into one window. */
     private final long timestamp = System.currentTimeMillis();
@@ -31,26 +32,38 @@ final class StreamsApplication extends Application {
     private final String bootstrap;
     private final KafkaProducer<String, String> producer;
     private final KafkaConsumer<String, String> consumer;
+    private int sent;
 
-    StreamsApplication(Path directory, Admin admin, String bootstrap) throws Exception {
-        super(directory, admin);
+    /** @param group the application's id */
+    StreamsApplication(Path directory, Admin admin, String bootstrap, String group, boolean exactlyOnce) throws Exception {
+        super(directory.resolve(group), admin);
         this.bootstrap = bootstrap;
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap);
-        producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-        consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
-        consumer.assign(List.of(OUTPUT));
-        consumer.seek(OUTPUT, 0);
+        this.group = group;
+        this.exactlyOnce = exactlyOnce;
+        repartition = group + "-lists-repartition";
+        output = new TopicPartition(group + ".lists", 0);
+        createTopics(admin, group);
+        producer = new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), new StringSerializer(), new StringSerializer());
+        consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed"), new StringDeserializer(), new StringDeserializer());
+        consumer.assign(List.of(output));
+        consumer.seek(output, 0);
     }
 
-    static void createTopics(Admin admin) throws Exception {
-        admin.createTopics(List.of(new NewTopic("numbers", 4, (short) 3), new NewTopic(OUTPUT.topic(), 1, (short) 3)))
+    static void createTopics(Admin admin, String id) throws Exception {
+        admin.createTopics(List.of(new NewTopic(id + ".numbers", 4, (short) 3), new NewTopic(id + ".lists", 1, (short) 3)))
                 .all()
                 .get();
     }
 
     @Override
     List<String> command(int instance, Path home) {
-        return command(GROUP, bootstrap, home);
+        List<String> command = command(group, bootstrap, home);
+        if (exactlyOnce) {
+            // With that mode's own interval, so that a kill meets transactions at every step.
+            command.addAll(List.of("processing.guarantee=exactly_once_v2", "commit.interval.ms=100"));
+        }
+        return command;
     }
 
     static List<String> command(String id, String bootstrap, Path home) {
@@ -68,18 +81,18 @@ final class StreamsApplication extends Application {
 
     @Override
     boolean balanced() throws Exception {
-        ClassicGroupDescription group =
-                admin.describeClassicGroups(List.of(GROUP)).all().get().get(GROUP);
-        return group.state() == ClassicGroupState.STABLE
-                && group.members().size() == instances.size()
-                && group.members().stream()
+        ClassicGroupDescription found =
+                admin.describeClassicGroups(List.of(group)).all().get().get(group);
+        return found.state() == ClassicGroupState.STABLE
+                && found.members().size() == instances.size()
+                && found.members().stream()
                         .allMatch(member -> member.assignment().topicPartitions().stream()
-                                .anyMatch(partition -> partition.topic().equals(REPARTITION)));
+                                .anyMatch(partition -> partition.topic().equals(repartition)));
     }
 
     @Override
     String group(int round) {
-        return GROUP;
+        return group;
     }
 
     @Override
@@ -89,19 +102,21 @@ final class StreamsApplication extends Application {
 
     @Override
     void send(int number) {
-        producer.send(new ProducerRecord<>("numbers", null, timestamp, "" + number, "" + number));
+        sent++;
+        producer.send(new ProducerRecord<>(group + ".numbers", null, timestamp, "" + number, "" + number));
     }
 
     @Override
     boolean committed() throws Exception {
         producer.flush();
-        return consumed(GROUP, "numbers") && consumed(GROUP, REPARTITION);
+        // A group's offset need not pass the marker that ends a partition. But the output is committed together with the offsets.
+        return consumed(group, group + ".numbers") && (exactlyOnce ? output().size() >= sent : consumed(group, repartition));
     }
 
     @Override
     List<Integer> output() {
-        long end = consumer.endOffsets(List.of(OUTPUT)).get(OUTPUT);
-        while (consumer.position(OUTPUT) < end) {
+        long end = consumer.endOffsets(List.of(output)).get(output);
+        while (consumer.position(output) < end) {
             consumer.poll(Duration.ofMillis(100)).forEach(record -> latestLists.put(record.key(), record.value()));
         }
         return latestLists.values().stream()

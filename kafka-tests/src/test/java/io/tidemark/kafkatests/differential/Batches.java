@@ -1,5 +1,6 @@
 package io.tidemark.kafkatests.differential;
 
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -112,9 +113,14 @@ final class Batches {
                     .put("epoch", batch.partitionLeaderEpoch())
                     .put("codec", batch.compressionType().name)
                     .put("maxTime", batch.timestampType() + "/" + time.apply(batch.maxTimestamp()))
-                    .put("producer", batch.producerId() + "/" + batch.producerEpoch() + "/" + batch.baseSequence());
+                    .put("producer", (batch.isTransactional() ? "some" : batch.producerId()) + "/" + batch.producerEpoch() + "/" + batch.baseSequence());
             ArrayNode records = node.putArray("data");
             for (Record record : batch) {
+                if (batch.isControlBatch()) {
+                    // Without the header in which Tidemark has the transaction's number.
+                    records.add(EndTransactionMarker.deserialize(record).controlType().name());
+                    continue;
+                }
                 records.add(record.offset() + "/" + time.apply(record.timestamp()) + "/" + text(record.key()) + "/"
                         + text(record.value()) + Arrays.toString(record.headers()));
             }

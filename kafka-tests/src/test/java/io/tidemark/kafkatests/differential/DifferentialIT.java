@@ -41,6 +41,7 @@ class DifferentialIT {
             "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "super.users", "User:ANONYMOUS",
             "offsets.topic.num.partitions", "1",
+            "transaction.state.log.num.partitions", "1",
             "group.initial.rebalance.delay.ms", "0",
             // Otherwise Kafka may compute an assignment after the heartbeat that needs it.
             "group.consumer.assignment.interval.ms", "0",
@@ -62,7 +63,7 @@ class DifferentialIT {
     static void start(@TempDir Path directory) throws IOException {
         Clients.jars(Clients.NEWEST);
         steps = Script.read(
-                "groups.txt", "cluster.txt", "produce.txt", "fetch.txt", "topics.txt", "configs.txt", "security.txt");
+                "groups.txt", "transactions.txt", "cluster.txt", "produce.txt", "fetch.txt", "topics.txt", "configs.txt", "security.txt");
         manual = Files.readString(Path.of("../docs/kafka.md"));
         kafka = CompletableFuture.supplyAsync(() -> new KafkaCluster(directory.resolve("kafka"), 1, KAFKA_SETTINGS));
         startTidemark(directory);
@@ -107,6 +108,8 @@ class DifferentialIT {
                         Files.writeString(directory.resolve("digest"), "tidemark:open-sesame")
                                 .toString(),
                         "offsets.topic.num.partitions",
+                        "1",
+                        "transaction.state.log.num.partitions",
                         "1",
                         "group.initial.rebalance.delay.ms",
                         "0",

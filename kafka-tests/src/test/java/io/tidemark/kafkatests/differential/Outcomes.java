@@ -30,6 +30,8 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     /** The protocol does not order the elements that have one of these fields. */
     private static final List<String> KEYS = List.of(
             "groupId",
+            "transactionalId",
+            "firstOffset",
             "memberId",
             "name",
             "topic",
@@ -92,7 +94,7 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     private String value(String field, JsonNode node) {
         String text = node.asText();
         return switch (field) {
-            case "errorCode", "topicConfigErrorCode" ->
+            case "errorCode", "partitionErrorCode", "topicConfigErrorCode" ->
                 Errors.forCode(node.shortValue()).name();
             case "host" -> address.startsWith(text + ":") ? "own" : text;
             case "port" -> address.endsWith(":" + text) ? "own" : text;
@@ -102,7 +104,7 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
             case "producerId" -> node.asLong() >= 0 ? "some" : text;
             case "sessionId", "memberEpoch", "groupEpoch", "assignmentEpoch", "totalBytes", "usableBytes" ->
                 node.asLong() > 0 ? "some" : text;
-            case "timestamp", "logAppendTimeMs" -> time(node.asLong());
+            case "timestamp", "lastTimestamp", "transactionStartTimeMs", "logAppendTimeMs" -> time(node.asLong());
             default -> text.replace(prefix, "$");
         };
     }
@@ -132,6 +134,7 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     /** The distinct errors of an outcome, as a script states them. */
     static String errors(JsonNode outcome) {
         Set<String> errors = new TreeSet<>(outcome.findValuesAsText("errorCode"));
+        errors.addAll(outcome.findValuesAsText("partitionErrorCode"));
         errors.addAll(outcome.findValuesAsText("connection"));
         errors.remove("NONE");
         return String.join(" ", errors);

@@ -57,7 +57,7 @@ final class ScriptRun implements AutoCloseable {
     /** The last id of each topic that was looked up, also after its deletion. */
     private final Map<String, Uuid> ids = new HashMap<>();
 
-    /** What the placeholders of groups stand for, as JSON. */
+    /** What the placeholders of groups and transactions stand for, as JSON. */
     private final Map<String, String> placeholders = new HashMap<>();
 
     private boolean changed;
@@ -102,11 +102,11 @@ final class ScriptRun implements AutoCloseable {
         Outcomes outcomes = new Outcomes(step.api(), address, prefix, startMs, ids);
         if (step.eventually()) {
             return poll(
-                    () -> outcomes.normalise(client.call(message, version)),
+                    () -> outcomes.normalise(noteProducer(step, client.call(message, version))),
                     outcome -> Outcomes.errors(outcome).equals(step.errors()));
         }
         long sentAt = System.nanoTime();
-        ObjectNode outcome = (ObjectNode) client.call(message, version);
+        ObjectNode outcome = (ObjectNode) noteProducer(step, client.call(message, version));
         noteMember(outcome);
         if (request.path("maxWaitMs").asInt() > 0) {
             // Kafka's timer has a resolution of a millisecond.
@@ -116,6 +116,13 @@ final class ScriptRun implements AutoCloseable {
                             >= request.get("maxWaitMs").asInt());
         }
         return outcomes.normalise(outcome);
+    }
+
+    private JsonNode noteProducer(Step step, JsonNode response) {
+        if (step.api() == ApiKeys.INIT_PRODUCER_ID && response.path("producerId").asLong(-1) >= 0) {
+            placeholders.put("producer", response.get("producerId").toString());
+        }
+        return response;
     }
 
     private void noteMember(JsonNode response) {

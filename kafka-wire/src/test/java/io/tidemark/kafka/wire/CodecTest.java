@@ -36,7 +36,7 @@ final class CodecTest {
                         .map(api -> api + " " + api.minAdvertisedVersion() + "-" + api.maxVersion())
                         .collect(Collectors.joining(", ")))
                 .isEqualTo("""
-                        ApiVersions 0-4, Metadata 0-13, Produce 0-11, Fetch 4-16, ListOffsets 1-7, \
+                        ApiVersions 0-4, Metadata 0-13, Produce 0-12, Fetch 4-16, ListOffsets 1-7, \
                         OffsetForLeaderEpoch 2-4, InitProducerId 0-5, DescribeCluster 0-1, FindCoordinator 0-4, \
                         CreateTopics 2-7, DeleteTopics 1-6, CreatePartitions 0-3, DeleteRecords 0-2, \
                         DescribeConfigs 1-4, AlterConfigs 0-2, IncrementalAlterConfigs 0-1, DescribeLogDirs 1-4, \
@@ -45,15 +45,17 @@ final class CodecTest {
                         DescribeClientQuotas 0-1, DescribeUserScramCredentials 0-0, AlterUserScramCredentials 0-0, \
                         OffsetCommit 2-9, OffsetFetch 1-9, JoinGroup 0-9, SyncGroup 0-5, Heartbeat 0-4, \
                         LeaveGroup 0-5, DescribeGroups 0-5, ListGroups 0-5, DeleteGroups 0-2, OffsetDelete 0-0, \
-                        ConsumerGroupHeartbeat 0-1, ConsumerGroupDescribe 0-1""");
+                        ConsumerGroupHeartbeat 0-1, ConsumerGroupDescribe 0-1, AddPartitionsToTxn 0-3, \
+                        AddOffsetsToTxn 0-4, EndTxn 0-5, TxnOffsetCommit 0-5, WriteTxnMarkers 1-1, \
+                        DescribeProducers 0-0, DescribeTransactions 0-0, ListTransactions 0-1""");
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 12})
+    @ValueSource(ints = {2, 13})
     void shouldRefuseOtherVersions(int version) {
         assertThatThrownBy(() -> ProduceMessages.API.readRequest(ByteBuffer.allocate(100), version))
                 .isInstanceOf(MalformedRequestException.class)
-                .hasMessage("Produce version " + version + " is not supported, only 3 to 11");
+                .hasMessage("Produce version " + version + " is not supported, only 3 to 12");
     }
 
     @Test
