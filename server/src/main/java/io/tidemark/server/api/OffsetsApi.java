@@ -1,5 +1,6 @@
 package io.tidemark.server.api;
 
+import io.tidemark.model.Isolation;
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
@@ -55,10 +56,10 @@ public final class OffsetsApi {
         }
     }
 
-    /** The high watermark, as {@link #list} gives it. Needs DESCRIBE on the topic. */
-    public OffsetLookup latest(Caller caller, TopicPartition partition, @Nullable TopicId topicId) {
+    /** The high watermark or last stable offset, as {@link #list} gives it. Needs DESCRIBE on the topic. */
+    public OffsetLookup latest(Caller caller, TopicPartition partition, @Nullable TopicId topicId, Isolation isolation) {
         return Objects.requireNonNull(
-                withoutSearch(caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0)));
+                withoutSearch(caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0, isolation)));
     }
 
     /**
