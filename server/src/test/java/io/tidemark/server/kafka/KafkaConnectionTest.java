@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.tidemark.server.kafka.Frames.FETCH;
 import static io.tidemark.server.kafka.Frames.METADATA;
 import static io.tidemark.server.kafka.Frames.PRODUCE;
@@ -426,6 +427,17 @@ final class KafkaConnectionTest {
                         ("0000002e 00000008 0000 00000006 000000010002 000100010002 000300010002"
                                         + " 001100000001 001200000004 002400000002")
                                 .replace(" ", ""));
+    }
+
+    @Test
+    void shouldAdvertiseTheSecondVersionOfTransactionsOnceTheClusterHasThem() {
+        Client client = connect().send(Frames.apiVersions(3, 1));
+        rig.hasTransactions = true;
+        client.send(Frames.apiVersions(3, 2));
+
+        assertThat(client.responses)
+                .map(response -> new String(response.array(), UTF_8).contains("transaction.version"))
+                .containsExactly(false, true);
     }
 
     @Test

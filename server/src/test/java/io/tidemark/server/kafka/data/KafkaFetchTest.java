@@ -1,5 +1,7 @@
 package io.tidemark.server.kafka.data;
 
+import io.tidemark.model.Isolation;
+import io.tidemark.model.AbortedTxn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.buffer.ReadLease;
@@ -105,10 +107,10 @@ final class KafkaFetchTest {
     }
 
     @Test
-    void shouldSendNoRecordsAndTheTrueHighWatermarkAfterAPauseWhenThrottled() {
+    void shouldSendNoRecordsAndTheTrueEndsAfterAPauseWhenThrottled() {
         completeWith(index -> ErrorCode.THROTTLED);
         rig.ends =
-                (partition, id, which, epoch) -> new OffsetLookup.Found(which == OffsetLookup.Which.LATEST ? 42 : 0, 0);
+                (partition, id, which, epoch) -> new OffsetLookup.Found(which == OffsetLookup.Which.LATEST ? 42 : 40, 0);
 
         RecordingExchange<Response> exchange = send(12, topic("t", DataRig.ID, 0));
         rig.scheduler.advance(KafkaFetch.THROTTLE_PAUSE.minusMillis(1));
@@ -116,7 +118,7 @@ final class KafkaFetchTest {
         rig.scheduler.advance(Duration.ofMillis(1));
 
         assertThat(results(exchange))
-                .containsExactly(new PartitionResult(0, KafkaError.NONE, 42, 42, -1, null, null, List.of(), -1, EMPTY));
+                .containsExactly(new PartitionResult(0, KafkaError.NONE, 42, 40, -1, null, null, List.of(), -1, EMPTY));
 
         completeWith(index -> index == 0 ? ErrorCode.THROTTLED : ErrorCode.NONE);
         assertThat(results(send(12, topic("t", DataRig.ID, 0, 1))))
@@ -192,6 +194,24 @@ final class KafkaFetchTest {
         };
         assertThat(results(send(version, topic("t", DataRig.ID, 0))).get(0).records())
                 .isEqualTo(sent ? placeholder : EMPTY);
+    }
+
+    @Test
+    void shouldSendTheLastStableOffsetAndTheAbortedTransactionsByFirstOffset() {
+        List<AbortedTxn> byMarker = List.of(new AbortedTxn(7, 5, 6), new AbortedTxn(8, 2, 9));
+        rig.fetches = (request, done) -> {
+            passed.add(request);
+            done.accept(List.of(new ConsumerFetch.Result(
+                    new TopicPartition("t", 0), ErrorCode.NONE, "", 20, 0, RECORDS, null, -1, -1, 15, byMarker)));
+            return () -> {};
+        };
+
+        PartitionResult result = results(send(12, topic("t", DataRig.ID, 0))).get(0);
+
+        assertThat(passed.get(0).isolation()).isEqualTo(Isolation.READ_COMMITTED);
+        assertThat(result.lastStableOffset()).isEqualTo(15);
+        assertThat(result.abortedTransactions())
+                .containsExactly(new FetchMessages.AbortedTransaction(8, 2), new FetchMessages.AbortedTransaction(7, 5));
     }
 
     @Test

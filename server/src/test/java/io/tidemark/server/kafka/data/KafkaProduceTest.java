@@ -43,6 +43,9 @@ final class KafkaProduceTest {
         "UNKNOWN_TOPIC_OR_PARTITION, false, 11, NOT_LEADER_OR_FOLLOWER",
         "UNKNOWN_PRODUCER_ID, false, 5, UNKNOWN_PRODUCER_ID",
         "UNKNOWN_PRODUCER_ID, false, 4, OUT_OF_ORDER_SEQUENCE_NUMBER",
+        "NOT_COORDINATOR, false, 12, NOT_ENOUGH_REPLICAS",
+        "CONCURRENT_TRANSACTIONS, false, 11, NOT_ENOUGH_REPLICAS",
+        "CONCURRENT_TRANSACTIONS, false, 12, CONCURRENT_TRANSACTIONS",
         "INVALID_RECORD, false, 3, INVALID_RECORD"
     })
     void shouldTranslateAnError(ErrorCode error, boolean mayBeWritten, int version, KafkaError expected) {
@@ -103,7 +106,7 @@ final class KafkaProduceTest {
     @CsvSource({
         ", 2, INVALID_REQUIRED_ACKS",
         ", -2, INVALID_REQUIRED_ACKS",
-        "txn, -1, TRANSACTIONAL_ID_AUTHORIZATION_FAILED"
+        "txn, 1, INVALID_REQUIRED_ACKS"
     })
     void shouldAppendNothingOfARequestThatIsInvalid(String transactionalId, int acks, KafkaError expected) {
         assertThat(results(rig.send(
