@@ -431,9 +431,9 @@ final class KafkaConnectionTest {
 
     @Test
     void shouldAdvertiseTheSecondVersionOfTransactionsOnceTheClusterHasThem() {
-        Client client = connect().send(Frames.apiVersions(3, 1));
+        Client client = connect().send(Frames.of(18, 3, 1, new byte[] {0, 1, 1, 0}));
         rig.hasTransactions = true;
-        client.send(Frames.apiVersions(3, 2));
+        client.send(Frames.of(18, 3, 2, new byte[] {0, 1, 1, 0}));
 
         assertThat(client.responses)
                 .map(response -> new String(response.array(), UTF_8).contains("transaction.version"))
