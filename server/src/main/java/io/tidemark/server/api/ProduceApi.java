@@ -2,16 +2,13 @@ package io.tidemark.server.api;
 
 import io.tidemark.coordination.broker.ProducerIds;
 import io.tidemark.model.Access;
-import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicNames;
 import io.tidemark.replication.produce.Produce;
 import io.tidemark.runtime.Cancellable;
-import io.tidemark.txn.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,13 +78,9 @@ public final class ProduceApi {
         if (transaction == null) {
             return null;
         }
-        Optional<TxnResponse.Failed> refusal = TransactionApi.refusal(caller, Access.Operation.WRITE, transaction.id());
-        if (refusal.isPresent()) {
-            return new PartError(refusal.get().error(), refusal.get().message());
-        }
-        return request.acks() == Acks.ALL
-                ? null
-                : new PartError(ErrorCode.INVALID_REQUIRED_ACKS, "a transactional produce needs acks=all");
+        return TransactionApi.refusal(caller, Access.Operation.WRITE, transaction.id())
+                .map(refusal -> new PartError(refusal.error(), refusal.message()))
+                .orElse(null);
     }
 
     private static @Nullable PartError check(Caller caller, Produce.Request request, Produce.Part part) {
