@@ -20,7 +20,8 @@ public record TxnDecision(
         List<Action> actions,
         OptionalLong nextDeadlineMs) {
     /** The new state of an id; a null value deletes it. */
-    public record TxnRecord(String transactionalId, @Nullable StoredTxn value) {}
+    public record TxnRecord(
+            String transactionalId, @Nullable StoredTxn value) {}
 
     /** @param provesLeadership whether it must wait for a write that begins after now, since a deposed coordinator's would be wrong */
     public record Reply(long token, TxnResponse response, boolean provesLeadership) {}
@@ -29,7 +30,8 @@ public record TxnDecision(
     public sealed interface Action {}
 
     /** One attempt, which ends with {@link TxnEvent.MarkerWritten}. */
-    public record WriteMarker(TxnMarker marker, SortedSet<TopicPartition> partitions, boolean isRetry) implements Action {}
+    public record WriteMarker(TxnMarker marker, SortedSet<TopicPartition> partitions, boolean isRetry)
+            implements Action {}
 
     /** Ends with {@link TxnEvent.ProducerIdAllocated}. */
     public record AllocateProducerId() implements Action {}

@@ -15,10 +15,15 @@ public sealed interface TxnRequest {
      *
      * @param current of a producer that recovers from an error (KIP-360); null from a new one, which fences all others
      */
-    record Init(String transactionalId, int timeoutMs, @Nullable ProducerIdAndEpoch current) implements TxnRequest {}
+    record Init(
+            String transactionalId, int timeoutMs, @Nullable ProducerIdAndEpoch current) implements TxnRequest {}
 
     /** Adds partitions, and begins a transaction if none is open. Gets {@link TxnResponse.Added}. A group counts as its partition of the offsets topic. */
-    record Add(String transactionalId, ProducerIdAndEpoch producer, SortedSet<TopicPartition> partitions, TxnProtocol protocol)
+    record Add(
+            String transactionalId,
+            ProducerIdAndEpoch producer,
+            SortedSet<TopicPartition> partitions,
+            TxnProtocol protocol)
             implements TxnRequest {}
 
     /** Gets {@link TxnResponse.Added} if the ongoing transaction has all the partitions, else INVALID_TXN_STATE. For leaders, in version 1. */

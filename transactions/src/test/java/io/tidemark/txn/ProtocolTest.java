@@ -26,7 +26,6 @@ import io.tidemark.model.TxnState;
 import io.tidemark.txn.TestCoordinator.Attempt;
 import io.tidemark.txn.TxnRequest.Abort;
 import io.tidemark.txn.TxnRequest.Add;
-import io.tidemark.txn.TxnRequest.End;
 import io.tidemark.txn.TxnRequest.Init;
 import io.tidemark.txn.TxnRequest.Verify;
 import io.tidemark.txn.TxnResponse.Added;
@@ -61,7 +60,8 @@ final class ProtocolTest {
         assertThat(granted(broker.end(first, V1, false))).isEqualTo(first);
         assertThat(error(broker.end(first, V1, true))).isEqualTo(INVALID_TXN_STATE);
 
-        assertThat(broker.markers()).containsExactly(new TxnMarker(first, true, 1, 1), new TxnMarker(first, false, 1, 2));
+        assertThat(broker.markers())
+                .containsExactly(new TxnMarker(first, true, 1, 1), new TxnMarker(first, false, 1, 2));
         assertThat(broker.attempts).extracting(Attempt::partitions).containsExactly(partitions(0, 1), partitions(2));
     }
 
@@ -123,7 +123,11 @@ final class ProtocolTest {
         broker.add(second, V1, 0);
         broker.end(second, V1, false);
 
-        assertThat(broker.markers()).containsExactly(new TxnMarker(first, true, 1, 1), new TxnMarker(second, true, 1, 2), new TxnMarker(second, false, 1, 3));
+        assertThat(broker.markers())
+                .containsExactly(
+                        new TxnMarker(first, true, 1, 1),
+                        new TxnMarker(second, true, 1, 2),
+                        new TxnMarker(second, false, 1, 3));
     }
 
     @ParameterizedTest
@@ -161,7 +165,9 @@ final class ProtocolTest {
     void shouldCallTheOutcomeOfAForgottenCommitUnknown() {
         commitTransactions(first, 2);
         assertThat(error(broker.end(first, V2, true)).outcome()).isEqualTo(ErrorCode.Outcome.UNKNOWN);
-        assertThat(error(broker.end(producer(100, 3), V2, true))).as("never granted").isEqualTo(PRODUCER_FENCED);
+        assertThat(error(broker.end(producer(100, 3), V2, true)))
+                .as("never granted")
+                .isEqualTo(PRODUCER_FENCED);
 
         IntStream.range(0, 40).forEach(i -> broker.init(null));
         assertThat(broker.replay().get(ID).history()).hasSize(StoredTxn.MAX_HISTORY);
@@ -178,7 +184,9 @@ final class ProtocolTest {
 
         assertThat(broker.add(next, V1, 0)).containsExactly(new Added(2));
         assertThat(granted(broker.init(first))).isEqualTo(next);
-        assertThat(broker.describe().state()).as("a delayed copy aborts nothing").isEqualTo(TxnState.ONGOING);
+        assertThat(broker.describe().state())
+                .as("a delayed copy aborts nothing")
+                .isEqualTo(TxnState.ONGOING);
 
         broker.init(null);
         assertThat(error(broker.init(first))).isEqualTo(PRODUCER_FENCED);
@@ -234,12 +242,15 @@ final class ProtocolTest {
         assertThat(error(broker.send(new Abort("other", false)))).isEqualTo(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
         long startMs = broker.clock.wallMs();
         broker.add(first, V2, 0, 1);
-        Described before = new Described(new TxnDescription(ID, TxnState.ONGOING, first, TIMEOUT_MS, startMs, partitions(0, 1)));
+        Described before =
+                new Described(new TxnDescription(ID, TxnState.ONGOING, first, TIMEOUT_MS, startMs, partitions(0, 1)));
 
         assertThat(broker.send(new Abort(ID, true))).containsExactly(before);
         assertThat(broker.markers()).isEmpty();
         assertThat(broker.send(new Abort(ID, false))).containsExactly(before);
-        assertThat(broker.send(new Abort(ID, false))).containsExactly(new Described(new TxnDescription(ID, TxnState.COMPLETE_ABORT, producer(100, 1), TIMEOUT_MS, -1, partitions())));
+        assertThat(broker.send(new Abort(ID, false)))
+                .containsExactly(new Described(new TxnDescription(
+                        ID, TxnState.COMPLETE_ABORT, producer(100, 1), TIMEOUT_MS, -1, partitions())));
 
         assertThat(broker.markers()).containsExactly(new TxnMarker(producer(100, 1), false, 1, 1));
         assertFenced(first, V2);
@@ -269,7 +280,8 @@ final class ProtocolTest {
         broker.elect();
         assertThat(granted(broker.end(last, V2, commit))).isEqualTo(next);
         ProducerIdAndEpoch marked = producer(7, Short.MAX_VALUE);
-        assertThat(broker.markers()).containsExactly(new TxnMarker(marked, commit, 2, 42), new TxnMarker(marked, commit, 3, 42));
+        assertThat(broker.markers())
+                .containsExactly(new TxnMarker(marked, commit, 2, 42), new TxnMarker(marked, commit, 3, 42));
 
         broker.finishMarker(0);
         broker.finishMarker(0);
@@ -301,7 +313,8 @@ final class ProtocolTest {
             assertThat(error(broker.add(marked, V2, 0))).isEqualTo(PRODUCER_FENCED);
         }
 
-        List<TxnResponse> responses = how.endsWith("abort") ? broker.end(last, V2, false) : broker.init(how.equals("takeover") ? null : last);
+        List<TxnResponse> responses =
+                how.endsWith("abort") ? broker.end(last, V2, false) : broker.init(how.equals("takeover") ? null : last);
 
         assertThat(granted(responses)).isEqualTo(producer(101, 0));
         assertThat(broker.markers()).containsExactly(new TxnMarker(marked, false, 2, 42));
@@ -350,7 +363,11 @@ final class ProtocolTest {
     }
 
     private void assertFenced(ProducerIdAndEpoch producer, TxnProtocol protocol) {
-        assertThat(List.of(broker.add(producer, protocol, 0), broker.end(producer, protocol, true), broker.end(producer, protocol, false), broker.init(producer)))
+        assertThat(List.of(
+                        broker.add(producer, protocol, 0),
+                        broker.end(producer, protocol, true),
+                        broker.end(producer, protocol, false),
+                        broker.init(producer)))
                 .extracting(TestCoordinator::error)
                 .containsOnly(PRODUCER_FENCED);
     }

@@ -78,7 +78,9 @@ final class TxnLoopTest {
 
         assertThat(add).containsExactly(new Added(2));
         assertThat(broker.batches).hasSize(batches + 1);
-        assertThat(broker.records).extracting(record -> record.value().state()).containsExactly(TxnState.EMPTY, TxnState.ONGOING, TxnState.PREPARE_COMMIT, TxnState.ONGOING);
+        assertThat(broker.records)
+                .extracting(record -> record.value().state())
+                .containsExactly(TxnState.EMPTY, TxnState.ONGOING, TxnState.PREPARE_COMMIT, TxnState.ONGOING);
     }
 
     @Test
@@ -169,7 +171,9 @@ final class TxnLoopTest {
         broker.holdsMarkers = true;
         broker.add(first, V2, 0);
         broker.end(first, V2, true);
-        List<List<TxnResponse>> adds = IntStream.range(1, TxnShard.MAX_WAITERS).mapToObj(i -> broker.add(second, V2, i)).toList();
+        List<List<TxnResponse>> adds = IntStream.range(1, TxnShard.MAX_WAITERS)
+                .mapToObj(i -> broker.add(second, V2, i))
+                .toList();
         List<TxnResponse> end = broker.end(second, V2, false);
         assertThat(error(broker.init(null))).isEqualTo(CONCURRENT_TRANSACTIONS);
         assertThat(error(broker.end(first, V2, true))).isEqualTo(COORDINATOR_NOT_AVAILABLE);
@@ -179,7 +183,8 @@ final class TxnLoopTest {
         broker.advance(1);
         assertThat(adds).extracting(TestCoordinator::error).containsOnly(CONCURRENT_TRANSACTIONS);
         assertThat(error(end)).isEqualTo(COORDINATOR_NOT_AVAILABLE);
-        assertThat(broker.gauge("tidemark.txn.memory.bytes")).isEqualTo((double) broker.replay().get(ID).heapBytes(ID));
+        assertThat(broker.gauge("tidemark.txn.memory.bytes"))
+                .isEqualTo((double) broker.replay().get(ID).heapBytes(ID));
 
         List<TxnResponse> add = broker.add(second, V2, 0);
         broker.elect();
@@ -197,30 +202,41 @@ final class TxnLoopTest {
         broker.allocate(OptionalLong.of(9));
 
         assertThat(error(inits.get(0))).isEqualTo(COORDINATOR_NOT_AVAILABLE);
-        assertThat(inits.subList(1, 3)).extracting(TestCoordinator::granted).containsExactly(producer(9, 0), producer(9, 1));
+        assertThat(inits.subList(1, 3))
+                .extracting(TestCoordinator::granted)
+                .containsExactly(producer(9, 0), producer(9, 1));
         assertThat(broker.allocations).isEmpty();
     }
 
     @Test
     void shouldBoundThePartitionsOfATransaction() {
-        assertThat(error(broker.add(first, V2, IntStream.range(0, TxnSettings.MAX_PARTITIONS).toArray()))).isEqualTo(NONE);
+        assertThat(error(broker.add(
+                        first,
+                        V2,
+                        IntStream.range(0, TxnSettings.MAX_PARTITIONS).toArray())))
+                .isEqualTo(NONE);
         assertThat(error(broker.add(first, V2, TxnSettings.MAX_PARTITIONS))).isEqualTo(POLICY_VIOLATION);
         assertThat(granted(broker.end(first, V2, true))).isEqualTo(second);
 
         broker.advance(TxnShard.COMPLETE_DELAY_MS);
         broker.maxBatchBytes = 10_000;
         broker.elect();
-        assertThat(error(broker.add(second, V2, IntStream.range(0, 5_000).toArray()))).isEqualTo(POLICY_VIOLATION);
+        assertThat(error(broker.add(second, V2, IntStream.range(0, 5_000).toArray())))
+                .isEqualTo(POLICY_VIOLATION);
     }
 
     @Test
     void shouldRefuseNewIdsAndThenPartitionsButNoEndAtTheMemoryLimit() {
         TestCoordinator small = new TestCoordinator(20_000, SafetyRules.ALL);
         ProducerIdAndEpoch producer = granted(small.init(null));
-        assertThat(IntStream.range(0, 40).mapToObj(i -> error(small.send(new Init("id-" + i, TIMEOUT_MS, null))))).startsWith(NONE).endsWith(POLICY_VIOLATION);
+        assertThat(IntStream.range(0, 40).mapToObj(i -> error(small.send(new Init("id-" + i, TIMEOUT_MS, null)))))
+                .startsWith(NONE)
+                .endsWith(POLICY_VIOLATION);
         assertThat(small.gauge("tidemark.txn.memory.bytes")).isBetween(15_000.0, 15_600.0);
 
-        assertThat(IntStream.range(0, 40).mapToObj(i -> error(small.add(producer, V2, i)))).startsWith(NONE).endsWith(POLICY_VIOLATION);
+        assertThat(IntStream.range(0, 40).mapToObj(i -> error(small.add(producer, V2, i))))
+                .startsWith(NONE)
+                .endsWith(POLICY_VIOLATION);
         IntStream.range(0, 20).forEach(i -> granted(small.send(new Init("id-0", TIMEOUT_MS, null))));
         assertThat(small.gauge("tidemark.txn.memory.bytes")).isBetween(19_800.0, 20_100.0);
         assertThat(error(small.end(producer, V2, true))).isEqualTo(NONE);
@@ -236,9 +252,10 @@ final class TxnLoopTest {
         broker.coordinator.list(listed::add);
 
         assertThat(broker.gauge("tidemark.txn.oldest.open.age.seconds")).isEqualTo(2);
-        assertThat(listed).containsExactly(new Listed(List.of(
-                new TxnDescription("a", TxnState.EMPTY, producer(101, 0), 5, -1, partitions()),
-                new TxnDescription(ID, TxnState.ONGOING, first, TIMEOUT_MS, startMs, partitions()))));
+        assertThat(listed)
+                .containsExactly(new Listed(List.of(
+                        new TxnDescription("a", TxnState.EMPTY, producer(101, 0), 5, -1, partitions()),
+                        new TxnDescription(ID, TxnState.ONGOING, first, TIMEOUT_MS, startMs, partitions()))));
         broker.end(first, V1, true);
         assertThat(broker.gauge("tidemark.txn.ids", "state", "prepare_commit")).isEqualTo(1);
         broker.elect();

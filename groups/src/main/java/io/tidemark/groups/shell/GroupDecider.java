@@ -43,7 +43,12 @@ record GroupDecider(GroupShard shard, int maxBatchBytes, Supplier<Topics> topics
     }
 
     @Override
-    public OptionalLong decide(GroupEvent event, Now now, long heapBytesElsewhere, ShardWriter<Response> writer, Consumer<GroupEvent> feedback) {
+    public OptionalLong decide(
+            GroupEvent event,
+            Now now,
+            long heapBytesElsewhere,
+            ShardWriter<Response> writer,
+            Consumer<GroupEvent> feedback) {
         long rebalances = shard.rebalances();
         Decision decision = shard.decide(event, now, heapBytesElsewhere);
         metrics.rebalanced(shard.rebalances() - rebalances);
@@ -62,11 +67,16 @@ record GroupDecider(GroupShard shard, int maxBatchBytes, Supplier<Topics> topics
         long bytes = 0;
         for (GroupRecord record : records) {
             Value value = record.value();
-            entries.add(new Entry(record.key().group(), RecordCodec.encode(record.key()), value == null ? null : RecordCodec.encode(value)));
+            entries.add(new Entry(
+                    record.key().group(),
+                    RecordCodec.encode(record.key()),
+                    value == null ? null : RecordCodec.encode(value)));
             bytes += record.size();
         }
         writer.add(entries, bytes, now.wallMs());
-        long offsets = records.stream().filter(record -> record.value() instanceof Offset).count();
+        long offsets = records.stream()
+                .filter(record -> record.value() instanceof Offset)
+                .count();
         if (offsets > 0) {
             writer.afterCommit(entries.get(0).owner(), () -> metrics.committed(offsets));
         }

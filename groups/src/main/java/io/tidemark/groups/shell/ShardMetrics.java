@@ -23,7 +23,11 @@ final class ShardMetrics {
         loads = Timer.builder(prefix + ".load")
                 .description("time to load a partition of the " + names.topicLabel())
                 .register(registry);
-        shards = new StateGauges<>(registry, prefix + ".shards", "partitions of the " + names.topicLabel() + " that this broker leads", ShardState.values());
+        shards = new StateGauges<>(
+                registry,
+                prefix + ".shards",
+                "partitions of the " + names.topicLabel() + " that this broker leads",
+                ShardState.values());
         Gauge.builder(prefix + ".memory.bytes", () -> heapBytes)
                 .description("estimated heap of this broker's " + names.noun() + "s")
                 .register(registry);

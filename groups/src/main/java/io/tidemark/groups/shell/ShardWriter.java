@@ -44,7 +44,8 @@ public final class ShardWriter<R> {
      *
      * @param owner the group or transactional id whose state it changes
      */
-    public record Entry(String owner, ByteBuffer key, @Nullable ByteBuffer value) {}
+    public record Entry(
+            String owner, ByteBuffer key, @Nullable ByteBuffer value) {}
 
     /** The write that a response waits for. */
     public enum Await {
@@ -75,7 +76,8 @@ public final class ShardWriter<R> {
     /** @param onFailure gets the reason; the shard must then be dropped */
     ShardWriter(ShellContext<R> context, GroupLog log, int maxBatchBytes, Consumer<String> onFailure) {
         this.context = context;
-        this.timedOut = context.unavailable("the write to the " + context.names.topicLabel() + " was not committed in time; it may still take effect");
+        this.timedOut = context.unavailable("the write to the " + context.names.topicLabel()
+                + " was not committed in time; it may still take effect");
         this.log = log;
         this.maxBatchBytes = maxBatchBytes;
         this.onFailure = onFailure;

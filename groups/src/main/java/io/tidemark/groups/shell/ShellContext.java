@@ -51,7 +51,8 @@ final class ShellContext<R> {
         this.rules = host.rules();
         this.maxHeapBytes = kind.maxHeapBytes();
         this.metrics = new ShardMetrics(host.registry(), names, maxHeapBytes);
-        this.notCoordinator = kind.failure().apply(ErrorCode.NOT_COORDINATOR, "this broker does not coordinate the " + names.noun());
+        this.notCoordinator =
+                kind.failure().apply(ErrorCode.NOT_COORDINATOR, "this broker does not coordinate the " + names.noun());
         this.commitTimeout = commitTimeout;
         this.memberIds =
                 () -> new UUID(host.randomness().nextLong(), host.randomness().nextLong()).toString();
@@ -81,8 +82,7 @@ final class ShellContext<R> {
         } else if (open.size() > MAX_OPEN_REQUESTS) {
             respond(
                     token,
-                    unavailable(
-                            "the coordinator has reached the limit of " + MAX_OPEN_REQUESTS + " open requests"));
+                    unavailable("the coordinator has reached the limit of " + MAX_OPEN_REQUESTS + " open requests"));
         } else {
             return true;
         }

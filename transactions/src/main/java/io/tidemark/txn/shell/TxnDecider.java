@@ -41,22 +41,35 @@ record TxnDecider(TxnShard shard, int maxBatchBytes, TxnPorts ports, TxnMetrics 
     }
 
     @Override
-    public OptionalLong decide(TxnEvent event, Now now, long heapBytesElsewhere, ShardWriter<TxnResponse> writer, Consumer<TxnEvent> feedback) {
+    public OptionalLong decide(
+            TxnEvent event,
+            Now now,
+            long heapBytesElsewhere,
+            ShardWriter<TxnResponse> writer,
+            Consumer<TxnEvent> feedback) {
         TxnDecision decision = shard.decide(event, now, heapBytesElsewhere);
         String id = decision.transactionalId();
         TxnRecord record = decision.record();
         if (record != null) {
             StoredTxn value = record.value();
             Entry entry = new Entry(id, TxnCodec.key(id), value == null ? null : TxnCodec.value(value));
-            writer.add(List.of(entry), value == null ? StoredTxn.BASE_RECORD_BYTES : value.maxRecordBytes(), now.wallMs());
+            writer.add(
+                    List.of(entry), value == null ? StoredTxn.BASE_RECORD_BYTES : value.maxRecordBytes(), now.wallMs());
         }
         for (Reply reply : decision.replies()) {
             TxnResponse response = reply.response();
             if (response instanceof Listed listed) {
                 writer.respond(reply.token(), response, listed.transactions().size(), Await.ALL, id);
             } else {
-                int entries = response instanceof Described described ? described.transaction().partitions().size() : 0;
-                writer.respond(reply.token(), response, entries, reply.provesLeadership() ? Await.LEADERSHIP : Await.OWNER, id);
+                int entries = response instanceof Described described
+                        ? described.transaction().partitions().size()
+                        : 0;
+                writer.respond(
+                        reply.token(),
+                        response,
+                        entries,
+                        reply.provesLeadership() ? Await.LEADERSHIP : Await.OWNER,
+                        id);
             }
         }
         for (Action action : decision.actions()) {

@@ -34,7 +34,8 @@ final class TxnMetrics {
         retries = Counter.builder("tidemark.txn.marker.retries")
                 .description("repeated attempts to write the markers of a transaction")
                 .register(registry);
-        ids = new StateGauges<>(registry, "tidemark.txn.ids", "transactional ids that this broker coordinates", TxnState.values());
+        ids = new StateGauges<>(
+                registry, "tidemark.txn.ids", "transactional ids that this broker coordinates", TxnState.values());
         Gauge.builder("tidemark.txn.oldest.open.age.seconds", () -> oldestAgeMs / 1000.0)
                 .description("age of the oldest transaction that this broker coordinates and that is not complete")
                 .register(registry);
@@ -43,7 +44,11 @@ final class TxnMetrics {
     void census(List<TxnDecider> loaded) {
         long nowMs = Math.floorDiv(clock.monotonicNs(), 1_000_000);
         ids.count(loaded.stream().flatMap(decider -> decider.shard().states()));
-        oldestAgeMs = nowMs - loaded.stream().flatMapToLong(decider -> decider.shard().oldestOpenMs().stream()).min().orElse(nowMs);
+        oldestAgeMs = nowMs
+                - loaded.stream()
+                        .flatMapToLong(decider -> decider.shard().oldestOpenMs().stream())
+                        .min()
+                        .orElse(nowMs);
     }
 
     void ended(Result result) {

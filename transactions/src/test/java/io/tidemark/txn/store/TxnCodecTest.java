@@ -39,10 +39,12 @@ final class TxnCodecTest {
                 5,
                 6,
                 9,
-                new TreeSet<>(List.of(new TopicPartition("a", 0), new TopicPartition("a", 3), new TopicPartition("b", 1))),
+                new TreeSet<>(
+                        List.of(new TopicPartition("a", 0), new TopicPartition("a", 3), new TopicPartition("b", 1))),
                 List.of(new Outcome(old, Cause.ENDED, true, next)));
         ByteBuffer key = bytes("03e8 0002 6964");
-        ByteBuffer value = bytes("0000 0a0408071002 1003 1805 2006 2809 32070a016112020003 32060a0162120101 3a100a0408071001100118012204 08071002");
+        ByteBuffer value = bytes(
+                "0000 0a0408071002 1003 1805 2006 2809 32070a016112020003 32060a0162120101 3a100a0408071001100118012204 08071002");
 
         assertThat(TxnCodec.key("id")).isEqualTo(key);
         assertThat(TxnCodec.value(txn)).isEqualTo(value);
@@ -55,8 +57,12 @@ final class TxnCodecTest {
     void shouldReadWhatItWroteAndStayWithinTheBound(TxnState state) {
         String id = "\u20ac".repeat(TxnSettings.MAX_ID_LENGTH);
         SortedSet<TopicPartition> partitions = new TreeSet<>();
-        IntStream.range(0, 500).forEach(i -> partitions.add(new TopicPartition("x".repeat(240) + i, Integer.MAX_VALUE)));
-        List<Outcome> history = IntStream.range(0, 16).mapToObj(i -> new Outcome(new ProducerIdAndEpoch(-1, (short) -1), Cause.values()[i % 4], true, LARGEST)).toList();
+        IntStream.range(0, 500)
+                .forEach(i -> partitions.add(new TopicPartition("x".repeat(240) + i, Integer.MAX_VALUE)));
+        List<Outcome> history = IntStream.range(0, 16)
+                .mapToObj(
+                        i -> new Outcome(new ProducerIdAndEpoch(-1, (short) -1), Cause.values()[i % 4], true, LARGEST))
+                .toList();
         StoredTxn txn = new StoredTxn(LARGEST, state, Long.MAX_VALUE, Integer.MAX_VALUE, -1, partitions, history);
         RecordBatchBuilder batch = new RecordBatchBuilder(Codec.NONE, 1 << 20, 1 << 20);
         batch.tryAppend(0, TxnCodec.key(id), TxnCodec.value(txn), List.of());
@@ -80,7 +86,9 @@ final class TxnCodecTest {
         "03e8 0001 69, 0000 1003, no outcome"
     })
     void shouldRefuseDamage(String key, String value, String reason) {
-        assertThatThrownBy(() -> TxnCodec.decode(bytes(key), bytes(value))).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(reason);
+        assertThatThrownBy(() -> TxnCodec.decode(bytes(key), bytes(value)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(reason);
     }
 
     private static ByteBuffer bytes(String hex) {
