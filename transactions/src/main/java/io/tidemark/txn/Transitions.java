@@ -54,16 +54,20 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
     private Step create(Init request) {
         // The last quarter is left to the ids that exist, which need room for their partitions.
         if (freeHeapBytes <= environment.settings().maxHeapBytes() / 4) {
-            return fail(POLICY_VIOLATION, "the coordinator takes no new transactional ids: its ids use three quarters of their share of the heap");
+            return fail(
+                    POLICY_VIOLATION,
+                    "the coordinator takes no new transactional ids: its ids use three quarters of their share of the heap");
         }
         ProducerIdAndEpoch next = fresh();
         if (next == null) {
             return WAIT;
         }
         ProducerIdAndEpoch expired = request.current();
-        List<Outcome> history = expired == null ? List.of() : List.of(new Outcome(expired, Cause.REINITIALIZED, false, next));
+        List<Outcome> history =
+                expired == null ? List.of() : List.of(new Outcome(expired, Cause.REINITIALIZED, false, next));
         return new Step(
-                new StoredTxn(next, TxnState.EMPTY, 0, request.timeoutMs(), wallMs, Collections.emptySortedSet(), history),
+                new StoredTxn(
+                        next, TxnState.EMPTY, 0, request.timeoutMs(), wallMs, Collections.emptySortedSet(), history),
                 new Granted(next));
     }
 
@@ -98,9 +102,12 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
         }
         StoredTxn next = txn.adding(request.partitions(), wallMs);
         if (next.partitions().size() > TxnSettings.MAX_PARTITIONS) {
-            return fail(POLICY_VIOLATION, "a transaction may have at most " + TxnSettings.MAX_PARTITIONS + " partitions");
+            return fail(
+                    POLICY_VIOLATION, "a transaction may have at most " + TxnSettings.MAX_PARTITIONS + " partitions");
         } else if (next.maxRecordBytes() > environment.maxRecordBytes()) {
-            return fail(POLICY_VIOLATION, "the transaction's list of partitions exceeds max.message.bytes of the transaction topic");
+            return fail(
+                    POLICY_VIOLATION,
+                    "the transaction's list of partitions exceeds max.message.bytes of the transaction topic");
         } else if (StoredTxn.heapBytes(next.partitions()) - StoredTxn.heapBytes(txn.partitions()) > freeHeapBytes) {
             return fail(POLICY_VIOLATION, "the coordinator's transactions have used up their share of the heap");
         }
@@ -118,7 +125,8 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
 
     private Step end(End request, StoredTxn txn) {
         ProducerIdAndEpoch sender = request.producer();
-        if (txn.state() == TxnState.ONGOING && (txn.isHeldBy(sender) || !environment.rules().keeps(SafetyRule.END_CHECKS_EPOCH))) {
+        if (txn.state() == TxnState.ONGOING
+                && (txn.isHeldBy(sender) || !environment.rules().keeps(SafetyRule.END_CHECKS_EPOCH))) {
             return prepare(request, txn.producer(), txn);
         }
         Outcome latest = txn.latestOutcome(sender);
@@ -126,7 +134,11 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
         if (request.protocol() == TxnProtocol.V1 || !(txn.isHeldBy(sender) || isInterrupted)) {
             return repeatedEnd(request, txn);
         } else if (request.commit()) {
-            return fail(INVALID_TXN_STATE, isInterrupted ? "the transaction timed out, and was aborted" : "the producer has no open transaction");
+            return fail(
+                    INVALID_TXN_STATE,
+                    isInterrupted
+                            ? "the transaction timed out, and was aborted"
+                            : "the producer has no open transaction");
         }
         // The producer cannot know whether a write of its own is still on the way, so the new epoch fences it.
         return txn.isPrepared() ? WAIT : prepare(request, sender, txn);
@@ -136,7 +148,9 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
         ProducerIdAndEpoch next = request.protocol() == TxnProtocol.V2 ? successor(txn) : ending;
         return next == null
                 ? WAIT
-                : new Step(txn.prepared(next, new Outcome(ending, Cause.ENDED, request.commit(), next)), new Granted(next));
+                : new Step(
+                        txn.prepared(next, new Outcome(ending, Cause.ENDED, request.commit(), next)),
+                        new Granted(next));
     }
 
     /** For an End that has no transaction to decide. A commit fails only if no copy of it can have succeeded. */
@@ -147,11 +161,15 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
         if (outcome != null && outcome.committed() == request.commit() && (request.commit() || hasEnded)) {
             return respond(new Granted(request.protocol() == TxnProtocol.V2 ? outcome.successor() : sender));
         } else if (hasEnded) {
-            return fail(INVALID_TXN_STATE, request.commit() ? "the transaction was aborted" : "the transaction was committed");
+            return fail(
+                    INVALID_TXN_STATE,
+                    request.commit() ? "the transaction was aborted" : "the transaction was committed");
         } else if (txn.isHeldBy(sender)) {
             return fail(INVALID_TXN_STATE, "the producer has no open transaction");
         } else if (outcome == null && request.commit() && isEarlier(sender, txn)) {
-            return fail(ErrorCode.UNKNOWN_SERVER_ERROR, "the producer's epoch was replaced, and the coordinator no longer knows whether its transaction committed");
+            return fail(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "the producer's epoch was replaced, and the coordinator no longer knows whether its transaction committed");
         }
         return replaced(sender, txn, false);
     }
@@ -168,7 +186,9 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
         if (latest != null && latest.cause() != Cause.FENCED) {
             return fail(
                     isWrite ? INVALID_PRODUCER_EPOCH : PRODUCER_FENCED,
-                    latest.cause() == Cause.INTERRUPTED ? "the transaction timed out, and was aborted" : "the producer has been given a newer epoch");
+                    latest.cause() == Cause.INTERRUPTED
+                            ? "the transaction timed out, and was aborted"
+                            : "the producer has been given a newer epoch");
         }
         return sender.id() == txn.producer().id() || txn.outcomeOf(sender) != null
                 ? fenced()
@@ -185,7 +205,9 @@ record Transitions(TxnShard.Environment environment, long wallMs, long freeHeapB
     }
 
     private static Step fenced() {
-        return fail(PRODUCER_FENCED, "another producer has taken over the transactional id, or an operator aborted the transaction");
+        return fail(
+                PRODUCER_FENCED,
+                "another producer has taken over the transactional id, or an operator aborted the transaction");
     }
 
     private static Step fail(ErrorCode error, String message) {

@@ -67,7 +67,8 @@ public final class TxnShard {
     private final SortedMap<String, Deque<Waiter>> waiters = new TreeMap<>();
 
     private final Set<String> allocating = new HashSet<>();
-    private final Deadlines<Timer> timers = new Deadlines<>(Comparator.comparing(Timer::id).thenComparing(Timer::isForWaiter));
+    private final Deadlines<Timer> timers =
+            new Deadlines<>(Comparator.comparing(Timer::id).thenComparing(Timer::isForWaiter));
     private long heapBytes;
 
     // The decision that is being made.
@@ -84,7 +85,12 @@ public final class TxnShard {
      * @param maxRecordBytes the largest batch that its partition takes
      * @param exists whether the broker's metadata has a partition
      */
-    public record Environment(TxnSettings settings, int coordinatorEpoch, int maxRecordBytes, Predicate<TopicPartition> exists, SafetyRules rules) {}
+    public record Environment(
+            TxnSettings settings,
+            int coordinatorEpoch,
+            int maxRecordBytes,
+            Predicate<TopicPartition> exists,
+            SafetyRules rules) {}
 
     /**
      * @param sinceMs {@link StoredTxn#sinceMs} on the monotonic clock
@@ -152,7 +158,10 @@ public final class TxnShard {
 
     /** The tokens of the requests that have no reply yet. */
     public List<Long> waiting() {
-        return waiters.values().stream().flatMap(Deque::stream).map(Waiter::token).toList();
+        return waiters.values().stream()
+                .flatMap(Deque::stream)
+                .map(Waiter::token)
+                .toList();
     }
 
     /** An estimate, of all ids and waiting requests. */
@@ -166,7 +175,10 @@ public final class TxnShard {
 
     /** When the oldest open transaction began, on the monotonic clock. */
     public OptionalLong oldestOpenMs() {
-        return entries.values().stream().filter(entry -> entry.stored().state().isOpen()).mapToLong(Entry::sinceMs).min();
+        return entries.values().stream()
+                .filter(entry -> entry.stored().state().isOpen())
+                .mapToLong(Entry::sinceMs)
+                .min();
     }
 
     /** All stored state, including writes that are not yet committed: what a load would get from the log. */
@@ -179,9 +191,15 @@ public final class TxnShard {
     private void submit(String id, long token, TxnRequest request) {
         int maxTimeoutMs = environment.settings().maxTimeoutMs();
         if (id.isEmpty() || id.length() > TxnSettings.MAX_ID_LENGTH) {
-            refuse(token, ErrorCode.INVALID_REQUEST, "a transactional id must have 1 to " + TxnSettings.MAX_ID_LENGTH + " characters");
+            refuse(
+                    token,
+                    ErrorCode.INVALID_REQUEST,
+                    "a transactional id must have 1 to " + TxnSettings.MAX_ID_LENGTH + " characters");
         } else if (request instanceof Init init && (init.timeoutMs() <= 0 || init.timeoutMs() > maxTimeoutMs)) {
-            refuse(token, ErrorCode.INVALID_TRANSACTION_TIMEOUT, "the transaction timeout must be from 1 to " + maxTimeoutMs + " ms (transaction.max.timeout.ms)");
+            refuse(
+                    token,
+                    ErrorCode.INVALID_TRANSACTION_TIMEOUT,
+                    "the transaction timeout must be from 1 to " + maxTimeoutMs + " ms (transaction.max.timeout.ms)");
         } else if (request instanceof Describe || request instanceof Abort) {
             replies.add(new Reply(token, serveOperator(id, request), request instanceof Abort));
         } else {
@@ -191,7 +209,8 @@ public final class TxnShard {
             heapBytes += waiter.heapBytes();
             serve(id, OptionalLong.empty());
             // At the memory limit an Init or an End must still be able to wait for a producer id.
-            if (queue.size() > MAX_WAITERS || (freeHeapBytes() < 0 && queue.size() > (request instanceof Add ? 0 : 1))) {
+            if (queue.size() > MAX_WAITERS
+                    || (freeHeapBytes() < 0 && queue.size() > (request instanceof Add ? 0 : 1))) {
                 giveUp(id, queue.removeLast());
                 serve(id, OptionalLong.empty());
             }
@@ -279,7 +298,9 @@ public final class TxnShard {
         if (isPrepared(id)) {
             refuse(
                     waiter.token(),
-                    waiter.request() instanceof End ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.CONCURRENT_TRANSACTIONS,
+                    waiter.request() instanceof End
+                            ? ErrorCode.COORDINATOR_NOT_AVAILABLE
+                            : ErrorCode.CONCURRENT_TRANSACTIONS,
                     "the markers of the previous transaction are still being written");
         } else {
             refuse(waiter.token(), ErrorCode.COORDINATOR_NOT_AVAILABLE, "the coordinator has no new producer id yet");
@@ -312,7 +333,11 @@ public final class TxnShard {
         if (entry.unmarked().isEmpty()) {
             completeIfMarked(id);
         } else {
-            TxnMarker marker = new TxnMarker(txn.markerProducer(), txn.state() == TxnState.PREPARE_COMMIT, environment.coordinatorEpoch(), txn.number());
+            TxnMarker marker = new TxnMarker(
+                    txn.markerProducer(),
+                    txn.state() == TxnState.PREPARE_COMMIT,
+                    environment.coordinatorEpoch(),
+                    txn.number());
             actions.add(new WriteMarker(marker, entry.unmarked(), entry.retryMs() > 0));
         }
     }
@@ -362,7 +387,9 @@ public final class TxnShard {
         long sinceMs = now.monotonicMs();
         if (old != null && next != null) {
             // An End or an Init cannot be refused for memory, so at the limit the history stops growing.
-            if (freeHeapBytes() < 0 && next.history().size() > Math.max(1, old.stored().history().size())) {
+            if (freeHeapBytes() < 0
+                    && next.history().size()
+                            > Math.max(1, old.stored().history().size())) {
                 value = next.withoutOldestOutcome();
             }
             sinceMs = old.stored().state().isOpen() && next.state().isOpen() ? old.sinceMs() : sinceMs;
@@ -373,13 +400,20 @@ public final class TxnShard {
 
     /** The only change of stored state, live and in a load. */
     private void apply(String id, @Nullable StoredTxn value, long sinceMs) {
-        Entry old = value == null ? entries.remove(id) : entries.put(id, new Entry(value, sinceMs, value.partitions(), 0));
-        heapBytes += (value == null ? 0 : value.heapBytes(id)) - (old == null ? 0 : old.stored().heapBytes(id));
+        Entry old =
+                value == null ? entries.remove(id) : entries.put(id, new Entry(value, sinceMs, value.partitions(), 0));
+        heapBytes += (value == null ? 0 : value.heapBytes(id))
+                - (old == null ? 0 : old.stored().heapBytes(id));
         Timer timer = new Timer(id, false);
         if (value == null || value.isPrepared()) {
             timers.cancel(timer);
         } else {
-            timers.set(timer, sinceMs + (value.state() == TxnState.ONGOING ? value.timeoutMs() : environment.settings().idExpirationMs()));
+            timers.set(
+                    timer,
+                    sinceMs
+                            + (value.state() == TxnState.ONGOING
+                                    ? value.timeoutMs()
+                                    : environment.settings().idExpirationMs()));
         }
     }
 

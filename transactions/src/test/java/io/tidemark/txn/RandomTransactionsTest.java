@@ -56,9 +56,18 @@ final class RandomTransactionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"MARKERS_AFTER_DECISION", "TXN_STATE_LOADED_EACH_TERM", "UNKNOWN_OUTCOME_IS_NO_FAILURE", "END_CHECKS_EPOCH", "LOAD_RESUMES_MARKERS"})
+    @EnumSource(
+            names = {
+                "MARKERS_AFTER_DECISION",
+                "TXN_STATE_LOADED_EACH_TERM",
+                "UNKNOWN_OUTCOME_IS_NO_FAILURE",
+                "END_CHECKS_EPOCH",
+                "LOAD_RESUMES_MARKERS"
+            })
     void shouldFindAPlantedFault(SafetyRule rule) {
-        assertThatThrownBy(() -> LongStream.range(0, 100).forEach(seed -> new Run(seed, SafetyRules.without(rule)).play())).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() ->
+                        LongStream.range(0, 100).forEach(seed -> new Run(seed, SafetyRules.without(rule)).play()))
+                .isInstanceOf(AssertionError.class);
     }
 
     private record Key(long producerId, long number) {}
@@ -115,7 +124,9 @@ final class RandomTransactionsTest {
         long play() {
             for (int i = 0; i < 600; i++) {
                 step(random.nextInt(100));
-                broker.coordinator.committedState(0).ifPresent(state -> assertThat(state).isEqualTo(broker.replay()));
+                broker.coordinator
+                        .committedState(0)
+                        .ifPresent(state -> assertThat(state).isEqualTo(broker.replay()));
             }
             for (int i = 0; i < 60; i++) {
                 while (!broker.writes.isEmpty() || !broker.openAttempts.isEmpty() || !broker.allocations.isEmpty()) {
@@ -153,14 +164,20 @@ final class RandomTransactionsTest {
             if (!broker.writes.isEmpty() && random.nextBoolean()) {
                 broker.commitWrite();
             } else if (!broker.allocations.isEmpty()) {
-                broker.allocate(isHealthy || random.nextInt(4) > 0 ? OptionalLong.of(broker.nextProducerId++) : OptionalLong.empty());
+                broker.allocate(
+                        isHealthy || random.nextInt(4) > 0
+                                ? OptionalLong.of(broker.nextProducerId++)
+                                : OptionalLong.empty());
             } else if (!broker.openAttempts.isEmpty()) {
                 Attempt attempt = broker.openAttempts.remove(random.nextInt(broker.openAttempts.size()));
                 SortedSet<TopicPartition> done = new TreeSet<>(attempt.partitions());
                 done.removeIf(partition -> !isHealthy && random.nextInt(8) == 0);
-                Key key = new Key(attempt.marker().producer().id(), attempt.marker().number());
+                Key key = new Key(
+                        attempt.marker().producer().id(), attempt.marker().number());
                 boolean commit = attempt.marker().commit();
-                assertThat(outcomes.computeIfAbsent(key, unused -> commit)).as("one outcome of %s", key).isEqualTo(commit);
+                assertThat(outcomes.computeIfAbsent(key, unused -> commit))
+                        .as("one outcome of %s", key)
+                        .isEqualTo(commit);
                 marked.computeIfAbsent(key, unused -> new TreeSet<>()).addAll(done);
                 attempt.callback().accept(done);
                 broker.loops.runAll();
@@ -201,7 +218,8 @@ final class RandomTransactionsTest {
             } else if (txn.key == null && txn.protocol == V2 && random.nextInt(8) == 0) {
                 return new End(client.id, client.producer, false, V2);
             } else if (txn.key == null || random.nextInt(3) == 0) {
-                return new Add(client.id, client.producer, partitions(random.nextInt(3), random.nextInt(3)), txn.protocol);
+                return new Add(
+                        client.id, client.producer, partitions(random.nextInt(3), random.nextInt(3)), txn.protocol);
             }
             txn.wantsCommit = random.nextInt(4) > 0;
             return new End(client.id, client.producer, txn.wantsCommit, txn.protocol);
@@ -220,7 +238,8 @@ final class RandomTransactionsTest {
         private void observe(Client client, Txn txn, TxnRequest request, TxnResponse response) {
             if (response instanceof Granted granted) {
                 assertThat(granted.producer().epoch()).isBetween((short) 0, LAST_EPOCH);
-                assertThat(owners.computeIfAbsent(granted.producer(), unused -> client)).isSameAs(client);
+                assertThat(owners.computeIfAbsent(granted.producer(), unused -> client))
+                        .isSameAs(client);
             } else if (response instanceof Added added && request instanceof Add add) {
                 Key key = new Key(add.producer().id(), added.number());
                 if (txn.key == null) {
@@ -266,7 +285,9 @@ final class RandomTransactionsTest {
         private void checkOutcome(Txn txn) {
             assertThat(marked.get(txn.key)).as("the markers of %s", txn.key).containsAll(txn.added);
             boolean committed = outcomes.get(txn.key);
-            assertThat(committed && !txn.wantsCommit).as("%s committed by itself", txn.key).isFalse();
+            assertThat(committed && !txn.wantsCommit)
+                    .as("%s committed by itself", txn.key)
+                    .isFalse();
             assertThat(txn.toCommit)
                     .as("the responses to the commit of %s", txn.key)
                     .allMatch(response -> response instanceof Failed failed

@@ -78,7 +78,8 @@ final class TestCoordinator implements TxnPorts {
 
     record Write(ByteBuffer batch, Consumer<GroupLog.Outcome> callback) {}
 
-    record Attempt(TxnMarker marker, SortedSet<TopicPartition> partitions, Consumer<SortedSet<TopicPartition>> callback) {}
+    record Attempt(
+            TxnMarker marker, SortedSet<TopicPartition> partitions, Consumer<SortedSet<TopicPartition>> callback) {}
 
     TestCoordinator() {
         this(16 << 20, SafetyRules.ALL);
@@ -107,7 +108,8 @@ final class TestCoordinator implements TxnPorts {
 
     /** Loads a log in which the id has this producer, and has had 41 transactions. */
     void startWith(String id, ProducerIdAndEpoch producer) {
-        StoredTxn value = new StoredTxn(producer, TxnState.EMPTY, 41, TIMEOUT_MS, clock.wallMs(), partitions(), List.of());
+        StoredTxn value =
+                new StoredTxn(producer, TxnState.EMPTY, 41, TIMEOUT_MS, clock.wallMs(), partitions(), List.of());
         RecordBatchBuilder batch = new RecordBatchBuilder(Codec.NONE, 1_000, 1_000);
         batch.tryAppend(0, TxnCodec.key(id), TxnCodec.value(value), List.of());
         store(batch.build(ProducerStamp.NONE));
@@ -206,7 +208,9 @@ final class TestCoordinator implements TxnPorts {
     }
 
     static SortedSet<TopicPartition> partitions(int... indexes) {
-        return new TreeSet<>(Arrays.stream(indexes).mapToObj(index -> new TopicPartition("orders", index)).toList());
+        return new TreeSet<>(Arrays.stream(indexes)
+                .mapToObj(index -> new TopicPartition("orders", index))
+                .toList());
     }
 
     static ProducerIdAndEpoch granted(List<TxnResponse> responses) {
@@ -239,7 +243,8 @@ final class TestCoordinator implements TxnPorts {
     }
 
     @Override
-    public void writeMarker(TxnMarker marker, SortedSet<TopicPartition> partitions, Consumer<SortedSet<TopicPartition>> callback) {
+    public void writeMarker(
+            TxnMarker marker, SortedSet<TopicPartition> partitions, Consumer<SortedSet<TopicPartition>> callback) {
         Attempt attempt = new Attempt(marker, partitions, callback);
         attempts.add(attempt);
         if (holdsMarkers) {

@@ -26,5 +26,12 @@ public record ShardKind<D, R>(
      * @param topicLabel what messages call the topic
      * @param memoryLimit what messages call the limit
      */
-    public record Names(String noun, String topic, String topicLabel, String thread, String loaderThread, String metricPrefix, String memoryLimit) {}
+    public record Names(
+            String noun,
+            String topic,
+            String topicLabel,
+            String thread,
+            String loaderThread,
+            String metricPrefix,
+            String memoryLimit) {}
 }

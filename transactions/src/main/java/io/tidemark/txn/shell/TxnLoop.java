@@ -32,7 +32,13 @@ import java.util.stream.Stream;
 /** The transaction coordinator of one broker: runs a shard for each partition of the transaction topic that the broker leads, all on one loop. */
 public final class TxnLoop implements TxnCoordinator {
     private static final ShardKind.Names NAMES = new ShardKind.Names(
-            "transaction", TopicNames.TRANSACTIONS, "transaction topic", "tidemark-transactions", "tidemark-transaction-loader", "tidemark.txn", "their share of the heap");
+            "transaction",
+            TopicNames.TRANSACTIONS,
+            "transaction topic",
+            "tidemark-transactions",
+            "tidemark-transaction-loader",
+            "tidemark.txn",
+            "their share of the heap");
 
     private final TxnSettings settings;
     private final TxnPorts ports;
@@ -49,7 +55,10 @@ public final class TxnLoop implements TxnCoordinator {
         this.rules = host.rules();
         this.metrics = new TxnMetrics(host.registry(), host.clock());
         this.shards = new ShardSet<>(
-                host, commitTimeout, new ShardKind<TxnDecider, TxnResponse>(NAMES, settings.maxHeapBytes(), Failed::new, this::replay, metrics::census));
+                host,
+                commitTimeout,
+                new ShardKind<TxnDecider, TxnResponse>(
+                        NAMES, settings.maxHeapBytes(), Failed::new, this::replay, metrics::census));
     }
 
     private TxnReplay replay(int partition, GroupLog log) {
@@ -89,12 +98,16 @@ public final class TxnLoop implements TxnCoordinator {
                 request.transactionalId(),
                 token,
                 new Submitted(token, request),
-                response -> callback.accept(request instanceof TxnRequest.End && response instanceof Failed failed ? failureOfEnd(failed) : response));
+                response -> callback.accept(
+                        request instanceof TxnRequest.End && response instanceof Failed failed
+                                ? failureOfEnd(failed)
+                                : response));
     }
 
     /** COORDINATOR_LOAD_IN_PROGRESS says that nothing was written, but the log that is being loaded may hold an earlier copy of the End. */
     private Failed failureOfEnd(Failed failed) {
-        if (failed.error().outcome() == ErrorCode.Outcome.UNKNOWN && !rules.keeps(SafetyRule.UNKNOWN_OUTCOME_IS_NO_FAILURE)) {
+        if (failed.error().outcome() == ErrorCode.Outcome.UNKNOWN
+                && !rules.keeps(SafetyRule.UNKNOWN_OUTCOME_IS_NO_FAILURE)) {
             return new Failed(ErrorCode.INVALID_TXN_STATE, failed.message());
         }
         return failed.error() == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
@@ -108,7 +121,9 @@ public final class TxnLoop implements TxnCoordinator {
     }
 
     private static TxnResponse merge(Stream<Listed> parts) {
-        return new Listed(parts.flatMap(part -> part.transactions().stream()).sorted(Comparator.comparing(TxnDescription::transactionalId)).toList());
+        return new Listed(parts.flatMap(part -> part.transactions().stream())
+                .sorted(Comparator.comparing(TxnDescription::transactionalId))
+                .toList());
     }
 
     /** For the simulator, which has one thread: what a loaded shard stores, unless it waits for a write. Confined to the loop. */
