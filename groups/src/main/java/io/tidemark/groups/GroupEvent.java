@@ -1,11 +1,11 @@
 package io.tidemark.groups;
 
-import io.tidemark.model.TxnMarker;
 import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.GroupRecord.Protocol;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -131,9 +131,15 @@ public sealed interface GroupEvent {
      * @param requireStable whether a partition with a pending offset is reported as unstable
      */
     record FetchOffsets(
-            long token, String group, Identity member, int epoch, @Nullable SortedSet<TopicPartition> partitions, boolean requireStable)
+            long token,
+            String group,
+            Identity member,
+            int epoch,
+            @Nullable SortedSet<TopicPartition> partitions,
+            boolean requireStable)
             implements GroupRequest {
-        public FetchOffsets(long token, String group, Identity member, int epoch, @Nullable SortedSet<TopicPartition> partitions) {
+        public FetchOffsets(
+                long token, String group, Identity member, int epoch, @Nullable SortedSet<TopicPartition> partitions) {
             this(token, group, member, epoch, partitions, false);
         }
     }

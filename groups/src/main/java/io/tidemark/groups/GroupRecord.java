@@ -42,7 +42,8 @@ public record GroupRecord(RecordKey key, @Nullable Value value) {
      * @param partition of an offset; otherwise 0
      * @param producerId of a pending offset or an ended transaction; otherwise 0
      */
-    public record RecordKey(String group, Kind kind, String name, int partition, long producerId) implements Comparable<RecordKey> {
+    public record RecordKey(String group, Kind kind, String name, int partition, long producerId)
+            implements Comparable<RecordKey> {
         private static final Comparator<RecordKey> ORDER = Comparator.comparing(RecordKey::group)
                 .thenComparing(RecordKey::kind)
                 .thenComparing(RecordKey::name)

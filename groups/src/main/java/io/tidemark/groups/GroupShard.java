@@ -1,14 +1,13 @@
 package io.tidemark.groups;
 
-import io.tidemark.groups.GroupEvent.CommitInTransaction;
-import io.tidemark.groups.GroupEvent.EndTransaction;
-import io.tidemark.model.TxnMarker;
 import io.tidemark.groups.Decision.Reply;
 import io.tidemark.groups.GroupEvent.Abandoned;
+import io.tidemark.groups.GroupEvent.CommitInTransaction;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.ConsumerHeartbeat;
 import io.tidemark.groups.GroupEvent.DeleteGroups;
 import io.tidemark.groups.GroupEvent.DeleteOffsets;
+import io.tidemark.groups.GroupEvent.EndTransaction;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
 import io.tidemark.groups.GroupEvent.GroupRequest;
 import io.tidemark.groups.GroupEvent.Heartbeat;
@@ -31,6 +30,7 @@ import io.tidemark.groups.Response.Listing;
 import io.tidemark.groups.Timers.Timer;
 import io.tidemark.groups.assign.Assignor;
 import io.tidemark.model.SafetyRules;
+import io.tidemark.model.TxnMarker;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,8 +1,5 @@
 package io.tidemark.groups;
 
-import java.util.function.BiFunction;
-import java.util.TreeSet;
-import java.util.Collections;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.DeleteOffsets;
 import io.tidemark.groups.GroupEvent.FetchOffsets;
@@ -16,11 +13,14 @@ import io.tidemark.model.SafetyRule;
 import io.tidemark.model.TopicPartition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Commits, reads, deletes and expires the offsets of a group, under either protocol. */
@@ -47,7 +47,8 @@ final class Offsets {
     }
 
     /** Checks each offset of an admitted commit, and writes the records that {@code recordsOf} gives for the valid ones. */
-    Response store(Group group, CommitOffsets request, BiFunction<TopicPartition, Offset, List<GroupRecord>> recordsOf) {
+    Response store(
+            Group group, CommitOffsets request, BiFunction<TopicPartition, Offset, List<GroupRecord>> recordsOf) {
         SortedMap<TopicPartition, GroupError> errors = new TreeMap<>();
         List<GroupRecord> records = new ArrayList<>();
         request.offsets().forEach((partition, commit) -> {
@@ -113,7 +114,8 @@ final class Offsets {
         for (TopicPartition partition : request.partitions()) {
             if (subscribed == null || subscribed.contains(partition.topic())) {
                 errors.put(partition, GroupError.GROUP_SUBSCRIBED_TO_TOPIC);
-            } else if (group.stored.offsets().containsKey(partition) || !group.stored.pending(partition).isEmpty()) {
+            } else if (group.stored.offsets().containsKey(partition)
+                    || !group.stored.pending(partition).isEmpty()) {
                 errors.put(partition, GroupError.NONE);
                 records.addAll(replacing(group.stored, partition, null));
             } else {

@@ -44,9 +44,11 @@ final class PendingOffsets {
             group.admitCommitInTransaction(commit);
         }
         if (!shard.rules.keeps(SafetyRule.OFFSETS_PENDING_UNTIL_MARKER)) {
-            return offsets.store(group, commit, (partition, offset) -> Offsets.replacing(group.stored, partition, offset));
+            return offsets.store(
+                    group, commit, (partition, offset) -> Offsets.replacing(group.stored, partition, offset));
         }
-        return offsets.store(group, commit, (partition, offset) -> List.of(pending(group.stored, request, partition, offset)));
+        return offsets.store(
+                group, commit, (partition, offset) -> List.of(pending(group.stored, request, partition, offset)));
     }
 
     private static GroupRecord pending(
@@ -57,7 +59,8 @@ final class PendingOffsets {
                 others.size() < MAX_PRODUCERS || others.containsKey(key),
                 GroupError.POLICY_VIOLATION,
                 MAX_PRODUCERS + " open transactions have an offset for one partition of the group");
-        long order = others.values().stream().mapToLong(PendingOffset::order).max().orElse(0) + 1;
+        long order =
+                others.values().stream().mapToLong(PendingOffset::order).max().orElse(0) + 1;
         return new GroupRecord(key, new PendingOffset(offset, request.number(), order));
     }
 

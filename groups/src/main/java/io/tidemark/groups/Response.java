@@ -61,7 +61,10 @@ public sealed interface Response {
      * @param refused the named partitions whose topic the caller may not describe; the request layer sets it
      * @param unstable the partitions that are left out because the request wants stable offsets, and an open transaction has one for them
      */
-    record Fetched(SortedMap<TopicPartition, Offset> offsets, SortedSet<TopicPartition> refused, SortedSet<TopicPartition> unstable)
+    record Fetched(
+            SortedMap<TopicPartition, Offset> offsets,
+            SortedSet<TopicPartition> refused,
+            SortedSet<TopicPartition> unstable)
             implements Response {
         public Fetched(SortedMap<TopicPartition, Offset> offsets) {
             this(offsets, Collections.emptySortedSet());

@@ -1,7 +1,7 @@
 package io.tidemark.groups;
 
-import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.Decision.Reply;
+import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.assign.Assignor;
 import io.tidemark.model.SafetyRules;
 import java.util.ArrayList;
@@ -82,7 +82,10 @@ final class ShardContext {
     /** For a record that is known to fit and belongs to no group. */
     void write(GroupRecord record) {
         RecordKey key = record.key();
-        add(record, Footprint.of(key, record.value()) - Footprint.of(key, transactions.ended().get(key)));
+        add(
+                record,
+                Footprint.of(key, record.value())
+                        - Footprint.of(key, transactions.ended().get(key)));
     }
 
     private void add(GroupRecord record, long growth) {

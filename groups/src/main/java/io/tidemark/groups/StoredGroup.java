@@ -1,15 +1,15 @@
 package io.tidemark.groups;
 
-import io.tidemark.groups.GroupRecord.PendingOffset;
-import java.util.NavigableMap;
 import io.tidemark.groups.GroupRecord.ClassicMember;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
 import io.tidemark.groups.GroupRecord.Head;
 import io.tidemark.groups.GroupRecord.Offset;
+import io.tidemark.groups.GroupRecord.PendingOffset;
 import io.tidemark.groups.GroupRecord.RecordKey;
 import io.tidemark.groups.GroupRecord.Value;
 import io.tidemark.model.TopicPartition;
 import java.util.Collections;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -64,8 +64,8 @@ final class StoredGroup {
                         ? classicMembers.get(key.name())
                         : consumerMembers.get(key.name());
             case OFFSET -> offsets.get(key.topicPartition());
-                    case PENDING_OFFSET -> pending.get(key);
-                    case ENDED_TRANSACTION -> throw notOfAGroup();
+            case PENDING_OFFSET -> pending.get(key);
+            case ENDED_TRANSACTION -> throw notOfAGroup();
         };
         return Footprint.of(key, record.value()) - Footprint.of(key, old);
     }

@@ -31,7 +31,9 @@ final class PendingOffsetsTest {
 
     private GroupError add(String group, Identity member, int epoch, long producerId, long number, Commit commit) {
         return TestShard.error(shard.send(t -> new CommitInTransaction(
-                new CommitOffsets(t, group, member, epoch, new TreeMap<>(Map.of(ORDERS_0, commit))), producerId, number)));
+                new CommitOffsets(t, group, member, epoch, new TreeMap<>(Map.of(ORDERS_0, commit))),
+                producerId,
+                number)));
     }
 
     private GroupError end(long producerId, long number, boolean commit) {
@@ -117,7 +119,8 @@ final class PendingOffsetsTest {
     @Test
     void shouldCheckTheMemberOnlyIfTheProducerNamesOne() {
         Identity member = TestShard.id("m");
-        int epoch = ((Assigned) shard.send(t -> TestShard.heartbeatRequest(t, GROUP, member, 0, TestShard.orders()))).epoch();
+        int epoch = ((Assigned) shard.send(t -> TestShard.heartbeatRequest(t, GROUP, member, 0, TestShard.orders())))
+                .epoch();
         Commit commit = new Commit(9, 0, "", null);
 
         assertThat(add(GROUP, TestShard.id("gone"), epoch, 1, 1, commit)).isEqualTo(GroupError.UNKNOWN_MEMBER_ID);
@@ -156,8 +159,10 @@ final class PendingOffsetsTest {
         end(1, 1, true);
         add(1, 2, 9);
 
-        assertThat(shard.log).hasSize(2).allSatisfy((key, value) -> assertThat(
-                        RecordCodec.decode(RecordCodec.encode(key), RecordCodec.encode(value)))
-                .isEqualTo(new GroupRecord(key, value)));
+        assertThat(shard.log)
+                .hasSize(2)
+                .allSatisfy((key, value) -> assertThat(
+                                RecordCodec.decode(RecordCodec.encode(key), RecordCodec.encode(value)))
+                        .isEqualTo(new GroupRecord(key, value)));
     }
 }

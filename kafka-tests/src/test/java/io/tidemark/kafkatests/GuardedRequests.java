@@ -1,14 +1,9 @@
 package io.tidemark.kafkatests;
 
-import org.apache.kafka.common.message.DescribeTransactionsRequestData;
-import org.apache.kafka.common.message.DescribeProducersRequestData;
-import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
-import org.apache.kafka.common.message.EndTxnRequestData;
-import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
-import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -25,7 +20,10 @@ import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -41,6 +39,8 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -111,22 +111,38 @@ final class GuardedRequests {
         return switch (api) {
             case ADD_PARTITIONS_TO_TXN -> {
                 var add = new AddPartitionsToTxnRequestData().setV3AndBelowTransactionalId(TOPIC);
-                add.v3AndBelowTopics().add(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic().setName(TOPIC).setPartitions(first));
+                add.v3AndBelowTopics()
+                        .add(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic()
+                                .setName(TOPIC)
+                                .setPartitions(first));
                 yield add;
             }
-            case ADD_OFFSETS_TO_TXN -> new AddOffsetsToTxnRequestData().setTransactionalId(TOPIC).setGroupId(TOPIC);
+            case ADD_OFFSETS_TO_TXN ->
+                new AddOffsetsToTxnRequestData().setTransactionalId(TOPIC).setGroupId(TOPIC);
             case END_TXN -> new EndTxnRequestData().setTransactionalId(TOPIC);
-            case TXN_OFFSET_COMMIT -> new TxnOffsetCommitRequestData().setTransactionalId(TOPIC).setGroupId(TOPIC)
-                    .setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic().setName(TOPIC)
-                            .setPartitions(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()))));
+            case TXN_OFFSET_COMMIT ->
+                new TxnOffsetCommitRequestData()
+                        .setTransactionalId(TOPIC)
+                        .setGroupId(TOPIC)
+                        .setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
+                                .setName(TOPIC)
+                                .setPartitions(
+                                        List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()))));
             case DESCRIBE_TRANSACTIONS -> new DescribeTransactionsRequestData().setTransactionalIds(List.of(TOPIC));
             case DESCRIBE_PRODUCERS -> {
                 var describe = new DescribeProducersRequestData();
-                describe.topics().add(new DescribeProducersRequestData.TopicRequest().setName(TOPIC).setPartitionIndexes(first));
+                describe.topics()
+                        .add(new DescribeProducersRequestData.TopicRequest()
+                                .setName(TOPIC)
+                                .setPartitionIndexes(first));
                 yield describe;
             }
-            case WRITE_TXN_MARKERS -> new WriteTxnMarkersRequestData().setMarkers(List.of(new WriteTxnMarkersRequestData.WritableTxnMarker()
-                    .setTopics(List.of(new WriteTxnMarkersRequestData.WritableTxnMarkerTopic().setName(TOPIC).setPartitionIndexes(first)))));
+            case WRITE_TXN_MARKERS ->
+                new WriteTxnMarkersRequestData()
+                        .setMarkers(List.of(new WriteTxnMarkersRequestData.WritableTxnMarker()
+                                .setTopics(List.of(new WriteTxnMarkersRequestData.WritableTxnMarkerTopic()
+                                        .setName(TOPIC)
+                                        .setPartitionIndexes(first)))));
             default -> admin(api);
         };
     }

@@ -30,7 +30,8 @@ record JavaDriver(String bootstrap) implements Driver {
     public List<String> run(List<String> commands) {
         try (JavaTransactions transactions = new JavaTransactions(bootstrap)) {
             return commands.stream()
-                    .map(command -> command.startsWith("transact ") ? transactions.run(command) : run(command.split(" ", 6)))
+                    .map(command ->
+                            command.startsWith("transact ") ? transactions.run(command) : run(command.split(" ", 6)))
                     .toList();
         }
     }
@@ -39,7 +40,8 @@ record JavaDriver(String bootstrap) implements Driver {
         TopicPartition partition = new TopicPartition(words[1], Integer.parseInt(words[2]));
         return switch (words[0]) {
             case "produce" -> Long.toString(produce(partition, words[3], words[4], TextRecord.parse(words[5])));
-            case "consume" -> TextRecord.line(consume(partition, Long.parseLong(words[3]), words[4], "read_uncommitted"));
+            case "consume" ->
+                TextRecord.line(consume(partition, Long.parseLong(words[3]), words[4], "read_uncommitted"));
             case "read" -> TextRecord.line(consume(partition, 0, "1000000", words[3]));
             default -> Long.toString(offsetAt(partition, Long.parseLong(words[3])));
         };

@@ -50,7 +50,10 @@ final class JavaTransactions implements AutoCloseable {
             case "begin" -> producers.get(0).beginTransaction();
             case "send" -> {
                 for (int partition = 0; partition < partitions; partition++) {
-                    producers.get(0).send(new ProducerRecord<>(topic, partition, null, step[1])).get();
+                    producers
+                            .get(0)
+                            .send(new ProducerRecord<>(topic, partition, null, step[1]))
+                            .get();
                 }
             }
             case "offset" -> sendOffset(topic, Long.parseLong(step[1]));
@@ -63,8 +66,11 @@ final class JavaTransactions implements AutoCloseable {
     private void sendOffset(String topic, long offset) {
         Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", topic);
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            producers.get(0).sendOffsetsToTransaction(
-                    Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)), consumer.groupMetadata());
+            producers
+                    .get(0)
+                    .sendOffsetsToTransaction(
+                            Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)),
+                            consumer.groupMetadata());
         }
     }
 

@@ -1,10 +1,5 @@
 package io.tidemark.kafkatests;
 
-import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.admin.TransactionListing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,8 +26,10 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -41,9 +38,11 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -59,6 +58,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -286,18 +286,22 @@ final class KafkaSecurityIT {
         try (var producer = transactional("app-1")) {
             producer.initTransactions();
             producer.beginTransaction();
-            assertThatThrownBy(() -> sendOffset(producer, GuardedRequests.TOPIC, TOPIC)).isInstanceOf(GroupAuthorizationException.class);
+            assertThatThrownBy(() -> sendOffset(producer, GuardedRequests.TOPIC, TOPIC))
+                    .isInstanceOf(GroupAuthorizationException.class);
             producer.abortTransaction();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(TOPIC, "java"));
             sendOffset(producer, "app", TOPIC);
             producer.commitTransaction();
             producer.beginTransaction();
-            assertThatThrownBy(() -> sendOffset(producer, "app", GuardedRequests.TOPIC)).hasMessageContaining("Topic authorization failed");
+            assertThatThrownBy(() -> sendOffset(producer, "app", GuardedRequests.TOPIC))
+                    .hasMessageContaining("Topic authorization failed");
         }
 
         try (Admin app = Admin.create(cluster.sasl("PLAIN", "app", PASSWORD))) {
-            assertThat(app.listTransactions().all().get()).extracting(TransactionListing::transactionalId).containsExactly("app-1");
+            assertThat(app.listTransactions().all().get())
+                    .extracting(TransactionListing::transactionalId)
+                    .containsExactly("app-1");
         }
     }
 
@@ -311,7 +315,8 @@ final class KafkaSecurityIT {
         Map<String, Object> settings = cluster.sasl("PLAIN", "app", PASSWORD);
         settings.put("group.id", group);
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            producer.sendOffsetsToTransaction(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(1)), consumer.groupMetadata());
+            producer.sendOffsetsToTransaction(
+                    Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(1)), consumer.groupMetadata());
         }
     }
 

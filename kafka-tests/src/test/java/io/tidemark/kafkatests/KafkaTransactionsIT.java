@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,7 +111,8 @@ final class KafkaTransactionsIT {
         assertThat(results.stream().map(line -> line.contains(":") ? values(line) : line))
                 .containsExactly("ok", "ok", "a@0 b@4", "a@0 x@2 b@4 y@6", "ok", fenced, "ok", "a@0 b@4 c@8", "ok");
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            assertThat(read(new TopicPartition(first.topic(), partition), COMMITTED)).isEqualTo("a@0 b@4 c@8");
+            assertThat(read(new TopicPartition(first.topic(), partition), COMMITTED))
+                    .isEqualTo("a@0 b@4 c@8");
         }
         assertThat(stableOffset(first)).isEqualTo(1);
     }
@@ -149,8 +149,17 @@ final class KafkaTransactionsIT {
     void shouldHoldBackAMembersOffsetUntilTheCommitAndRefuseAFormerMember(String protocol) throws Exception {
         // given
         TopicPartition partition = create(protocol);
-        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", protocol, "group.protocol", protocol,
-                "enable.auto.commit", false, "fetch.max.wait.ms", 20);
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                cluster.bootstrap(),
+                "group.id",
+                protocol,
+                "group.protocol",
+                protocol,
+                "enable.auto.commit",
+                false,
+                "fetch.max.wait.ms",
+                20);
         try (var producer = producer(protocol, Map.of())) {
             ConsumerGroupMetadata member;
             try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
@@ -169,10 +178,14 @@ final class KafkaTransactionsIT {
                 assertThatThrownBy(() -> consumer.committed(consumer.assignment(), Duration.ofMillis(300)))
                         .isInstanceOf(TimeoutException.class);
                 producer.commitTransaction();
-                assertThat(consumer.committed(consumer.assignment()).get(partition).offset()).isEqualTo(7);
+                assertThat(consumer.committed(consumer.assignment())
+                                .get(partition)
+                                .offset())
+                        .isEqualTo(7);
             }
             producer.beginTransaction();
-            assertThatThrownBy(() -> producer.sendOffsetsToTransaction(Map.of(partition, new OffsetAndMetadata(9)), member))
+            assertThatThrownBy(() ->
+                            producer.sendOffsetsToTransaction(Map.of(partition, new OffsetAndMetadata(9)), member))
                     .isInstanceOf(CommitFailedException.class);
             producer.abortTransaction();
         }
@@ -213,12 +226,15 @@ final class KafkaTransactionsIT {
             TransactionDescription open = describe(id);
             String producerId = open.producerId() + "\\s+";
 
-            assertThat(transactions(tools, "list")).containsPattern(id + "\\s+" + open.coordinatorId() + "\\s+" + producerId + "Ongoing");
+            assertThat(transactions(tools, "list"))
+                    .containsPattern(id + "\\s+" + open.coordinatorId() + "\\s+" + producerId + "Ongoing");
             assertThat(transactions(tools, "list --duration-filter 600000")).doesNotContain(id);
             assertThat(transactions(tools, "describe --transactional-id " + id))
                     .containsPattern(producerId + "0\\s+Ongoing\\s+60000\\s+\\d{13}\\s+\\d+\\s+" + partition);
-            assertThat(transactions(tools, "describe-producers" + where)).containsPattern(producerId + "0\\s+-1\\s+0\\s+\\d{13}\\s+0");
-            assertThat(transactions(tools, "find-hanging --broker-id 1 --max-transaction-timeout 0")).doesNotContain(id);
+            assertThat(transactions(tools, "describe-producers" + where))
+                    .containsPattern(producerId + "0\\s+-1\\s+0\\s+\\d{13}\\s+0");
+            assertThat(transactions(tools, "find-hanging --broker-id 1 --max-transaction-timeout 0"))
+                    .doesNotContain(id);
 
             transactions(tools, "abort --start-offset 0" + where);
 
@@ -231,14 +247,22 @@ final class KafkaTransactionsIT {
     @Test
     void shouldWriteSegmentsThatKafkasDumpToolReads() throws Exception {
         TopicPartition partition = create("dump");
-        assertThat(new JavaDriver(cluster.bootstrap()).run(List.of("transact dump 1 init begin send=kept commit begin send=dropped abort")))
+        assertThat(new JavaDriver(cluster.bootstrap())
+                        .run(List.of("transact dump 1 init begin send=kept commit begin send=dropped abort")))
                 .containsExactly("ok");
         awaitState("dump", TransactionState.COMPLETE_ABORT);
-        Path segment = directory.resolve((PEER ? "kafka-1" : "broker-1") + "/data/" + partition + "/" + "0".repeat(20) + ".log");
+        Path segment = directory.resolve(
+                (PEER ? "kafka-1" : "broker-1") + "/data/" + partition + "/" + "0".repeat(20) + ".log");
 
-        Program dump = Program.run(Clients.kafka(Clients.NEWEST, "org.apache.kafka.tools.DumpLogSegments", "--print-data-log", "--files", segment.toString()));
+        Program dump = Program.run(Clients.kafka(
+                Clients.NEWEST,
+                "org.apache.kafka.tools.DumpLogSegments",
+                "--print-data-log",
+                "--files",
+                segment.toString()));
 
-        String batch = ".*producerEpoch: %d .*isTransactional: true isControl: %b .*isvalid: true\\R\\| offset: %d .*%s.*\\R";
+        String batch =
+                ".*producerEpoch: %d .*isTransactional: true isControl: %b .*isvalid: true\\R\\| offset: %d .*%s.*\\R";
         assertThat(dump.succeeded())
                 .containsPattern(batch.formatted(0, false, 0, "payload: kept")
                         + batch.formatted(1, true, 1, "endTxnMarker: COMMIT")
@@ -253,15 +277,19 @@ final class KafkaTransactionsIT {
         assumeFalse(PEER, "Kafka runs with one broker");
         create("failover");
         try (JavaTransactions producer = new JavaTransactions(cluster.bootstrap())) {
-            assertThat(producer.run("transact failover 3 init begin send=x abort begin send=a offset=5")).isEqualTo("ok");
+            assertThat(producer.run("transact failover 3 init begin send=x abort begin send=a offset=5"))
+                    .isEqualTo("ok");
 
-            ((TidemarkCluster) cluster).local().kill(Integer.toString(describe("failover").coordinatorId()));
+            ((TidemarkCluster) cluster)
+                    .local()
+                    .kill(Integer.toString(describe("failover").coordinatorId()));
 
             assertThat(producer.run("transact failover 3 send=b commit")).isEqualTo("ok");
         }
         awaitState("failover", TransactionState.COMPLETE_COMMIT);
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            assertThat(read(new TopicPartition("failover", partition), COMMITTED)).isEqualTo("a@2 b@3");
+            assertThat(read(new TopicPartition("failover", partition), COMMITTED))
+                    .isEqualTo("a@2 b@3");
         }
         assertThat(stableOffset(new TopicPartition("failover", 0))).isEqualTo(5);
     }
@@ -271,7 +299,11 @@ final class KafkaTransactionsIT {
         Map<Integer, List<Integer>> replicas = new HashMap<>();
         Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            replicas.put(partition, IntStream.range(partition, partition + BROKERS).mapToObj(i -> 1 + i % BROKERS).toList());
+            replicas.put(
+                    partition,
+                    IntStream.range(partition, partition + BROKERS)
+                            .mapToObj(i -> 1 + i % BROKERS)
+                            .toList());
             ends.put(new TopicPartition(topic, partition), OffsetSpec.latest());
         }
         admin.createTopics(List.of(new NewTopic(topic, replicas))).all().get();
@@ -293,12 +325,25 @@ final class KafkaTransactionsIT {
     }
 
     private static void send(KafkaProducer<String, String> producer, TopicPartition to, String value) throws Exception {
-        producer.send(new ProducerRecord<>(to.topic(), to.partition(), null, value)).get();
+        producer.send(new ProducerRecord<>(to.topic(), to.partition(), null, value))
+                .get();
     }
 
     /** Returns once the value is in the log, in an open transaction. */
     private static Process kcat(TopicPartition to, String value, List<Process> started) throws IOException {
-        Process kcat = new ProcessBuilder("kcat", "-P", "-b", cluster.bootstrap(), "-m", "30", "-t", to.topic(), "-p", "0", "-X", "transactional.id=" + to.topic())
+        Process kcat = new ProcessBuilder(
+                        "kcat",
+                        "-P",
+                        "-b",
+                        cluster.bootstrap(),
+                        "-m",
+                        "30",
+                        "-t",
+                        to.topic(),
+                        "-p",
+                        "0",
+                        "-X",
+                        "transactional.id=" + to.topic())
                 .redirectErrorStream(true)
                 .start();
         started.add(kcat);
@@ -333,14 +378,18 @@ final class KafkaTransactionsIT {
         return await().atMost(Duration.ofMinutes(1))
                 .pollDelay(Duration.ZERO)
                 .until(
-                        () -> admin.listConsumerGroupOffsets(partition.topic(), stable).partitionsToOffsetAndMetadata().get(),
+                        () -> admin.listConsumerGroupOffsets(partition.topic(), stable)
+                                .partitionsToOffsetAndMetadata()
+                                .get(),
                         offsets -> offsets.get(partition) != null)
                 .get(partition)
                 .offset();
     }
 
     private static String read(TopicPartition from, String isolation) {
-        return values(new JavaDriver(cluster.bootstrap()).run(List.of(Driver.read(from, isolation))).get(0));
+        return values(new JavaDriver(cluster.bootstrap())
+                .run(List.of(Driver.read(from, isolation)))
+                .get(0));
     }
 
     /** A driver's records as VALUE@OFFSET. */
@@ -351,6 +400,10 @@ final class KafkaTransactionsIT {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).pollInSameThread().ignoreExceptions().untilAsserted(assertion);
+        await().atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptions()
+                .untilAsserted(assertion);
     }
 }

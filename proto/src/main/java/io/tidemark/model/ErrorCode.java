@@ -100,7 +100,9 @@ public enum ErrorCode {
 
     /** Whether the caller is refused for who it is. */
     public boolean isDenial() {
-        return this == AUTHENTICATION_FAILED || this == AUTHORIZATION_FAILED || this == TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        return this == AUTHENTICATION_FAILED
+                || this == AUTHORIZATION_FAILED
+                || this == TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     }
 
     /** Whether a retry may succeed; for {@link Outcome#UNKNOWN} only an idempotent one avoids duplicates. */

@@ -1,6 +1,5 @@
 package io.tidemark.sim;
 
-import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.RecordMark;

@@ -1,8 +1,5 @@
 package io.tidemark.sim;
 
-import java.util.HashSet;
-import java.util.Set;
-import io.tidemark.model.TopicNames;
 import io.tidemark.coordination.cluster.Answer;
 import io.tidemark.coordination.cluster.ClusterEvent;
 import io.tidemark.coordination.cluster.Notice;
@@ -11,6 +8,7 @@ import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
+import io.tidemark.model.TopicNames;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Codec;
 import io.tidemark.record.ProducerStamp;
@@ -25,9 +23,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -321,9 +321,13 @@ public final class SimCluster {
         if (spec.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
             compacted.add(spec.name());
         }
-        TopicId id = TopicId.random(world.fork(spec.name().equals(PARTITION.topic()) ? "topic" : "topic/" + spec.name()));
+        TopicId id =
+                TopicId.random(world.fork(spec.name().equals(PARTITION.topic()) ? "topic" : "topic/" + spec.name()));
         ask(token -> new ClusterEvent.TopicCreationRequested(token, spec, id, 0));
-        await("the topic has a leader", () -> leader(new TopicPartition(spec.name(), 0)).isPresent(), Duration.ofSeconds(30));
+        await(
+                "the topic has a leader",
+                () -> leader(new TopicPartition(spec.name(), 0)).isPresent(),
+                Duration.ofSeconds(30));
     }
 
     private Cleanup cleanup(TopicPartition partition) {

@@ -1,6 +1,5 @@
 package io.tidemark.sim;
 
-import java.util.function.Consumer;
 import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.io.FaultFiles;
@@ -24,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

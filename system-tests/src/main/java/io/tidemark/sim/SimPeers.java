@@ -1,9 +1,5 @@
 package io.tidemark.sim;
 
-import java.util.Collections;
-import io.tidemark.server.txn.TxnPeers;
-import io.tidemark.txn.TxnRequest;
-import io.tidemark.txn.TxnResponse;
 import io.tidemark.coordination.broker.ControllerChannel;
 import io.tidemark.coordination.broker.PeerProbe;
 import io.tidemark.coordination.broker.Pinger;
@@ -30,11 +26,15 @@ import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerEpoch;
 import io.tidemark.server.broker.LocalControllerHandle;
 import io.tidemark.server.broker.Transport;
+import io.tidemark.server.txn.TxnPeers;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.txn.TxnResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -45,7 +45,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** One process's ways to its peers and the controller, as messages. */
-final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChannel, BrokerCommands, PeerProbe, Pinger, TxnPeers {
+final class SimPeers
+        implements Transport.Peers, LeaderChannels, ControllerChannel, BrokerCommands, PeerProbe, Pinger, TxnPeers {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TXN_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(1);
@@ -409,7 +410,8 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
         network.<List<ErrorCode>>call(
                 route(MessageKind.MARKER, leader.id(), TXN_TIMEOUT),
                 reply -> broker.running().broker().transactions().writeMarkers(writes, reply),
-                errors -> callback.accept(errors == null ? Collections.nCopies(writes.size(), ErrorCode.REQUEST_TIMED_OUT) : errors));
+                errors -> callback.accept(
+                        errors == null ? Collections.nCopies(writes.size(), ErrorCode.REQUEST_TIMED_OUT) : errors));
     }
 
     @Override
@@ -418,7 +420,10 @@ final class SimPeers implements Transport.Peers, LeaderChannels, ControllerChann
         network.<TxnResponse>call(
                 route(MessageKind.VERIFY, coordinator.id(), TXN_TIMEOUT),
                 reply -> broker.running().broker().transactions().coordinator().submit(request, reply),
-                response -> callback.accept(response == null ? new TxnResponse.Failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no response") : response));
+                response -> callback.accept(
+                        response == null
+                                ? new TxnResponse.Failed(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no response")
+                                : response));
     }
 
     @Override

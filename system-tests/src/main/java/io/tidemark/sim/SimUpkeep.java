@@ -28,7 +28,9 @@ public record SimUpkeep(CleanerConfig cleaner, MaintenanceConfig maintenance) {
 
     /** The same with another {@code log.retention.check.interval.ms}. */
     public SimUpkeep withRetentionCheck(Duration interval) {
-        return new SimUpkeep(cleaner, new MaintenanceConfig(interval, maintenance.scrubBytesPerSecond(), maintenance.scrubStartBytes()));
+        return new SimUpkeep(
+                cleaner,
+                new MaintenanceConfig(interval, maintenance.scrubBytesPerSecond(), maintenance.scrubStartBytes()));
     }
 
     private static CleanerConfig cleaner(Duration backoff) {

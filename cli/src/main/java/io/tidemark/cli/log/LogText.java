@@ -1,9 +1,9 @@
 package io.tidemark.cli.log;
 
-import io.tidemark.model.TxnMarker;
 import com.google.gson.JsonObject;
 import io.tidemark.core.log.offline.IndexEntry;
 import io.tidemark.core.log.offline.StoredBatch;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -55,11 +55,13 @@ final class LogText {
 
     private static String origin(StoredBatch batch) {
         if (batch.marker().isEmpty()) {
-            return "producer " + batch.producer() + (batch.kind() == StoredBatch.Kind.TRANSACTIONAL ? " transactional" : "");
+            return "producer " + batch.producer()
+                    + (batch.kind() == StoredBatch.Kind.TRANSACTIONAL ? " transactional" : "");
         }
         TxnMarker marker = batch.marker().get();
-        return outcome(marker) + " marker of producer " + marker.producer().id() + " epoch " + marker.producer().epoch()
-                + " transaction " + marker.number() + " coordinator epoch " + marker.coordinatorEpoch();
+        return outcome(marker) + " marker of producer " + marker.producer().id() + " epoch "
+                + marker.producer().epoch() + " transaction " + marker.number() + " coordinator epoch "
+                + marker.coordinatorEpoch();
     }
 
     private static String outcome(TxnMarker marker) {

@@ -1,9 +1,5 @@
 package io.tidemark.cli.log;
 
-import io.tidemark.model.ProducerIdAndEpoch;
-import io.tidemark.model.TxnMarker;
-import io.tidemark.record.RecordBatch;
-import io.tidemark.record.MarkerBatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonArray;
@@ -17,10 +13,14 @@ import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.record.Codec;
+import io.tidemark.record.MarkerBatch;
 import io.tidemark.record.ProducerStamp;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -109,7 +109,8 @@ final class OfflineCommandsTest {
 
         assertThat(run("dump", log, "--records")).isZero();
 
-        assertThat(out.toString().strip()).endsWith("ABORT marker of producer 7 epoch 2 transaction 11 coordinator epoch 5");
+        assertThat(out.toString().strip())
+                .endsWith("ABORT marker of producer 7 epoch 2 transaction 11 coordinator epoch 5");
     }
 
     @Test

@@ -42,7 +42,9 @@ public final class RecordCodec {
             case OFFSET ->
                 putString(putString(out.putShort(OFFSET_KEY), group), name).putInt(key.partition());
             case PENDING_OFFSET ->
-                putString(putString(out.putShort(PENDING_OFFSET_KEY), group), name).putInt(key.partition()).putLong(key.producerId());
+                putString(putString(out.putShort(PENDING_OFFSET_KEY), group), name)
+                        .putInt(key.partition())
+                        .putLong(key.producerId());
             case ENDED_TRANSACTION -> out.putShort(ENDED_TRANSACTION_KEY).putLong(key.producerId());
         }
         return out.flip();
@@ -91,7 +93,10 @@ public final class RecordCodec {
             case OFFSET_KEY ->
                 RecordKey.offset(string(in, in.getShort()), new TopicPartition(string(in, in.getShort()), in.getInt()));
             case PENDING_OFFSET_KEY ->
-                RecordKey.pendingOffset(string(in, in.getShort()), new TopicPartition(string(in, in.getShort()), in.getInt()), in.getLong());
+                RecordKey.pendingOffset(
+                        string(in, in.getShort()),
+                        new TopicPartition(string(in, in.getShort()), in.getInt()),
+                        in.getLong());
             case ENDED_TRANSACTION_KEY -> RecordKey.endedTransaction(in.getLong());
             default -> null;
         };

@@ -1,9 +1,5 @@
 package io.tidemark.groups.store;
 
-import io.tidemark.wire.store.v1.StoredPendingOffset;
-import io.tidemark.groups.GroupRecord.Offset;
-import io.tidemark.groups.GroupRecord.EndedTransaction;
-import io.tidemark.groups.GroupRecord.PendingOffset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.groups.Bytes;
@@ -12,7 +8,10 @@ import io.tidemark.groups.GroupRecord.ClassicMember;
 import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.GroupRecord.ConsumerHead;
 import io.tidemark.groups.GroupRecord.ConsumerMember;
+import io.tidemark.groups.GroupRecord.EndedTransaction;
+import io.tidemark.groups.GroupRecord.Offset;
 import io.tidemark.groups.GroupRecord.Ownership;
+import io.tidemark.groups.GroupRecord.PendingOffset;
 import io.tidemark.groups.GroupRecord.Protocol;
 import io.tidemark.groups.GroupRecord.ResolvedPattern;
 import io.tidemark.groups.GroupRecord.Subscription;
@@ -26,6 +25,7 @@ import io.tidemark.wire.store.v1.StoredConsumerHead;
 import io.tidemark.wire.store.v1.StoredConsumerMember;
 import io.tidemark.wire.store.v1.StoredGroupProtocol;
 import io.tidemark.wire.store.v1.StoredMemberPartition;
+import io.tidemark.wire.store.v1.StoredPendingOffset;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -148,7 +148,12 @@ final class ValueMapper {
     private static PendingOffset fromStored(StoredPendingOffset stored) {
         TopicId topic = new TopicId(stored.getTopicIdHigh(), stored.getTopicIdLow());
         return new PendingOffset(
-                new Offset(stored.getOffset(), stored.getLeaderEpoch(), stored.getMetadata(), stored.getCommitTimeMs(), topic),
+                new Offset(
+                        stored.getOffset(),
+                        stored.getLeaderEpoch(),
+                        stored.getMetadata(),
+                        stored.getCommitTimeMs(),
+                        topic),
                 stored.getTransactionNumber(),
                 stored.getOrder());
     }

@@ -35,7 +35,8 @@ final class StreamsApplication extends Application {
     private int sent;
 
     /** @param group the application's id */
-    StreamsApplication(Path directory, Admin admin, String bootstrap, String group, boolean exactlyOnce) throws Exception {
+    StreamsApplication(Path directory, Admin admin, String bootstrap, String group, boolean exactlyOnce)
+            throws Exception {
         super(directory.resolve(group), admin);
         this.bootstrap = bootstrap;
         this.group = group;
@@ -43,15 +44,19 @@ final class StreamsApplication extends Application {
         repartition = group + "-lists-repartition";
         output = new TopicPartition(group + ".lists", 0);
         createTopics(admin, group);
-        producer = new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), new StringSerializer(), new StringSerializer());
+        producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", bootstrap), new StringSerializer(), new StringSerializer());
         consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed"), new StringDeserializer(), new StringDeserializer());
+                Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed"),
+                new StringDeserializer(),
+                new StringDeserializer());
         consumer.assign(List.of(output));
         consumer.seek(output, 0);
     }
 
     static void createTopics(Admin admin, String id) throws Exception {
-        admin.createTopics(List.of(new NewTopic(id + ".numbers", 4, (short) 3), new NewTopic(id + ".lists", 1, (short) 3)))
+        admin.createTopics(
+                        List.of(new NewTopic(id + ".numbers", 4, (short) 3), new NewTopic(id + ".lists", 1, (short) 3)))
                 .all()
                 .get();
     }
@@ -109,8 +114,10 @@ final class StreamsApplication extends Application {
     @Override
     boolean committed() throws Exception {
         producer.flush();
-        // A group's offset need not pass the marker that ends a partition. But the output is committed together with the offsets.
-        return consumed(group, group + ".numbers") && (exactlyOnce ? output().size() >= sent : consumed(group, repartition));
+        // A group's offset need not pass the marker that ends a partition. But the output is committed together with
+        // the offsets.
+        return consumed(group, group + ".numbers")
+                && (exactlyOnce ? output().size() >= sent : consumed(group, repartition));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.tidemark.kafkatests.differential;
 
-import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,6 +17,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.DefaultRecord;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -113,12 +113,17 @@ final class Batches {
                     .put("epoch", batch.partitionLeaderEpoch())
                     .put("codec", batch.compressionType().name)
                     .put("maxTime", batch.timestampType() + "/" + time.apply(batch.maxTimestamp()))
-                    .put("producer", (batch.isTransactional() ? "some" : batch.producerId()) + "/" + batch.producerEpoch() + "/" + batch.baseSequence());
+                    .put(
+                            "producer",
+                            (batch.isTransactional() ? "some" : batch.producerId()) + "/" + batch.producerEpoch() + "/"
+                                    + batch.baseSequence());
             ArrayNode records = node.putArray("data");
             for (Record record : batch) {
                 if (batch.isControlBatch()) {
                     // Without the header in which Tidemark has the transaction's number.
-                    records.add(EndTransactionMarker.deserialize(record).controlType().name());
+                    records.add(EndTransactionMarker.deserialize(record)
+                            .controlType()
+                            .name());
                     continue;
                 }
                 records.add(record.offset() + "/" + time.apply(record.timestamp()) + "/" + text(record.key()) + "/"

@@ -63,7 +63,14 @@ class DifferentialIT {
     static void start(@TempDir Path directory) throws IOException {
         Clients.jars(Clients.NEWEST);
         steps = Script.read(
-                "groups.txt", "transactions.txt", "cluster.txt", "produce.txt", "fetch.txt", "topics.txt", "configs.txt", "security.txt");
+                "groups.txt",
+                "transactions.txt",
+                "cluster.txt",
+                "produce.txt",
+                "fetch.txt",
+                "topics.txt",
+                "configs.txt",
+                "security.txt");
         manual = Files.readString(Path.of("../docs/kafka.md"));
         kafka = CompletableFuture.supplyAsync(() -> new KafkaCluster(directory.resolve("kafka"), 1, KAFKA_SETTINGS));
         startTidemark(directory);

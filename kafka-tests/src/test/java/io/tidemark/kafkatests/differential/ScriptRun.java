@@ -119,7 +119,8 @@ final class ScriptRun implements AutoCloseable {
     }
 
     private JsonNode noteProducer(Step step, JsonNode response) {
-        if (step.api() == ApiKeys.INIT_PRODUCER_ID && response.path("producerId").asLong(-1) >= 0) {
+        if (step.api() == ApiKeys.INIT_PRODUCER_ID
+                && response.path("producerId").asLong(-1) >= 0) {
             placeholders.put("producer", response.get("producerId").toString());
         }
         return response;

@@ -1,8 +1,8 @@
 package io.tidemark.server.api;
 
-import io.tidemark.model.Isolation;
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.OffsetLookup;
@@ -57,9 +57,10 @@ public final class OffsetsApi {
     }
 
     /** The high watermark or last stable offset, as {@link #list} gives it. Needs DESCRIBE on the topic. */
-    public OffsetLookup latest(Caller caller, TopicPartition partition, @Nullable TopicId topicId, Isolation isolation) {
-        return Objects.requireNonNull(
-                withoutSearch(caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0, isolation)));
+    public OffsetLookup latest(
+            Caller caller, TopicPartition partition, @Nullable TopicId topicId, Isolation isolation) {
+        return Objects.requireNonNull(withoutSearch(
+                caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0, isolation)));
     }
 
     /**

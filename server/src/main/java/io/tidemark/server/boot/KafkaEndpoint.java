@@ -1,6 +1,5 @@
 package io.tidemark.server.boot;
 
-import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.micrometer.core.instrument.Gauge;
 import io.tidemark.client.tls.Credentials;
 import io.tidemark.core.config.BrokerConfig;
@@ -23,6 +22,7 @@ import io.tidemark.server.kafka.admin.AdminRoutes;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.groups.GroupRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
+import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.tidemark.server.kafka.users.UserRoutes;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.security.CertificateJudge;

@@ -229,9 +229,7 @@ final class Listeners {
         List<BindableService> services = new ArrayList<>(dataPath(clients));
         services.addAll(List.of(
                 new AdminService(api.admin(), clients),
-                new UnaryService(
-                        new TransactionMethods(api.transactions(), api.groups(), api.metadata()),
-                        clients),
+                new UnaryService(new TransactionMethods(api.transactions(), api.groups(), api.metadata()), clients),
                 new LagService(api.lag(), clients),
                 new AclService(api.acls(), clients),
                 new UserService(api.users(), clients),

@@ -1,6 +1,5 @@
 package io.tidemark.server.kafka;
 
-import java.util.function.BooleanSupplier;
 import io.tidemark.kafka.wire.Api;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.ApiVersionsMessages;
@@ -12,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,10 @@ public final class Routes {
                 List.of(new ApiVersionsMessages.FinalizedFeature(TRANSACTION_VERSION, 2, 2)));
         byKey.put(
                 ApiVersionsMessages.API.key(),
-                Route.of(ApiVersionsMessages.API, (request, exchange) -> exchange.respond(hasTransactions.getAsBoolean() ? withFeatures : withoutFeatures, ErrorCode.NONE)));
+                Route.of(
+                        ApiVersionsMessages.API,
+                        (request, exchange) -> exchange.respond(
+                                hasTransactions.getAsBoolean() ? withFeatures : withoutFeatures, ErrorCode.NONE)));
     }
 
     /** What ApiVersions lists, by key. */

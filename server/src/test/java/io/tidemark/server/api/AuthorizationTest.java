@@ -1,6 +1,5 @@
 package io.tidemark.server.api;
 
-import io.tidemark.model.Isolation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -258,7 +257,8 @@ final class AuthorizationTest {
             case "OffsetsApi.list" ->
                 () -> api.offsets().list(caller, queries, () -> true, all -> all.forEach(this::note));
             case "OffsetsApi.endOfEpoch" -> () -> note(api.offsets().endOfEpoch(caller, SECRET, 0, -1));
-            case "OffsetsApi.latest" -> () -> note(api.offsets().latest(caller, SECRET, null, Isolation.READ_COMMITTED));
+            case "OffsetsApi.latest" ->
+                () -> note(api.offsets().latest(caller, SECRET, null, Isolation.READ_COMMITTED));
             case "MetadataApi.lookUp" ->
                 () -> new MetadataApi(() -> ClusterView.EMPTY, "cluster", 1, Map.of(), null)
                         .lookUp(caller, new TopicSelection.ByName(List.of("secret")))

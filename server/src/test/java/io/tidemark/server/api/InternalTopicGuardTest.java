@@ -72,9 +72,7 @@ final class InternalTopicGuardTest {
                 add(name, policy);
             }
 
-            forward(
-                    named(call),
-                    request.replace("$", "name: '" + name + "'").replace("@", "key: 'cleanup.policy'"));
+            forward(named(call), request.replace("$", "name: '" + name + "'").replace("@", "key: 'cleanup.policy'"));
         }
 
         assertThat(outcomes).hasSize(2).containsOnly(isRefused ? ErrorCode.POLICY_VIOLATION : ErrorCode.NONE);
@@ -93,7 +91,10 @@ final class InternalTopicGuardTest {
     }
 
     private static ControllerCall<?, ?> named(String call) {
-        return ControllerCalls.ALL.stream().filter(each -> each.kind().name().equals(call)).findFirst().orElseThrow();
+        return ControllerCalls.ALL.stream()
+                .filter(each -> each.kind().name().equals(call))
+                .findFirst()
+                .orElseThrow();
     }
 
     private void add(String name, String policy) {

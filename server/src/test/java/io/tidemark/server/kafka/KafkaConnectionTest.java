@@ -1,11 +1,11 @@
 package io.tidemark.server.kafka;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.tidemark.server.kafka.Frames.FETCH;
 import static io.tidemark.server.kafka.Frames.METADATA;
 import static io.tidemark.server.kafka.Frames.PRODUCE;
 import static io.tidemark.server.kafka.Frames.fake;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.buffer.ReadBufferPool;

@@ -207,7 +207,8 @@ final class Accountable {
                 .flatMap(later -> later.batch.records().stream())
                 .forEach(lost -> owed.removeIf(
                         record -> record.offset() < lost.offset() && Objects.equals(record.key(), lost.key())));
-        return new BatchMark(batch.baseOffset(), batch.lastOffset(), batch.epoch(), batch.crc(), owed, batch.transaction());
+        return new BatchMark(
+                batch.baseOffset(), batch.lastOffset(), batch.epoch(), batch.crc(), owed, batch.transaction());
     }
 
     /** The committed batch at that offset, whether excused or not; empty if nothing was committed there. */

@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param records that are left of it, in offset order
  * @param transaction null unless it is a transactional batch or a marker
  */
-public record BatchMark(long baseOffset, long lastOffset, int epoch, long crc, List<RecordMark> records, @Nullable TxnMark transaction) {
+public record BatchMark(
+        long baseOffset,
+        long lastOffset,
+        int epoch,
+        long crc,
+        List<RecordMark> records,
+        @Nullable TxnMark transaction) {
     /** Outside a transaction. */
     public BatchMark(long baseOffset, long lastOffset, int epoch, long crc, List<RecordMark> records) {
         this(baseOffset, lastOffset, epoch, crc, records, null);

@@ -1,11 +1,11 @@
 package io.tidemark.sim.check;
 
-import io.tidemark.record.MarkerBatch;
-import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.ReadRequest;
 import io.tidemark.core.log.ReadResult;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.record.LogRecord;
+import io.tidemark.record.MarkerBatch;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
 import java.nio.ByteBuffer;
@@ -49,10 +49,18 @@ public final class LogContents {
             records.add(new RecordMark(each.offset(), text(each.key()), text(each.value())));
         }
         TxnMark transaction = batch.isTransactional()
-                ? new TxnMark(new ProducerIdAndEpoch(batch.producerId(), batch.producerEpoch()), batch.isControl(), MarkerBatch.in(batch).orElse(null))
+                ? new TxnMark(
+                        new ProducerIdAndEpoch(batch.producerId(), batch.producerEpoch()),
+                        batch.isControl(),
+                        MarkerBatch.in(batch).orElse(null))
                 : null;
         return new BatchMark(
-                batch.baseOffset(), batch.lastOffset(), batch.partitionLeaderEpoch(), batch.crc(), records, transaction);
+                batch.baseOffset(),
+                batch.lastOffset(),
+                batch.partitionLeaderEpoch(),
+                batch.crc(),
+                records,
+                transaction);
     }
 
     /** The bytes as in a {@link RecordMark}. */

@@ -57,7 +57,10 @@ final class MixOptions {
             description = "one run in N has consumer groups; 0 for none; default: 10")
     private int groupsOneIn = Mix.ORDINARY.groupsOneIn();
 
-    @Option(names = "--transactions-one-in", paramLabel = "N", description = "one run in N has transactions; 0 for none; default: 10")
+    @Option(
+            names = "--transactions-one-in",
+            paramLabel = "N",
+            description = "one run in N has transactions; 0 for none; default: 10")
     private int transactionsOneIn = Mix.ORDINARY.transactionsOneIn();
 
     /** The mix that was asked for. */
@@ -72,7 +75,12 @@ final class MixOptions {
             throw new ParameterException(command.commandLine(), "--transactions-one-in must not be negative");
         }
         return new Mix(
-                families(), steps, SafetyRules.without(waived.toArray(new SafetyRule[0])), truncation(), groupsOneIn, transactionsOneIn);
+                families(),
+                steps,
+                SafetyRules.without(waived.toArray(new SafetyRule[0])),
+                truncation(),
+                groupsOneIn,
+                transactionsOneIn);
     }
 
     /** True if nobody asked for anything else than the ordinary mix. */

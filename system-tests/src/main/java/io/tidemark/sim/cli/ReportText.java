@@ -1,6 +1,5 @@
 package io.tidemark.sim.cli;
 
-import io.tidemark.sim.txn.TxnCoverage;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.sim.groups.Coverage;
@@ -8,6 +7,7 @@ import io.tidemark.sim.run.RunCounts;
 import io.tidemark.sim.run.RunReport;
 import io.tidemark.sim.run.RunResult;
 import io.tidemark.sim.run.SeedResult;
+import io.tidemark.sim.txn.TxnCoverage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -56,7 +56,10 @@ final class ReportText {
                             .collect(Collectors.joining(", ")));
         }
         if (!sum.transactions().isEmpty()) {
-            lines.add("in all: " + Stream.of(TxnCoverage.values()).map(what -> sum.transactions().getOrDefault(what, 0L) + " " + what.text()).collect(Collectors.joining(", ")));
+            lines.add("in all: "
+                    + Stream.of(TxnCoverage.values())
+                            .map(what -> sum.transactions().getOrDefault(what, 0L) + " " + what.text())
+                            .collect(Collectors.joining(", ")));
         }
         missed.forEach(floor -> lines.add("too little: " + floor));
         return lines;

@@ -87,8 +87,11 @@ final class ScenarioCommand implements Callable<Integer> {
             boolean lost = without instanceof ScriptResult.Violated violated
                     && violated.invariant().equals(claim.invariant());
             asClaimed &= (safe instanceof ScriptResult.Safe || claim.isKnownLimit()) && lost;
-            out.println(claim.isKnownLimit() ? each + ": known limit: " + safe.text() : each + ": " + safe.text() + "; without "
-                    + String.join(", ", claim.waiver().names()) + ": " + without.text());
+            out.println(
+                    claim.isKnownLimit()
+                            ? each + ": known limit: " + safe.text()
+                            : each + ": " + safe.text() + "; without "
+                                    + String.join(", ", claim.waiver().names()) + ": " + without.text());
         }
         out.flush();
         return asClaimed ? SimMain.CLEAN : SimMain.VIOLATED;

@@ -1,7 +1,5 @@
 package io.tidemark.sim.client;
 
-import io.tidemark.model.Isolation;
-import io.tidemark.model.TxnProtocol;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.tidemark.client.net.Metadata;
@@ -13,8 +11,10 @@ import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.mapping.AdminMapper;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.record.LogRecord;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordBatches;
@@ -66,15 +66,20 @@ final class SimClientListener {
                 .map(part -> new Produce.Part(
                         part.partition(), part.leaderEpoch(), copy(part.batches()), topicId(part.topicId())))
                 .toList();
-        Produce.Transaction transaction = call.transactionalId().isEmpty() ? null : new Produce.Transaction(call.transactionalId(), TxnProtocol.V2);
+        Produce.Transaction transaction = call.transactionalId().isEmpty()
+                ? null
+                : new Produce.Transaction(call.transactionalId(), TxnProtocol.V2);
         var unused = host.running()
                 .broker()
                 .transactions()
-                .produce(new Produce.Request(call.acks(), call.timeoutMs(), parts, Produce.Origin.NATIVE, transaction), results -> {
-                    observe(call, results);
-                    answer.accept(
-                            results.stream().map(SimClientListener::toWire).toList());
-                });
+                .produce(
+                        new Produce.Request(call.acks(), call.timeoutMs(), parts, Produce.Origin.NATIVE, transaction),
+                        results -> {
+                            observe(call, results);
+                            answer.accept(results.stream()
+                                    .map(SimClientListener::toWire)
+                                    .toList());
+                        });
     }
 
     private void observe(Wire.ProduceCall call, List<Produce.Result> results) {
@@ -125,7 +130,8 @@ final class SimClientListener {
                         part.maxBytes(),
                         topicId(part.topicId())))
                 .toList();
-        Consumer<@Nullable List<Wire.FetchResult>> reply = call.isolation() == Isolation.READ_COMMITTED ? host.afterChecks(answer) : answer;
+        Consumer<@Nullable List<Wire.FetchResult>> reply =
+                call.isolation() == Isolation.READ_COMMITTED ? host.afterChecks(answer) : answer;
         var unused = host.running()
                 .replication()
                 .fetches()
@@ -136,7 +142,8 @@ final class SimClientListener {
                                 call.maxBytes(),
                                 entries,
                                 false,
-                                host.readBuffers().lease(), call.isolation()),
+                                host.readBuffers().lease(),
+                                call.isolation()),
                         results -> reply.accept(
                                 results.stream().map(SimClientListener::toWire).toList()));
     }
@@ -152,7 +159,8 @@ final class SimClientListener {
                 copy(result.batches()),
                 diverging == null ? null : diverging.endOffset(),
                 result.leader(),
-                result.leaderEpoch(), result.lastStableOffset());
+                result.leaderEpoch(),
+                result.lastStableOffset());
     }
 
     private static @Nullable TopicId topicId(String field) {

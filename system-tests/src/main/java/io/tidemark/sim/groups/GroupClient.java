@@ -2,7 +2,6 @@ package io.tidemark.sim.groups;
 
 import com.google.protobuf.Message;
 import io.tidemark.client.net.AdminRequest;
-import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent.GroupRequest;
@@ -10,15 +9,10 @@ import io.tidemark.groups.Response;
 import io.tidemark.groups.Response.Failed;
 import io.tidemark.groups.Response.Located;
 import io.tidemark.server.api.Caller;
-import io.tidemark.server.api.FileComparisons;
-import io.tidemark.server.api.GroupApi;
-import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.grpc.group.GroupMethods;
-import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimNetwork;
-import io.tidemark.sim.SimProcess;
 import io.tidemark.sim.SimSettings;
 import io.tidemark.sim.client.ClientLife;
 import io.tidemark.sim.client.GroupListener;
@@ -26,11 +20,9 @@ import io.tidemark.wire.v1.GroupHeartbeatRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A client process's calls about one group, over the simulated network. */
@@ -40,7 +32,6 @@ final class GroupClient implements GroupListener {
 
     /** Of a join or a sync, which wait for other members. */
     private static final Duration REBALANCE_TIMEOUT = TIMEOUT.plusMillis(Application.REBALANCE_TIMEOUT_MS);
-
 
     final SimGroup group;
     final ClientLife life;
@@ -69,8 +60,8 @@ final class GroupClient implements GroupListener {
     }
 
     private static GroupMethods methods(SimHost host, GroupCoordinator coordinator) {
-        return new GroupMethods(host.running().groupApi(coordinator), host.running().metadataApi(),
-                SimSettings.GROUP_SESSION_MS);
+        return new GroupMethods(
+                host.running().groupApi(coordinator), host.running().metadataApi(), SimSettings.GROUP_SESSION_MS);
     }
 
     /** Runs a request at the coordinator. A request without a response gets COORDINATOR_NOT_AVAILABLE. */

@@ -18,14 +18,20 @@ import java.util.TreeSet;
  * @param transactionsOneIn the same for transactions
  */
 public record Mix(
-        SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation, int groupsOneIn, int transactionsOneIn) {
+        SortedSet<FaultFamily> families,
+        int steps,
+        SafetyRules rules,
+        TruncationMode truncation,
+        int groupsOneIn,
+        int transactionsOneIn) {
     /** The ordinary mix: everything but damage, for some three seconds, under all rules. */
     public static final Mix ORDINARY = new Mix(
             new TreeSet<>(EnumSet.complementOf(EnumSet.of(FaultFamily.DAMAGE))),
             6,
             SafetyRules.ALL,
             TruncationMode.LEADER_EPOCH,
-            10, 10);
+            10,
+            10);
 
     /** Without groups and transactions. */
     public Mix(SortedSet<FaultFamily> families, int steps, SafetyRules rules, TruncationMode truncation) {

@@ -148,7 +148,17 @@ public sealed interface NetworkFault extends SimFault {
         /** Whether messages of that kind are requests to these listeners. */
         public boolean takes(MessageKind kind) {
             return switch (kind) {
-                case PRODUCE, CONSUME, METADATA, INIT_PRODUCER, LIST_OFFSETS, ADMIN, GROUP, TXN, KAFKA_PRODUCE, KAFKA_FETCH, CLIENT_PING -> this != PEER;
+                case PRODUCE,
+                        CONSUME,
+                        METADATA,
+                        INIT_PRODUCER,
+                        LIST_OFFSETS,
+                        ADMIN,
+                        GROUP,
+                        TXN,
+                        KAFKA_PRODUCE,
+                        KAFKA_FETCH,
+                        CLIENT_PING -> this != PEER;
                 default -> this != CLIENT && (kind.isCall() || kind.isStreamed());
             };
         }

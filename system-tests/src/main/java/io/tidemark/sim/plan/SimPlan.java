@@ -22,7 +22,8 @@ public record SimPlan(
         List<TimedFault> faults,
         List<ClientPlan> clients,
         long lengthMs,
-        List<MemberPlan> members, List<TxnClientPlan> transactions) {
+        List<MemberPlan> members,
+        List<TxnClientPlan> transactions) {
     /** Without groups and transactions. */
     public SimPlan(
             long seed,

@@ -1,6 +1,7 @@
 package io.tidemark.sim.plan;
 
 import java.util.Locale;
+
 /** A client of the topics with transactions. Its id names it on links; no broker or other client has it. */
 public sealed interface TxnClientPlan {
     int MOST_ID = 999;
@@ -29,7 +30,11 @@ public sealed interface TxnClientPlan {
     record Writer(int id, Protocol protocol, int timeoutMs, boolean commitsOffsets) implements TxnClientPlan {
         /** Reads what follows the word {@code txn-producer}. */
         public static Writer read(Words words) {
-            return new Writer(words.number(0, MOST_ID), words.oneOf(Protocol.values(), TxnClientPlan::word), words.ms("timeout"), words.take("offsets"));
+            return new Writer(
+                    words.number(0, MOST_ID),
+                    words.oneOf(Protocol.values(), TxnClientPlan::word),
+                    words.ms("timeout"),
+                    words.take("offsets"));
         }
 
         /** Also the name of the group whose offsets it commits. */
@@ -39,7 +44,8 @@ public sealed interface TxnClientPlan {
 
         @Override
         public String text() {
-            return "txn-producer " + id + " " + word(protocol) + " timeout " + timeoutMs + "ms" + (commitsOffsets ? " offsets" : "");
+            return "txn-producer " + id + " " + word(protocol) + " timeout " + timeoutMs + "ms"
+                    + (commitsOffsets ? " offsets" : "");
         }
     }
 
@@ -51,7 +57,10 @@ public sealed interface TxnClientPlan {
     record Reader(int id, Style style, int maxBytes) implements TxnClientPlan {
         /** Reads what follows the word {@code txn-consumer}. */
         public static Reader read(Words words) {
-            return new Reader(words.number(0, MOST_ID), words.oneOf(Style.values(), TxnClientPlan::word), words.number("bytes", 1, 1 << 20));
+            return new Reader(
+                    words.number(0, MOST_ID),
+                    words.oneOf(Style.values(), TxnClientPlan::word),
+                    words.number("bytes", 1, 1 << 20));
         }
 
         @Override

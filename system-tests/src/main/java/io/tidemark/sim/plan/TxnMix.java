@@ -1,10 +1,11 @@
 package io.tidemark.sim.plan;
 
+import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.sim.MessageKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import io.tidemark.sim.MessageKind;
-import io.tidemark.core.testkit.SeededRandomness;
+
 /** Adds transactions to a plan: their clients, and faults that delay, lose and repeat their requests or depose their coordinator. */
 final class TxnMix {
     private static final int FIRST_WRITER = 300;
@@ -31,7 +32,9 @@ final class TxnMix {
         List<TimedFault> faults = new ArrayList<>(plan.faults());
         for (List<SimFault> together : added.faults()) {
             int atMs = random.nextInt((int) plan.lengthMs());
-            together.stream().filter(fault -> mix.families().contains(fault.family())).forEach(fault -> faults.add(new TimedFault(atMs, fault)));
+            together.stream()
+                    .filter(fault -> mix.families().contains(fault.family()))
+                    .forEach(fault -> faults.add(new TimedFault(atMs, fault)));
         }
         faults.sort(Comparator.comparingLong(TimedFault::atMs));
         return plan.withFaults(faults).withTransactions(added.clients());
@@ -43,7 +46,8 @@ final class TxnMix {
             TxnClientPlan.Protocol protocol = random.pick(List.of(TxnClientPlan.Protocol.values()));
             clients.add(new TxnClientPlan.Writer(FIRST_WRITER + i, protocol, draw.between(200, 800), random.oneIn(3)));
         }
-        clients.add(new TxnClientPlan.Reader(READER, random.pick(List.of(TxnClientPlan.Style.values())), draw.between(1, 600)));
+        clients.add(new TxnClientPlan.Reader(
+                READER, random.pick(List.of(TxnClientPlan.Style.values())), draw.between(1, 600)));
         return clients;
     }
 

@@ -27,7 +27,8 @@ public final class Roles {
             case FOLLOWER -> follower();
             case COORDINATOR ->
                 cluster.leader(SimCluster.offsetsOf("a")).map(OptionalInt::of).orElseGet(OptionalInt::empty);
-            case TXN_COORDINATOR -> cluster.leader(SimCluster.TRANSACTIONS).map(OptionalInt::of).orElseGet(OptionalInt::empty);
+            case TXN_COORDINATOR ->
+                cluster.leader(SimCluster.TRANSACTIONS).map(OptionalInt::of).orElseGet(OptionalInt::empty);
         };
     }
 

@@ -1,7 +1,7 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.txn.TxnCoverage;
 import io.tidemark.sim.groups.Coverage;
+import io.tidemark.sim.txn.TxnCoverage;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -30,7 +30,8 @@ public record RunCounts(
         long leaderChanges,
         long excused,
         long unjudged,
-        SortedMap<Coverage, Long> groups, SortedMap<TxnCoverage, Long> transactions) {
+        SortedMap<Coverage, Long> groups,
+        SortedMap<TxnCoverage, Long> transactions) {
     /** Nothing happened yet. */
     public static final RunCounts NONE = new RunCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>());
 
@@ -46,7 +47,8 @@ public record RunCounts(
                 leaderChanges + other.leaderChanges,
                 excused + other.excused,
                 unjudged + other.unjudged,
-sum(groups, other.groups), sum(transactions, other.transactions));
+                sum(groups, other.groups),
+                sum(transactions, other.transactions));
     }
 
     private static <K> SortedMap<K, Long> sum(SortedMap<K, Long> one, SortedMap<K, Long> other) {

@@ -1,7 +1,7 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.txn.TxnCoverage;
 import io.tidemark.sim.groups.Coverage;
+import io.tidemark.sim.txn.TxnCoverage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.MemberPlan;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.TimedFault;
+import io.tidemark.sim.plan.TxnClientPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -115,7 +115,9 @@ public final class Shrinker {
 
     private void dropTxnClients() {
         for (TxnClientPlan client : best.transactions()) {
-            attempt(best.withTransactions(best.transactions().stream().filter(other -> !other.equals(client)).toList()));
+            attempt(best.withTransactions(best.transactions().stream()
+                    .filter(other -> !other.equals(client))
+                    .toList()));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.sim.run;
 
-import io.tidemark.sim.txn.TxnWorkload;
 import io.tidemark.checker.AnomalyKind;
 import io.tidemark.checker.CheckOptions;
 import io.tidemark.checker.Checker;
@@ -27,6 +26,7 @@ import io.tidemark.sim.groups.GroupWorkload;
 import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.ClusterShape;
 import io.tidemark.sim.plan.SimPlan;
+import io.tidemark.sim.txn.TxnWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -206,6 +206,7 @@ public final class SimRun {
                 cluster.leaderChanges(),
                 cluster.checks().excused(),
                 isJudged ? 0 : 1,
-                groups.counts(), transactions.counts());
+                groups.counts(),
+                transactions.counts());
     }
 }

@@ -1,8 +1,5 @@
 package io.tidemark.sim.script;
 
-import io.tidemark.sim.txn.ScriptedProducer;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.model.Member;
 import io.tidemark.model.PartitionState;
@@ -16,10 +13,13 @@ import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.plan.Link;
 import io.tidemark.sim.plan.Target;
 import io.tidemark.sim.run.Roles;
+import io.tidemark.sim.txn.ScriptedProducer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Looks whether what a scenario waits for is there. */

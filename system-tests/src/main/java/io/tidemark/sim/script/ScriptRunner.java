@@ -1,21 +1,21 @@
 package io.tidemark.sim.script;
 
-import io.tidemark.sim.client.ClientSite;
-import java.util.Optional;
-import io.tidemark.sim.plan.TxnClientPlan;
-import io.tidemark.sim.txn.TxnWorkload;
 import io.tidemark.coordination.cluster.TopicSpec;
 import io.tidemark.sim.ClusterLevers;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimWorld;
 import io.tidemark.sim.Trace;
 import io.tidemark.sim.check.Violation;
+import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.plan.ClusterShape;
 import io.tidemark.sim.plan.Link;
+import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.run.SimRun;
 import io.tidemark.sim.script.Conditions.Failure;
 import io.tidemark.sim.script.Statement.LinkAction;
+import io.tidemark.sim.txn.TxnWorkload;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -54,7 +54,8 @@ public final class ScriptRunner {
         this.levers = new ClusterLevers(cluster);
         this.gates = new Gates(world, cluster.network());
         this.conditions = new Conditions(cluster, levers, gates);
-        this.transactions = new TxnWorkload(cluster, new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging));
+        this.transactions = new TxnWorkload(
+                cluster, new ClientSite(world, cluster.network(), cluster.hosts(), cluster::acknowledging));
     }
 
     /** Plays it to its end, or to the first thing that goes wrong. */
@@ -105,7 +106,9 @@ public final class ScriptRunner {
             int to = conditions.host(coordinate.broker());
             world.note("transfer the transaction topic to " + to);
             cluster.transferLeader(SimCluster.TRANSACTIONS, to);
-            if (!world.runUntil(() -> cluster.leader(SimCluster.TRANSACTIONS).equals(Optional.of(to)), Duration.ofMillis(StatementText.PATIENCE_MS))) {
+            if (!world.runUntil(
+                    () -> cluster.leader(SimCluster.TRANSACTIONS).equals(Optional.of(to)),
+                    Duration.ofMillis(StatementText.PATIENCE_MS))) {
                 throw new Failure("broker " + to + " does not become the coordinator");
             }
         } else if (statement instanceof Statement.StartClient start) {

@@ -1,13 +1,13 @@
 package io.tidemark.sim.script;
 
-import java.util.function.Consumer;
-import java.util.Optional;
-import io.tidemark.sim.txn.ScriptedProducer;
-import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.plan.Link;
 import io.tidemark.sim.plan.Target;
+import io.tidemark.sim.plan.TxnClientPlan;
+import io.tidemark.sim.txn.ScriptedProducer;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** One thing that a scenario lets happen, or waits for. What each is called and what it does stands at {@link SimScript}. */
 public sealed interface Statement {

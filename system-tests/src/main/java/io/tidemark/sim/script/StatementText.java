@@ -1,23 +1,23 @@
 package io.tidemark.sim.script;
 
-import java.util.function.Consumer;
-import java.util.Optional;
-import io.tidemark.sim.txn.ScriptedProducer;
-import io.tidemark.sim.plan.TxnClientPlan;
-import io.tidemark.sim.txn.TxnTopic;
 import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.plan.Link;
 import io.tidemark.sim.plan.Target;
+import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.plan.Words;
 import io.tidemark.sim.script.Statement.GateAction;
 import io.tidemark.sim.script.Statement.HostAction;
 import io.tidemark.sim.script.Statement.LinkAction;
+import io.tidemark.sim.txn.ScriptedProducer;
+import io.tidemark.sim.txn.TxnTopic;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Reads the statements and conditions of scenarios, up to their ends; throws {@link io.tidemark.sim.plan.BadStatement}. */

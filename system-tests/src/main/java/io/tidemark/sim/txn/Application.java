@@ -1,12 +1,12 @@
 package io.tidemark.sim.txn;
 
-import java.util.ArrayList;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.List;
 import io.tidemark.core.testkit.SeededRandomness;
 import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.txn.TxnProducer.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * One process that runs transactions of a few records, and commits most of them. Now and then it dies, stalls beyond its timeout, aborts
@@ -38,7 +38,9 @@ final class Application {
         this.session = session;
         this.supervisor = supervisor;
         this.random = client.random;
-        this.producer = session.plan.protocol() == TxnClientPlan.Protocol.NATIVE ? new NativeProducer(client, session) : new KafkaProducer(client, session);
+        this.producer = session.plan.protocol() == TxnClientPlan.Protocol.NATIVE
+                ? new NativeProducer(client, session)
+                : new KafkaProducer(client, session);
     }
 
     void start() {
@@ -96,8 +98,14 @@ final class Application {
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
             writes.add(transaction.write(random.pick(List.of(TxnTopic.values())), "k" + random.nextInt(KEYS)));
         }
-        client.note(() -> "sends " + writes.stream().map(write -> write.value() + " to " + write.topic().text()).toList());
-        producer.send(transaction, writes, orAbort(transaction, () -> client.afterAtMost(LONGEST_THOUGHT_MS, () -> afterWrite(transaction))));
+        client.note(() -> "sends "
+                + writes.stream()
+                        .map(write -> write.value() + " to " + write.topic().text())
+                        .toList());
+        producer.send(
+                transaction,
+                writes,
+                orAbort(transaction, () -> client.afterAtMost(LONGEST_THOUGHT_MS, () -> afterWrite(transaction))));
         if (random.oneIn(12)) {
             client.afterAtMost(random.oneIn(2) ? 2 : LONGEST_THOUGHT_MS, () -> end(transaction, false));
         }
@@ -133,7 +141,12 @@ final class Application {
         }
         switch (random.nextInt(40)) {
             case 0 -> die();
-            case 1 -> client.after(Duration.ofMillis(session.plan.timeoutMs() - LONGEST_THOUGHT_MS + (long) random.nextInt(LONGEST_PAUSE_MS)), () -> end(transaction, true));
+            case 1 ->
+                client.after(
+                        Duration.ofMillis(session.plan.timeoutMs()
+                                - LONGEST_THOUGHT_MS
+                                + (long) random.nextInt(LONGEST_PAUSE_MS)),
+                        () -> end(transaction, true));
             case 2, 3 -> {
                 supervisor.replace();
                 client.afterAtMost(2 * LONGEST_PAUSE_MS, () -> end(transaction, true));

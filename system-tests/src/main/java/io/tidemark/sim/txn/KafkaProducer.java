@@ -1,37 +1,37 @@
 package io.tidemark.sim.txn;
 
-import io.tidemark.model.Acks;
-import io.tidemark.server.broker.BrokerAssembly;
-import io.tidemark.record.Codec;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import io.tidemark.model.ErrorCode;
 import io.tidemark.groups.GroupError;
-import java.util.List;
-import java.util.Map;
-import io.tidemark.sim.MessageKind;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.tidemark.replication.produce.Produce;
-import io.tidemark.model.ProducerIdAndEpoch;
-import io.tidemark.record.ProducerStamp;
-import io.tidemark.record.RecordBatchBuilder;
-import io.tidemark.groups.Response;
-import io.tidemark.sim.SimCluster;
-import java.util.SortedMap;
-import io.tidemark.model.TopicPartition;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import io.tidemark.sim.plan.TxnClientPlan;
-import io.tidemark.model.TxnProtocol;
-import io.tidemark.txn.TxnRequest;
-import io.tidemark.txn.TxnResponse;
 import io.tidemark.groups.GroupEvent.Commit;
 import io.tidemark.groups.GroupEvent.CommitOffsets;
 import io.tidemark.groups.GroupEvent.Identity;
+import io.tidemark.groups.Response;
+import io.tidemark.model.Acks;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.ProducerIdAndEpoch;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnProtocol;
+import io.tidemark.record.Codec;
+import io.tidemark.record.ProducerStamp;
+import io.tidemark.record.RecordBatchBuilder;
+import io.tidemark.replication.produce.Produce;
+import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.sim.MessageKind;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.sim.txn.TxnClient.Call;
 import io.tidemark.sim.txn.TxnClient.Result;
 import io.tidemark.sim.txn.TxnClient.Server;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.txn.TxnResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A model of Kafka's transactional producer, in either version of KIP-890. After a request that has not succeeded, it gets a new epoch
@@ -76,12 +76,16 @@ final class KafkaProducer implements TxnProducer {
     }
 
     private void init(@Nullable ProducerIdAndEpoch known, Consumer<Outcome> callback) {
-        client.retry(atCoordinator(new TxnRequest.Init(session.id(), session.plan.timeoutMs(), known)), null, () -> true, result -> {
-            if (result.value() instanceof TxnResponse.Granted granted) {
-                epoch = new Epoch(granted.producer());
-            }
-            callback.accept(Outcome.of(result.error()));
-        });
+        client.retry(
+                atCoordinator(new TxnRequest.Init(session.id(), session.plan.timeoutMs(), known)),
+                null,
+                () -> true,
+                result -> {
+                    if (result.value() instanceof TxnResponse.Granted granted) {
+                        epoch = new Epoch(granted.producer());
+                    }
+                    callback.accept(Outcome.of(result.error()));
+                });
     }
 
     @Override
@@ -100,24 +104,33 @@ final class KafkaProducer implements TxnProducer {
 
     @Override
     public void send(Transaction transaction, List<Transaction.Write> writes, Consumer<Outcome> callback) {
-        SortedMap<TxnTopic, List<Transaction.Write>> batches = writes.stream().collect(Collectors.groupingBy(Transaction.Write::topic, TreeMap::new, Collectors.toList()));
+        SortedMap<TxnTopic, List<Transaction.Write>> batches = writes.stream()
+                .collect(Collectors.groupingBy(Transaction.Write::topic, TreeMap::new, Collectors.toList()));
         Consumer<Outcome> each = Outcome.ofAll(batches.size(), callback);
-        add(transaction, batches.keySet().stream().map(TxnTopic::partition).toList(), callback, () -> batches.forEach((topic, batch) ->
-                run(transaction, produce(topic, batch), result -> each.accept(Outcome.of(result.error())))));
+        add(
+                transaction,
+                batches.keySet().stream().map(TxnTopic::partition).toList(),
+                callback,
+                () -> batches.forEach((topic, batch) ->
+                        run(transaction, produce(topic, batch), result -> each.accept(Outcome.of(result.error())))));
     }
 
-    private void add(Transaction transaction, List<TopicPartition> partitions, Consumer<Outcome> onFailure, Runnable then) {
+    private void add(
+            Transaction transaction, List<TopicPartition> partitions, Consumer<Outcome> onFailure, Runnable then) {
         if (protocol == TxnProtocol.V2) {
             then.run();
             return;
         }
-        run(transaction, atCoordinator(new TxnRequest.Add(session.id(), epoch.producer, new TreeSet<>(partitions), protocol)), result -> {
-            if (result.error() == ErrorCode.NONE && !transaction.isEndRequested) {
-                then.run();
-            } else {
-                onFailure.accept(Outcome.FAILED);
-            }
-        });
+        run(
+                transaction,
+                atCoordinator(new TxnRequest.Add(session.id(), epoch.producer, new TreeSet<>(partitions), protocol)),
+                result -> {
+                    if (result.error() == ErrorCode.NONE && !transaction.isEndRequested) {
+                        then.run();
+                    } else {
+                        onFailure.accept(Outcome.FAILED);
+                    }
+                });
     }
 
     private Call<Long> produce(TxnTopic topic, List<Transaction.Write> writes) {
@@ -127,8 +140,14 @@ final class KafkaProducer implements TxnProducer {
         return new Call<>(MessageKind.KAFKA_PRODUCE, topic.partition(), (host, reply) -> {
             RecordBatchBuilder batch = new RecordBatchBuilder(Codec.NONE, BATCH_BYTES, BATCH_BYTES);
             writes.forEach(write -> batch.tryAppend(nowMs, write.keyBytes(), write.valueBytes(), List.of()));
-            List<Produce.Part> parts = List.of(new Produce.Part(topic.partition(), -1, batch.buildTransactional(stamp)));
-            Produce.Request request = new Produce.Request(Acks.ALL, PRODUCE_TIMEOUT_MS, parts, Produce.Origin.KAFKA, new Produce.Transaction(session.id(), protocol));
+            List<Produce.Part> parts =
+                    List.of(new Produce.Part(topic.partition(), -1, batch.buildTransactional(stamp)));
+            Produce.Request request = new Produce.Request(
+                    Acks.ALL,
+                    PRODUCE_TIMEOUT_MS,
+                    parts,
+                    Produce.Origin.KAFKA,
+                    new Produce.Transaction(session.id(), protocol));
             Consumer<Produce.Result> onError = host.afterChecks(result -> reply.accept(checkError(host.id(), result)));
             var unused = host.running().broker().transactions().produce(request, results -> {
                 Produce.Result result = results.get(0);
@@ -137,7 +156,13 @@ final class KafkaProducer implements TxnProducer {
                     return;
                 }
                 for (int i = 0; i < writes.size(); i++) {
-                    client.site.answers().acknowledging(host.id(), result.partition(), result.baseOffset() + i, writes.get(i).value());
+                    client.site
+                            .answers()
+                            .acknowledging(
+                                    host.id(),
+                                    result.partition(),
+                                    result.baseOffset() + i,
+                                    writes.get(i).value());
                 }
                 reply.accept(Result.of(result.baseOffset()));
             });
@@ -146,7 +171,8 @@ final class KafkaProducer implements TxnProducer {
 
     private static Result<Long> checkError(int brokerId, Produce.Result result) {
         if (result.baseOffset() != -1) {
-            throw TxnRule.T3.violation("broker " + brokerId + " responds with " + result.error() + " and the offset " + result.baseOffset());
+            throw TxnRule.T3.violation("broker " + brokerId + " responds with " + result.error() + " and the offset "
+                    + result.baseOffset());
         }
         return Result.failed(result.error());
     }
@@ -155,7 +181,8 @@ final class KafkaProducer implements TxnProducer {
     public void sendOffset(Transaction transaction, Consumer<Outcome> callback) {
         Epoch sent = epoch;
         TopicPartition partition = SimCluster.offsetsOf(session.id());
-        SortedMap<TopicPartition, Commit> offsets = new TreeMap<>(Map.of(TxnClient.INPUT, new Commit(transaction.inputTo, -1, transaction.name, null)));
+        SortedMap<TopicPartition, Commit> offsets =
+                new TreeMap<>(Map.of(TxnClient.INPUT, new Commit(transaction.inputTo, -1, transaction.name, null)));
         Server<Response> server = (host, reply) -> {
             BrokerAssembly broker = host.running().broker();
             sent.unfinished++;
@@ -163,18 +190,30 @@ final class KafkaProducer implements TxnProducer {
                 sent.unfinished--;
                 reply.accept(result);
             };
-            broker.transactions().commitOffsets(
-                    new Produce.Transaction(session.id(), protocol),
-                    sent.producer,
-                    new CommitOffsets(broker.groups().newToken(), session.id(), Identity.NONE, -1, offsets),
-                    refusal -> finish.accept(Result.failed(refusal.error())),
-                    response -> finish.accept(isStored(response) ? Result.of(response) : Result.failed(ErrorCode.COORDINATOR_NOT_AVAILABLE)));
+            broker.transactions()
+                    .commitOffsets(
+                            new Produce.Transaction(session.id(), protocol),
+                            sent.producer,
+                            new CommitOffsets(broker.groups().newToken(), session.id(), Identity.NONE, -1, offsets),
+                            refusal -> finish.accept(Result.failed(refusal.error())),
+                            response -> finish.accept(
+                                    isStored(response)
+                                            ? Result.of(response)
+                                            : Result.failed(ErrorCode.COORDINATOR_NOT_AVAILABLE)));
         };
-        add(transaction, List.of(partition), callback, () -> run(transaction, withholding(transaction, new Call<>(MessageKind.TXN, partition, server)), result -> callback.accept(Outcome.of(result.error()))));
+        add(
+                transaction,
+                List.of(partition),
+                callback,
+                () -> run(
+                        transaction,
+                        withholding(transaction, new Call<>(MessageKind.TXN, partition, server)),
+                        result -> callback.accept(Outcome.of(result.error()))));
     }
 
     private static boolean isStored(Response response) {
-        return response instanceof Response.PartitionResults results && results.errors().get(TxnClient.INPUT) == GroupError.NONE;
+        return response instanceof Response.PartitionResults results
+                && results.errors().get(TxnClient.INPUT) == GroupError.NONE;
     }
 
     @Override
@@ -225,7 +264,18 @@ final class KafkaProducer implements TxnProducer {
     }
 
     private static Call<TxnResponse> atCoordinator(TxnRequest request) {
-        return new Call<>(MessageKind.TXN, SimCluster.TRANSACTIONS, (host, reply) -> host.running().broker().transactions().coordinator()
-                .submit(request, response -> reply.accept(response instanceof TxnResponse.Failed failed ? Result.failed(failed.error()) : Result.of(response))));
+        return new Call<>(
+                MessageKind.TXN,
+                SimCluster.TRANSACTIONS,
+                (host, reply) -> host.running()
+                        .broker()
+                        .transactions()
+                        .coordinator()
+                        .submit(
+                                request,
+                                response -> reply.accept(
+                                        response instanceof TxnResponse.Failed failed
+                                                ? Result.failed(failed.error())
+                                                : Result.of(response))));
     }
 }

@@ -1,22 +1,23 @@
 package io.tidemark.sim.txn;
 
 import io.tidemark.model.AbortedTxn;
-import java.util.ArrayList;
-import io.tidemark.sim.check.BatchMark;
-import java.util.function.Consumer;
-import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.model.ErrorCode;
-import java.util.HashSet;
 import io.tidemark.model.Isolation;
-import java.util.List;
-import io.tidemark.sim.check.LogContents;
-import io.tidemark.sim.MessageKind;
 import io.tidemark.record.RecordBatches;
+import io.tidemark.replication.fetch.ConsumerFetch;
+import io.tidemark.sim.MessageKind;
+import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.check.TxnMark;
+import io.tidemark.sim.plan.TxnClientPlan;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import io.tidemark.sim.plan.TxnClientPlan;
-import io.tidemark.sim.check.TxnMark;
+import java.util.function.Consumer;
+
 /** A model of Kafka's consumer: it gets batches as they are stored, and drops markers and the transactions of the aborted list itself. */
 final class KafkaReader extends TxnReader {
     private int fetches;
@@ -31,19 +32,33 @@ final class KafkaReader extends TxnReader {
     void poll() {
         TxnTopic topic = TxnTopic.values()[fetches++ % TxnTopic.values().length];
         long from = position(topic);
-        List<ConsumerFetch.Entry> entries = List.of(new ConsumerFetch.Entry(topic.partition(), -1, from, -1, plan.maxBytes()));
+        List<ConsumerFetch.Entry> entries =
+                List.of(new ConsumerFetch.Entry(topic.partition(), -1, from, -1, plan.maxBytes()));
         int maxWaitMs = client.random.oneIn(4) ? MAX_WAIT_MS : 0;
         TxnClient.Server<Fetched> server = (host, reply) -> {
-            ConsumerFetch.Request request = new ConsumerFetch.Request(maxWaitMs, 1, plan.maxBytes(), entries, true, host.readBuffers().lease(), Isolation.READ_COMMITTED);
+            ConsumerFetch.Request request = new ConsumerFetch.Request(
+                    maxWaitMs,
+                    1,
+                    plan.maxBytes(),
+                    entries,
+                    true,
+                    host.readBuffers().lease(),
+                    Isolation.READ_COMMITTED);
             Consumer<TxnClient.Result<Fetched>> later = host.afterChecks(reply);
-            var unused = host.running().replication().fetches().fetch(request, results -> later.accept(copy(results.get(0))));
+            var unused = host.running()
+                    .replication()
+                    .fetches()
+                    .fetch(request, results -> later.accept(copy(results.get(0))));
         };
         client.once(new TxnClient.Call<>(MessageKind.KAFKA_FETCH, topic.partition(), server), null, result -> {
             Fetched fetched = result.value();
             if (result.error() == ErrorCode.OFFSET_OUT_OF_RANGE) {
                 seek(topic, log(topic).startOffset());
             } else if (fetched != null && !fetched.batches.isEmpty()) {
-                advance(topic, visible(fetched.batches, fetched.aborted, from), fetched.batches.get(fetched.batches.size() - 1).lastOffset() + 1);
+                advance(
+                        topic,
+                        visible(fetched.batches, fetched.aborted, from),
+                        fetched.batches.get(fetched.batches.size() - 1).lastOffset() + 1);
             }
             next();
         });
@@ -64,11 +79,16 @@ final class KafkaReader extends TxnReader {
         Set<Long> aborting = new HashSet<>();
         List<RecordMark> records = new ArrayList<>();
         for (BatchMark batch : batches) {
-            ahead.stream().filter(each -> each.firstOffset() <= batch.lastOffset()).forEach(each -> aborting.add(each.producerId()));
+            ahead.stream()
+                    .filter(each -> each.firstOffset() <= batch.lastOffset())
+                    .forEach(each -> aborting.add(each.producerId()));
             ahead.removeIf(each -> each.firstOffset() <= batch.lastOffset());
             TxnMark mark = batch.transaction();
-            if (mark == null || (!mark.isControl() && !aborting.contains(mark.producer().id()))) {
-                batch.records().stream().filter(record -> record.offset() >= from).forEach(records::add);
+            if (mark == null
+                    || (!mark.isControl() && !aborting.contains(mark.producer().id()))) {
+                batch.records().stream()
+                        .filter(record -> record.offset() >= from)
+                        .forEach(records::add);
             } else if (mark.marker() != null && !mark.marker().commit()) {
                 aborting.remove(mark.producer().id());
             }

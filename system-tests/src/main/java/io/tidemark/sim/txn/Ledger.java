@@ -1,19 +1,20 @@
 package io.tidemark.sim.txn;
 
-import java.util.ArrayList;
-import java.time.Duration;
 import io.tidemark.groups.GroupRecord;
+import io.tidemark.sim.SimCluster;
+import io.tidemark.sim.SimWorld;
+import io.tidemark.sim.check.RunChecks;
+import io.tidemark.sim.plan.TxnClientPlan;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.tidemark.sim.check.RunChecks;
-import io.tidemark.sim.SimCluster;
-import io.tidemark.sim.SimWorld;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import io.tidemark.sim.plan.TxnClientPlan;
+import org.jspecify.annotations.Nullable;
+
 /**
  * All transactions of a run. Markers in the logs, the producers' reports and fetched offsets each show a transaction's outcome, and all
  * must agree (T2, T3, T7). Only a producer that is not fenced commits, and only by asking (T5).
@@ -43,7 +44,11 @@ final class Ledger {
     }
 
     Session open(TxnClientPlan.Writer plan) {
-        Session session = new Session(plan, sessions.stream().filter(other -> other.plan.equals(plan) && other.isInitialized).toList());
+        Session session = new Session(
+                plan,
+                sessions.stream()
+                        .filter(other -> other.plan.equals(plan) && other.isInitialized)
+                        .toList());
         sessions.add(session);
         return session;
     }
@@ -54,7 +59,8 @@ final class Ledger {
     }
 
     Transaction begin(Session session) {
-        Transaction transaction = new Transaction(session.id() + "." + transactions.size(), session, world.clock().monotonicNs());
+        Transaction transaction = new Transaction(
+                session.id() + "." + transactions.size(), session, world.clock().monotonicNs());
         transactions.put(transaction.name, transaction);
         return transaction;
     }
@@ -103,29 +109,36 @@ final class Ledger {
             Transaction.Evidence commit = now.isCommit() ? now : first;
             Transaction.Evidence abort = now.isCommit() ? first : now;
             // Two logs that disagree break T2. Otherwise the report or the offset is what is wrong.
-            throw (now.rule() == TxnRule.T2 ? first : now).rule().violation(transaction + " is committed according to " + commit.text() + ", and aborted according to " + abort.text());
+            throw (now.rule() == TxnRule.T2 ? first : now)
+                    .rule()
+                    .violation(transaction + " is committed according to " + commit.text()
+                            + ", and aborted according to " + abort.text());
         }
     }
 
     private void onCommit(Transaction transaction, Transaction.Evidence evidence) {
         String what = transaction + " is committed according to " + evidence.text();
         if (!transaction.isCommitRequested) {
-            throw (evidence.rule() == TxnRule.T7 ? TxnRule.T7 : TxnRule.T5).violation(what + ", but its producer has not asked for that");
+            throw (evidence.rule() == TxnRule.T7 ? TxnRule.T7 : TxnRule.T5)
+                    .violation(what + ", but its producer has not asked for that");
         }
         if (transaction.isTooLate) {
             throw TxnRule.T5.violation(what + ", but its producer was fenced before it asked");
         }
         checkRefusal(transaction);
-        count(switch (transaction.session.plan.protocol()) {
-            case V1 -> TxnCoverage.V1_COMMITS;
-            case V2 -> TxnCoverage.V2_COMMITS;
-            case NATIVE -> TxnCoverage.NATIVE_COMMITS;
-        }, 1);
+        count(
+                switch (transaction.session.plan.protocol()) {
+                    case V1 -> TxnCoverage.V1_COMMITS;
+                    case V2 -> TxnCoverage.V2_COMMITS;
+                    case NATIVE -> TxnCoverage.NATIVE_COMMITS;
+                },
+                1);
         if (transaction.inputTo > transaction.inputFrom) {
             count(TxnCoverage.OFFSET_COMMITS, 1);
             Transaction twin = processed(transaction.session.id()).put(transaction.inputFrom, transaction);
             if (twin != null && areOffsetsIntact(transaction.session.id())) {
-                throw TxnRule.T7.violation(twin + " and " + transaction + " have both processed the input at " + twin.inputFrom);
+                throw TxnRule.T7.violation(
+                        twin + " and " + transaction + " have both processed the input at " + twin.inputFrom);
             }
         }
     }
@@ -133,8 +146,11 @@ final class Ledger {
     private void onAbort(Transaction transaction) {
         count(TxnCoverage.ABORTS, 1);
         Session session = transaction.session;
-        boolean isOld = world.clock().monotonicNs() - transaction.beganNs >= Duration.ofMillis(session.plan.timeoutMs()).toNanos();
-        if (isOld && !transaction.isEndRequested && sessions.stream().noneMatch(other -> other.predecessors.contains(session))) {
+        boolean isOld = world.clock().monotonicNs() - transaction.beganNs
+                >= Duration.ofMillis(session.plan.timeoutMs()).toNanos();
+        if (isOld
+                && !transaction.isEndRequested
+                && sessions.stream().noneMatch(other -> other.predecessors.contains(session))) {
             count(TxnCoverage.TIMEOUTS, 1);
         }
     }
@@ -157,7 +173,8 @@ final class Ledger {
             return;
         }
         if ((offset == null ? 0 : offset.offset()) < least) {
-            throw TxnRule.T7.violation("the stable offset of " + group + " is " + offset + " after " + least + " was committed");
+            throw TxnRule.T7.violation(
+                    "the stable offset of " + group + " is " + offset + " after " + least + " was committed");
         }
         if (offset != null) {
             Transaction transaction = named(offset.metadata());

@@ -1,36 +1,36 @@
 package io.tidemark.sim.txn;
 
-import io.tidemark.client.net.AdminRequest;
-import io.tidemark.wire.v1.EndTransactionRequest;
-import io.tidemark.wire.v1.FindCoordinatorRequest;
-import io.tidemark.model.Acks;
-import io.tidemark.server.api.Caller;
-import io.tidemark.record.Codec;
-import io.tidemark.client.group.CommittedOffset;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.tidemark.model.ErrorCode;
-import io.tidemark.server.api.GroupApi;
-import io.tidemark.sim.client.GroupListener;
-import io.tidemark.client.group.GroupMembership;
-import io.tidemark.server.grpc.group.GroupMethods;
-import java.util.List;
-import java.util.Map;
 import com.google.protobuf.Message;
-import io.tidemark.sim.MessageKind;
-import org.jspecify.annotations.Nullable;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.group.GroupMembership;
+import io.tidemark.client.net.AdminRequest;
+import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerConfig;
 import io.tidemark.client.producer.ProducerRecord;
-import io.tidemark.sim.client.SimClientTransport;
+import io.tidemark.model.Acks;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.record.Codec;
+import io.tidemark.server.api.Caller;
+import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.api.TransactionApi;
+import io.tidemark.server.grpc.UnaryService;
+import io.tidemark.server.grpc.group.GroupMethods;
+import io.tidemark.server.grpc.txn.TransactionMethods;
+import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimProcess;
 import io.tidemark.sim.SimSettings;
-import io.tidemark.client.TidemarkException;
-import io.tidemark.server.api.TransactionApi;
-import io.tidemark.server.grpc.txn.TransactionMethods;
-import io.tidemark.server.grpc.UnaryService;
-import io.tidemark.client.producer.Producer;
+import io.tidemark.sim.client.GroupListener;
+import io.tidemark.sim.client.SimClientTransport;
+import io.tidemark.wire.v1.EndTransactionRequest;
+import io.tidemark.wire.v1.FindCoordinatorRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The producer that ships, with its calls that never block, against the broker's side of the gRPC services. */
 final class NativeProducer implements TxnProducer, GroupListener {
@@ -54,23 +54,44 @@ final class NativeProducer implements TxnProducer, GroupListener {
                         Acks.ALL,
                         ProducerConfig.Idempotence.ON,
                         Codec.NONE,
-                        new ProducerConfig.Limits(client.random.oneIn(2) ? SMALL_BATCH_BYTES : LARGE_BATCH_BYTES, LARGE_BATCH_BYTES, 1 << 20, 5),
-                        new ProducerConfig.Times(Duration.ofMillis(1), TxnClient.TIMEOUT, PATIENCE, client.random.oneIn(2) ? TxnClient.TIMEOUT : PATIENCE))
+                        new ProducerConfig.Limits(
+                                client.random.oneIn(2) ? SMALL_BATCH_BYTES : LARGE_BATCH_BYTES,
+                                LARGE_BATCH_BYTES,
+                                1 << 20,
+                                5),
+                        new ProducerConfig.Times(
+                                Duration.ofMillis(1),
+                                TxnClient.TIMEOUT,
+                                PATIENCE,
+                                client.random.oneIn(2) ? TxnClient.TIMEOUT : PATIENCE))
                 .withTransactions(session.id(), Duration.ofMillis(session.plan.timeoutMs()));
-        producer = new Producer(config, client.life.runtime(), new SimClientTransport(client.site, client.life.threads(), this), () -> {});
+        producer = new Producer(
+                config,
+                client.life.runtime(),
+                new SimClientTransport(client.site, client.life.threads(), this),
+                () -> {});
     }
 
     @Override
-    public <Q, A extends Message> void call(SimHost host, AdminRequest<Q, A, ?> request, Consumer<@Nullable A> response) {
+    public <Q, A extends Message> void call(
+            SimHost host, AdminRequest<Q, A, ?> request, Consumer<@Nullable A> response) {
         Transaction ended = request.message() instanceof EndTransactionRequest ? current : null;
-        client.<A>send(MessageKind.TXN, host, ended, reply -> {
-            SimProcess process = host.running();
-            GroupApi groups = process.groupApi(process.broker().groups());
-            UnaryService.Methods methods = request.message() instanceof FindCoordinatorRequest
-                    ? new GroupMethods(groups, process.metadataApi(), SimSettings.GROUP_SESSION_MS)
-                    : new TransactionMethods(new TransactionApi(process.broker().transactions(), process.metadata()::view), groups, process.metadataApi());
-            var unused = methods.call(Caller.ANONYMOUS, "", request.method(), request.message(), reply);
-        }, response);
+        client.<A>send(
+                MessageKind.TXN,
+                host,
+                ended,
+                reply -> {
+                    SimProcess process = host.running();
+                    GroupApi groups = process.groupApi(process.broker().groups());
+                    UnaryService.Methods methods = request.message() instanceof FindCoordinatorRequest
+                            ? new GroupMethods(groups, process.metadataApi(), SimSettings.GROUP_SESSION_MS)
+                            : new TransactionMethods(
+                                    new TransactionApi(process.broker().transactions(), process.metadata()::view),
+                                    groups,
+                                    process.metadataApi());
+                    var unused = methods.call(Caller.ANONYMOUS, "", request.method(), request.message(), reply);
+                },
+                response);
     }
 
     @Override
@@ -96,7 +117,8 @@ final class NativeProducer implements TxnProducer, GroupListener {
         for (Transaction.Write write : writes) {
             try {
                 var unused = producer.trySend(
-                        new ProducerRecord(write.topic().text(), 0, null, write.keyBytes(), write.valueBytes(), List.of()),
+                        new ProducerRecord(
+                                write.topic().text(), 0, null, write.keyBytes(), write.valueBytes(), List.of()),
                         (partition, offset, failure) -> report(failure, each));
             } catch (TidemarkException e) {
                 report(e, each);
@@ -107,7 +129,10 @@ final class NativeProducer implements TxnProducer, GroupListener {
     @Override
     public void sendOffset(Transaction transaction, Consumer<Outcome> callback) {
         CommittedOffset offset = new CommittedOffset("", transaction.inputTo, -1, transaction.name, 0);
-        report(producer.transactions().sendOffsets(Map.of(TxnClient.INPUT, offset), GroupMembership.withoutMember(session.id())), callback);
+        report(
+                producer.transactions()
+                        .sendOffsets(Map.of(TxnClient.INPUT, offset), GroupMembership.withoutMember(session.id())),
+                callback);
     }
 
     /** An application repeats a commit of unknown outcome. */
@@ -137,7 +162,10 @@ final class NativeProducer implements TxnProducer, GroupListener {
                 callback.accept(Outcome.DONE);
             } else {
                 client.note(failure::toString);
-                callback.accept(((TidemarkException) failure).outcome() == ErrorCode.Outcome.UNKNOWN ? Outcome.UNKNOWN : Outcome.FAILED);
+                callback.accept(
+                        ((TidemarkException) failure).outcome() == ErrorCode.Outcome.UNKNOWN
+                                ? Outcome.UNKNOWN
+                                : Outcome.FAILED);
             }
         });
     }

@@ -1,20 +1,20 @@
 package io.tidemark.sim.txn;
 
-import io.tidemark.client.consumer.LogTruncatedException;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerConfig;
 import io.tidemark.client.consumer.ConsumerRecord;
-import java.time.Duration;
+import io.tidemark.client.consumer.LogTruncatedException;
 import io.tidemark.model.Isolation;
-import java.util.List;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.client.SimClientTransport;
-import java.util.SortedMap;
-import io.tidemark.client.TidemarkException;
-import io.tidemark.model.TopicPartition;
-import java.util.TreeMap;
 import io.tidemark.sim.plan.TxnClientPlan;
-import io.tidemark.client.consumer.Consumer;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** An application on the consumer that ships, for which the broker hides markers and aborted records. */
 final class NativeReader extends TxnReader {
@@ -22,9 +22,16 @@ final class NativeReader extends TxnReader {
 
     NativeReader(TxnClient client, TxnClientPlan.Reader plan, SortedMap<TxnTopic, TxnLog> logs) {
         super(client, plan, logs);
-        ConsumerConfig config = new ConsumerConfig(client.site.bootstrap(), ConsumerConfig.OnOutOfRange.EARLIEST, 2 * plan.maxBytes(), plan.maxBytes(), Duration.ofMillis(MAX_WAIT_MS), TxnClient.TIMEOUT)
+        ConsumerConfig config = new ConsumerConfig(
+                        client.site.bootstrap(),
+                        ConsumerConfig.OnOutOfRange.EARLIEST,
+                        2 * plan.maxBytes(),
+                        plan.maxBytes(),
+                        Duration.ofMillis(MAX_WAIT_MS),
+                        TxnClient.TIMEOUT)
                 .withIsolation(Isolation.READ_COMMITTED);
-        consumer = new Consumer(config, client.life.runtime(), new SimClientTransport(client.site, client.life.threads()), () -> {});
+        consumer = new Consumer(
+                config, client.life.runtime(), new SimClientTransport(client.site, client.life.threads()), () -> {});
         SortedMap<TopicPartition, Long> beginnings = new TreeMap<>();
         logs.keySet().forEach(topic -> beginnings.put(topic.partition(), 0L));
         consumer.assign(beginnings);
@@ -37,7 +44,10 @@ final class NativeReader extends TxnReader {
             for (TxnTopic topic : TxnTopic.values()) {
                 List<RecordMark> read = records.stream()
                         .filter(record -> record.partition().equals(topic.partition()))
-                        .map(record -> new RecordMark(record.offset(), LogContents.text(record.record().key()), LogContents.text(record.record().value())))
+                        .map(record -> new RecordMark(
+                                record.offset(),
+                                LogContents.text(record.record().key()),
+                                LogContents.text(record.record().value())))
                         .toList();
                 advance(topic, read, consumer.position(topic.partition()));
             }

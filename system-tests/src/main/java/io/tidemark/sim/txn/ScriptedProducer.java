@@ -1,9 +1,10 @@
 package io.tidemark.sim.txn;
 
-import java.util.function.Consumer;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+
 /** A model of Kafka's producer that a scenario drives step by step. A step returns at once, and the scenario awaits its outcome. */
 public final class ScriptedProducer {
     private final TxnClient client;
@@ -42,7 +43,11 @@ public final class ScriptedProducer {
         Transaction transaction = open == null ? client.ledger.begin(session) : open;
         open = null;
         client.ledger.ending(transaction, commit);
-        producer.end(transaction, commit, report(commit ? "commit" : "abort").andThen(outcome -> client.ledger.ended(transaction, commit, outcome)));
+        producer.end(
+                transaction,
+                commit,
+                report(commit ? "commit" : "abort")
+                        .andThen(outcome -> client.ledger.ended(transaction, commit, outcome)));
     }
 
     /** The network delivers a late copy of its last commit or abort. */

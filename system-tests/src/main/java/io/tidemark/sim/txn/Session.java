@@ -1,7 +1,8 @@
 package io.tidemark.sim.txn;
 
-import java.util.List;
 import io.tidemark.sim.plan.TxnClientPlan;
+import java.util.List;
+
 /** One process with a transactional id, as the checks see it. */
 final class Session {
     final TxnClientPlan.Writer plan;

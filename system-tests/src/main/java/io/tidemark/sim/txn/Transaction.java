@@ -1,10 +1,11 @@
 package io.tidemark.sim.txn;
 
-import java.util.ArrayList;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import java.nio.charset.StandardCharsets;
+
 /** One transaction of an application: what it asked for, and what is known of the outcome. */
 final class Transaction {
     /** Unique in a run. It is the metadata of its offset, and the values of its records begin with it. */

@@ -1,29 +1,29 @@
 package io.tidemark.sim.txn;
 
-import java.util.function.BooleanSupplier;
-import io.tidemark.sim.client.ClientLife;
-import io.tidemark.sim.client.ClientSite;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.tidemark.model.ErrorCode;
-import io.tidemark.groups.GroupCoordinator;
-import io.tidemark.groups.GroupRecord;
-import java.util.List;
-import io.tidemark.sim.MessageKind;
-import org.jspecify.annotations.Nullable;
-import io.tidemark.groups.Response;
 import io.tidemark.core.testkit.SeededRandomness;
+import io.tidemark.groups.GroupCoordinator;
+import io.tidemark.groups.GroupEvent.FetchOffsets;
+import io.tidemark.groups.GroupEvent.Identity;
+import io.tidemark.groups.GroupRecord;
+import io.tidemark.groups.Response;
+import io.tidemark.model.ErrorCode;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimNetwork;
+import io.tidemark.sim.client.ClientLife;
+import io.tidemark.sim.client.ClientSite;
+import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
-import java.util.function.Supplier;
-import io.tidemark.model.TopicPartition;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.tidemark.groups.GroupEvent.FetchOffsets;
-import io.tidemark.groups.GroupEvent.Identity;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A client process and its calls. It looks up a leader in the simulated cluster instead of in metadata, and keeps it until a call fails. */
 final class TxnClient {
@@ -76,11 +76,17 @@ final class TxnClient {
      * @param transaction that is marked if the network repeats an attempt
      * @param callback gets the last result; REQUEST_TIMED_OUT in place of a failure if an earlier attempt may have taken effect
      */
-    <T> void retry(Call<T> call, @Nullable Transaction transaction, BooleanSupplier isWanted, Consumer<Result<T>> callback) {
+    <T> void retry(
+            Call<T> call, @Nullable Transaction transaction, BooleanSupplier isWanted, Consumer<Result<T>> callback) {
         attempt(call, transaction, isWanted, MAX_ATTEMPTS, callback);
     }
 
-    private <T> void attempt(Call<T> call, @Nullable Transaction transaction, BooleanSupplier isWanted, int left, Consumer<Result<T>> callback) {
+    private <T> void attempt(
+            Call<T> call,
+            @Nullable Transaction transaction,
+            BooleanSupplier isWanted,
+            int left,
+            Consumer<Result<T>> callback) {
         once(call, transaction, result -> {
             if (result.error() == ErrorCode.NONE || !result.error().isRetriable() || left == 1) {
                 callback.accept(result);
@@ -89,7 +95,15 @@ final class TxnClient {
             boolean isUnknown = result.error().outcome() == ErrorCode.Outcome.UNKNOWN;
             after(BACKOFF, () -> {
                 if (isWanted.getAsBoolean()) {
-                    attempt(call, transaction, isWanted, left - 1, next -> callback.accept(isUnknown && next.error() != ErrorCode.NONE ? Result.failed(ErrorCode.REQUEST_TIMED_OUT) : next));
+                    attempt(
+                            call,
+                            transaction,
+                            isWanted,
+                            left - 1,
+                            next -> callback.accept(
+                                    isUnknown && next.error() != ErrorCode.NONE
+                                            ? Result.failed(ErrorCode.REQUEST_TIMED_OUT)
+                                            : next));
                 } else {
                     callback.accept(result);
                 }
@@ -98,30 +112,42 @@ final class TxnClient {
     }
 
     <T> void once(Call<T> call, @Nullable Transaction transaction, Consumer<Result<T>> callback) {
-        SimHost host = cluster.machine(leaders.computeIfAbsent(call.partition(), partition -> cluster.leader(partition).orElseGet(() -> random.pick(cluster.brokerIds()))));
-        this.<Result<T>>send(call.kind(), host, transaction, reply -> call.server().serve(host, reply::accept), received -> {
-            Result<T> result = received == null ? Result.failed(ErrorCode.REQUEST_TIMED_OUT) : received;
-            if (result.error() != ErrorCode.NONE) {
-                leaders.remove(call.partition());
-                note(() -> call.kind().text() + " at broker " + host.id() + ": " + result.error());
-            }
-            callback.accept(result);
-        });
+        SimHost host = cluster.machine(leaders.computeIfAbsent(
+                call.partition(),
+                partition -> cluster.leader(partition).orElseGet(() -> random.pick(cluster.brokerIds()))));
+        this.<Result<T>>send(
+                call.kind(), host, transaction, reply -> call.server().serve(host, reply::accept), received -> {
+                    Result<T> result = received == null ? Result.failed(ErrorCode.REQUEST_TIMED_OUT) : received;
+                    if (result.error() != ErrorCode.NONE) {
+                        leaders.remove(call.partition());
+                        note(() -> call.kind().text() + " at broker " + host.id() + ": " + result.error());
+                    }
+                    callback.accept(result);
+                });
     }
 
     /** The response is null if none arrives. */
-    <A> void send(MessageKind kind, SimHost host, @Nullable Transaction transaction, Consumer<Consumer<@Nullable A>> serve, Consumer<@Nullable A> response) {
+    <A> void send(
+            MessageKind kind,
+            SimHost host,
+            @Nullable Transaction transaction,
+            Consumer<Consumer<@Nullable A>> serve,
+            Consumer<@Nullable A> response) {
         AtomicInteger arrivals = new AtomicInteger();
-        site.network().<A>call(new SimNetwork.Route(kind, life.threads(), host, TIMEOUT), reply -> {
-            if (arrivals.incrementAndGet() > 1 && transaction != null) {
-                transaction.isRepeated = true;
-            }
-            if (host.running().servesClients()) {
-                serve.accept(reply);
-            } else {
-                reply.accept(null);
-            }
-        }, response);
+        site.network()
+                .<A>call(
+                        new SimNetwork.Route(kind, life.threads(), host, TIMEOUT),
+                        reply -> {
+                            if (arrivals.incrementAndGet() > 1 && transaction != null) {
+                                transaction.isRepeated = true;
+                            }
+                            if (host.running().servesClients()) {
+                                serve.accept(reply);
+                            } else {
+                                reply.accept(null);
+                            }
+                        },
+                        response);
     }
 
     /** Fetches and checks the group's offset of the input, which is 0 if it has none. */
@@ -130,8 +156,12 @@ final class TxnClient {
         Server<Response.Fetched> server = (host, reply) -> {
             GroupCoordinator groups = host.running().broker().groups();
             var unused = groups.submit(
-                    new FetchOffsets(groups.newToken(), group, Identity.NONE, -1, new TreeSet<>(List.of(INPUT)), requireStable),
-                    response -> reply.accept(response instanceof Response.Fetched fetched ? Result.of(fetched) : Result.failed(ErrorCode.COORDINATOR_NOT_AVAILABLE)));
+                    new FetchOffsets(
+                            groups.newToken(), group, Identity.NONE, -1, new TreeSet<>(List.of(INPUT)), requireStable),
+                    response -> reply.accept(
+                            response instanceof Response.Fetched fetched
+                                    ? Result.of(fetched)
+                                    : Result.failed(ErrorCode.COORDINATOR_NOT_AVAILABLE)));
         };
         once(new Call<>(MessageKind.GROUP, SimCluster.offsetsOf(group), server), null, result -> {
             Response.Fetched fetched = result.value();

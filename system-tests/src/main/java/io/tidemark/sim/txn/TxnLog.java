@@ -1,22 +1,23 @@
 package io.tidemark.sim.txn;
 
-import io.tidemark.sim.check.BatchMark;
-import java.util.List;
-import java.util.Locale;
-import io.tidemark.sim.check.LogContents;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
+import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
+import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.RunChecks;
-import java.util.SortedMap;
-import io.tidemark.model.TopicPartition;
-import java.util.TreeMap;
 import io.tidemark.sim.check.TxnMark;
-import io.tidemark.model.TxnMarker;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /**
  * The oracle for one topic: all batches that its replicas ever committed, without compaction or retention. A record is open until the next
  * marker of its producer id, which commits or aborts it. Nothing is checked once a disaster has taken a committed batch of the topic.
@@ -101,7 +102,8 @@ final class TxnLog {
     private void apply(BatchMark batch, TxnMark mark) {
         Short before = epochs.put(mark.producer().id(), mark.producer().epoch());
         if (before != null && before > mark.producer().epoch() && ledger.isIntact()) {
-            throw TxnRule.T5.violation(partition + " has a batch of " + mark.producer() + " at " + batch.baseOffset() + ", after one of epoch " + before);
+            throw TxnRule.T5.violation(partition + " has a batch of " + mark.producer() + " at " + batch.baseOffset()
+                    + ", after one of epoch " + before);
         }
         if (mark.isControl()) {
             end(Objects.requireNonNull(mark.marker()), batch.baseOffset());
@@ -120,7 +122,8 @@ final class TxnLog {
 
     private void end(TxnMarker marker, long offset) {
         markers++;
-        Transaction.Evidence evidence = new Transaction.Evidence(marker.commit(), TxnRule.T2, "the marker at " + offset + " of " + partition);
+        Transaction.Evidence evidence =
+                new Transaction.Evidence(marker.commit(), TxnRule.T2, "the marker at " + offset + " of " + partition);
         for (Entry entry : List.copyOf(open.values())) {
             if (entry.producerId == marker.producer().id()) {
                 open.remove(entry.record.offset());
@@ -137,7 +140,8 @@ final class TxnLog {
         PartitionView view = mirror.view();
         Map.Entry<Long, Entry> first = open.ceilingEntry(mirror.startOffset());
         if (view != null && first != null && view.lastStableOffset() > first.getKey()) {
-            throw TxnRule.T1.violation("broker " + mirror.brokerId() + " has the last stable offset " + view.lastStableOffset() + " in " + partition + ", above " + first.getValue());
+            throw TxnRule.T1.violation("broker " + mirror.brokerId() + " has the last stable offset "
+                    + view.lastStableOffset() + " in " + partition + ", above " + first.getValue());
         }
     }
 
@@ -154,10 +158,12 @@ final class TxnLog {
         for (RecordMark record : read) {
             Entry entry = records.get(record.offset());
             if (entry == null || !entry.record.equals(record) || entry.status != Status.COMMITTED) {
-                throw TxnRule.T1.violation(reader + " reads " + record + " of " + partition + ", where the log has " + (entry == null ? "no record" : entry));
+                throw TxnRule.T1.violation(reader + " reads " + record + " of " + partition + ", where the log has "
+                        + (entry == null ? "no record" : entry));
             }
             if (record.offset() < next || record.offset() >= to) {
-                throw TxnRule.T4.violation(reader + " reads " + entry + " of " + partition + " between the positions " + next + " and " + to);
+                throw TxnRule.T4.violation(reader + " reads " + entry + " of " + partition + " between the positions "
+                        + next + " and " + to);
             }
             next = record.offset() + 1;
         }
@@ -176,7 +182,8 @@ final class TxnLog {
         long offset = entry.record.offset();
         return switch (topic) {
             case KEPT -> false;
-            case COMPACTED -> entry.status == Status.COMMITTED && lastCommittedByKey.getOrDefault(entry.key(), offset) > offset;
+            case COMPACTED ->
+                entry.status == Status.COMMITTED && lastCommittedByKey.getOrDefault(entry.key(), offset) > offset;
             case EXPIRING -> offset < startOffset;
         };
     }
@@ -185,10 +192,19 @@ final class TxnLog {
     void checkReplica(int brokerId, Partition replica) {
         long from = replica.log().startOffset();
         long to = replica.view().lastStableOffset();
-        List<BatchMark> stored = LogContents.read(replica.log(), from).stream().filter(batch -> batch.lastOffset() < to).toList();
-        checkRead("a consumer at broker " + brokerId, from, to, KafkaReader.visible(stored, replica.log().transactions().aborted(from, to), from));
+        List<BatchMark> stored = LogContents.read(replica.log(), from).stream()
+                .filter(batch -> batch.lastOffset() < to)
+                .toList();
+        checkRead(
+                "a consumer at broker " + brokerId,
+                from,
+                to,
+                KafkaReader.visible(stored, replica.log().transactions().aborted(from, to), from));
         if (isIntact() && replica.view().role() == PartitionView.Role.LEADER) {
-            long left = stored.stream().map(BatchMark::transaction).filter(mark -> mark != null && mark.marker() != null).count();
+            long left = stored.stream()
+                    .map(BatchMark::transaction)
+                    .filter(mark -> mark != null && mark.marker() != null)
+                    .count();
             ledger.count(TxnCoverage.CLEANED_MARKERS, topic == TxnTopic.COMPACTED ? markers - left : 0);
             ledger.count(TxnCoverage.EXPIRED_RECORDS, records.headMap(from).size());
         }
@@ -198,7 +214,8 @@ final class TxnLog {
     void checkHolds(Transaction.Write write) {
         Entry entry = byValue.get(write.value());
         if (isIntact() && (entry == null || entry.status != Status.COMMITTED)) {
-            throw TxnRule.T2.violation(write.value() + " belongs to a committed transaction, but " + partition + " has " + (entry == null ? "no such record" : entry));
+            throw TxnRule.T2.violation(write.value() + " belongs to a committed transaction, but " + partition + " has "
+                    + (entry == null ? "no such record" : entry));
         }
     }
 }

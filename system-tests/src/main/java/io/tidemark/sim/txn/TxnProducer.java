@@ -1,10 +1,11 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.function.Consumer;
-import io.tidemark.model.ErrorCode;
 import java.util.List;
+import java.util.function.Consumer;
+
 /** The producer of one process. Its application runs one operation at a time, but may abort while a send is under way. */
 interface TxnProducer {
     /** What a producer reports of an operation. */

@@ -1,11 +1,12 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.sim.check.RecordMark;
+import io.tidemark.sim.plan.TxnClientPlan;
 import java.util.List;
 import java.util.Objects;
-import io.tidemark.sim.check.RecordMark;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import io.tidemark.sim.plan.TxnClientPlan;
+
 /** A READ_COMMITTED consumer of all topics. All that it gets, and all that it skips, is checked. Now and then it reads a topic again. */
 abstract class TxnReader {
     static final int MAX_WAIT_MS = 100;
@@ -58,9 +59,12 @@ abstract class TxnReader {
     final void advance(TxnTopic topic, List<RecordMark> records, long to) {
         long from = position(topic);
         if (to != from || !records.isEmpty()) {
-            client.note(() -> "reads " + records.stream().map(RecordMark::value).toList() + " of " + topic.text() + " from " + from + " to " + to);
+            client.note(() -> "reads " + records.stream().map(RecordMark::value).toList() + " of " + topic.text()
+                    + " from " + from + " to " + to);
             int skipped = log(topic).checkRead("consumer " + plan.id(), from, to, records);
-            client.ledger.count(plan.style() == TxnClientPlan.Style.KAFKA ? TxnCoverage.KAFKA_SKIPS : TxnCoverage.NATIVE_SKIPS, skipped);
+            client.ledger.count(
+                    plan.style() == TxnClientPlan.Style.KAFKA ? TxnCoverage.KAFKA_SKIPS : TxnCoverage.NATIVE_SKIPS,
+                    skipped);
             positions.put(topic, to);
         }
     }

@@ -1,6 +1,7 @@
 package io.tidemark.sim.txn;
 
 import io.tidemark.sim.check.Violation;
+
 /** The rules of {@code docs/rules.md}, with the names of their checks. */
 enum TxnRule {
     T1("CommittedReads"),

@@ -1,21 +1,29 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.coordination.cluster.TopicSpec;
+import io.tidemark.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import io.tidemark.model.TopicPartition;
 import java.util.TreeMap;
-import io.tidemark.coordination.cluster.TopicSpec;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The topics that transactions write to. Each has one partition on the brokers 1 to 3, and they are led in this order. */
 public enum TxnTopic {
     KEPT(Map.of()),
-    COMPACTED(Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.01", "delete.retention.ms", "50", "segment.ms", "100")),
+    COMPACTED(Map.of(
+            "cleanup.policy",
+            "compact",
+            "min.cleanable.dirty.ratio",
+            "0.01",
+            "delete.retention.ms",
+            "50",
+            "segment.ms",
+            "100")),
     EXPIRING(Map.of("retention.bytes", "300", "segment.ms", "100"));
 
     private static final int REPLICAS = 3;
@@ -39,7 +47,8 @@ public enum TxnTopic {
 
     TopicSpec spec(int brokers) {
         int count = Math.min(REPLICAS, brokers);
-        List<Integer> replicas = IntStream.rangeClosed(1, count).boxed().collect(Collectors.toCollection(ArrayList::new));
+        List<Integer> replicas =
+                IntStream.rangeClosed(1, count).boxed().collect(Collectors.toCollection(ArrayList::new));
         Collections.rotate(replicas, -List.of(values()).indexOf(this));
         SortedMap<String, String> all = new TreeMap<>(configs);
         all.put("segment.bytes", "1024");

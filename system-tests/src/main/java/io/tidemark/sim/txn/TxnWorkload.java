@@ -1,40 +1,41 @@
 package io.tidemark.sim.txn;
 
 import io.tidemark.model.ActiveProducer;
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import io.tidemark.server.broker.BrokerAssembly;
-import io.tidemark.runtime.Cancellable;
-import io.tidemark.sim.client.ClientSite;
-import java.util.function.Consumer;
-import java.time.Duration;
 import io.tidemark.model.ErrorCode;
-import java.util.List;
-import io.tidemark.replication.produce.MarkerHandler;
-import io.tidemark.sim.MessageKind;
-import java.util.Objects;
-import java.util.Optional;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
+import io.tidemark.replication.produce.MarkerHandler;
+import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.broker.BrokerAssembly;
+import io.tidemark.sim.MessageKind;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimUpkeep;
 import io.tidemark.sim.SimWorld;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.function.Supplier;
-import io.tidemark.model.TopicPartition;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import io.tidemark.sim.client.ClientSite;
 import io.tidemark.sim.plan.TxnClientPlan;
 import io.tidemark.txn.TxnResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The transactions of a run: starts their clients, and checks T6 and all replicas at the end. Does nothing unless it was prepared. */
 public final class TxnWorkload {
     /** Cleaning and retention within a run. */
-    public static final SimUpkeep UPKEEP = SimUpkeep.DEFAULTS.withCleanerBackoff(Duration.ofMillis(200)).withRetentionCheck(Duration.ofMillis(300));
+    public static final SimUpkeep UPKEEP =
+            SimUpkeep.DEFAULTS.withCleanerBackoff(Duration.ofMillis(200)).withRetentionCheck(Duration.ofMillis(300));
 
     /** It covers a transaction's timeout after the wall clock has jumped back twice. */
     private static final Duration SETTLED_WITHIN = Duration.ofSeconds(30);
@@ -69,7 +70,9 @@ public final class TxnWorkload {
             logs.put(topic, log);
             world.afterEach(log::afterEvent);
         }
-        create(SimCluster.TRANSACTIONS, broker -> broker.transactions().coordinator().find("t", response -> {}));
+        create(
+                SimCluster.TRANSACTIONS,
+                broker -> broker.transactions().coordinator().find("t", response -> {}));
     }
 
     /** The same for the offsets topic. */
@@ -79,8 +82,12 @@ public final class TxnWorkload {
 
     private void create(TopicPartition partition, Consumer<BrokerAssembly> search) {
         SimHost host = cluster.machine(1);
-        Cancellable searching = Objects.requireNonNull(host.threads()).scheduleEvery(Duration.ofMillis(20), () -> search.accept(host.running().broker()));
-        cluster.await(partition + " has a leader", () -> cluster.leader(partition).isPresent(), SETTLED_WITHIN);
+        Cancellable searching = Objects.requireNonNull(host.threads())
+                .scheduleEvery(
+                        Duration.ofMillis(20),
+                        () -> search.accept(host.running().broker()));
+        cluster.await(
+                partition + " has a leader", () -> cluster.leader(partition).isPresent(), SETTLED_WITHIN);
         searching.cancel();
     }
 
@@ -93,7 +100,9 @@ public final class TxnWorkload {
             start(writer, 1);
         } else if (plan instanceof TxnClientPlan.Reader reader) {
             TxnClient client = new TxnClient(cluster, site, ledger, reader.id(), 1);
-            TxnReader started = reader.style() == TxnClientPlan.Style.KAFKA ? new KafkaReader(client, reader, logs) : new NativeReader(client, reader, logs);
+            TxnReader started = reader.style() == TxnClientPlan.Style.KAFKA
+                    ? new KafkaReader(client, reader, logs)
+                    : new NativeReader(client, reader, logs);
             readers.add(started);
             started.next();
         }
@@ -111,7 +120,10 @@ public final class TxnWorkload {
             public void replace() {
                 if (!isReplaced) {
                     isReplaced = true;
-                    var unused = world.scheduler().schedule(Duration.ofMillis(client.random.nextInt(LONGEST_RESTART_MS)), () -> start(plan, number + 1));
+                    var unused = world.scheduler()
+                            .schedule(
+                                    Duration.ofMillis(client.random.nextInt(LONGEST_RESTART_MS)),
+                                    () -> start(plan, number + 1));
                 }
             }
 
@@ -152,19 +164,31 @@ public final class TxnWorkload {
         awaitOk(operator, "the coordinator has open transactions", this::listOpen);
         logs.forEach((topic, log) -> {
             if (!ledger.isIntact() || !log.isIntact()) {
-                awaitOk(operator, "an operator cannot abort what hangs in " + topic.text(), (client, done) -> abortHanging(client, topic, done));
+                awaitOk(
+                        operator,
+                        "an operator cannot abort what hangs in " + topic.text(),
+                        (client, done) -> abortHanging(client, topic, done));
             }
         });
-        await("last stable offsets stay behind", () -> cluster.checks().isAtRest() && unstable().isEmpty(), this::unstable);
+        await(
+                "last stable offsets stay behind",
+                () -> cluster.checks().isAtRest() && unstable().isEmpty(),
+                this::unstable);
         await("consumers stay behind", () -> behind().isEmpty(), this::behind);
         readers.forEach(reader -> reader.client.life.die());
-        groups.stream().filter(ledger::areOffsetsIntact).forEach(group -> awaitOk(operator, "the offset of " + group + " stays unstable",
-                (client, done) -> client.fetchOffset(group, true, result -> done.accept(result.error()))));
+        groups.stream()
+                .filter(ledger::areOffsetsIntact)
+                .forEach(group -> awaitOk(
+                        operator,
+                        "the offset of " + group + " stays unstable",
+                        (client, done) -> client.fetchOffset(group, true, result -> done.accept(result.error()))));
         operator.life.die();
         cluster.await("all replicas are at rest", cluster.checks()::isAtRest, SETTLED_WITHIN);
         logs.forEach((topic, log) -> replicas(topic).forEach(log::checkReplica));
         if (ledger.isIntact()) {
-            ledger.committed().forEach(transaction -> transaction.writes.forEach(write -> Objects.requireNonNull(logs.get(write.topic())).checkHolds(write)));
+            ledger.committed()
+                    .forEach(transaction -> transaction.writes.forEach(write ->
+                            Objects.requireNonNull(logs.get(write.topic())).checkHolds(write)));
         }
     }
 
@@ -181,7 +205,8 @@ public final class TxnWorkload {
         await(problem, () -> last.get() == ErrorCode.NONE, last::toString);
     }
 
-    private static void repeat(TxnClient client, BiConsumer<TxnClient, Consumer<ErrorCode>> request, AtomicReference<ErrorCode> last) {
+    private static void repeat(
+            TxnClient client, BiConsumer<TxnClient, Consumer<ErrorCode>> request, AtomicReference<ErrorCode> last) {
         request.accept(client, error -> {
             last.set(error);
             if (error != ErrorCode.NONE) {
@@ -191,11 +216,21 @@ public final class TxnWorkload {
     }
 
     private void listOpen(TxnClient client, Consumer<ErrorCode> done) {
-        TxnClient.Server<TxnResponse> server = (host, reply) -> host.running().broker().transactions().coordinator().list(response -> reply.accept(
-                response instanceof TxnResponse.Listed listed && listed.transactions().stream().noneMatch(each -> each.state().isOpen()) && isLeader(host)
-                        ? TxnClient.Result.of(response)
-                        : TxnClient.Result.failed(ErrorCode.CONCURRENT_TRANSACTIONS)));
-        client.once(new TxnClient.Call<>(MessageKind.TXN, SimCluster.TRANSACTIONS, server), null, result -> done.accept(result.error()));
+        TxnClient.Server<TxnResponse> server = (host, reply) -> host.running()
+                .broker()
+                .transactions()
+                .coordinator()
+                .list(response -> reply.accept(
+                        response instanceof TxnResponse.Listed listed
+                                        && listed.transactions().stream()
+                                                .noneMatch(each -> each.state().isOpen())
+                                        && isLeader(host)
+                                ? TxnClient.Result.of(response)
+                                : TxnClient.Result.failed(ErrorCode.CONCURRENT_TRANSACTIONS)));
+        client.once(
+                new TxnClient.Call<>(MessageKind.TXN, SimCluster.TRANSACTIONS, server),
+                null,
+                result -> done.accept(result.error()));
     }
 
     /** Any other broker lists nothing. */
@@ -208,26 +243,36 @@ public final class TxnWorkload {
         TxnClient.Server<Boolean> server = (host, reply) -> {
             MarkerHandler markers = host.running().replication().markers();
             MarkerHandler.Producers found = markers.producers(topic.partition());
-            OptionalLong first = found.producers().stream().mapToLong(ActiveProducer::openTxnFirstOffset).filter(offset -> offset >= 0).min();
+            OptionalLong first = found.producers().stream()
+                    .mapToLong(ActiveProducer::openTxnFirstOffset)
+                    .filter(offset -> offset >= 0)
+                    .min();
             if (first.isEmpty()) {
                 reply.accept(new TxnClient.Result<>(found.error(), true));
                 return;
             }
             markers.abortOpenAt(topic.partition(), first.getAsLong(), (int) TxnClient.TIMEOUT.toMillis(), error -> {
                 ledger.count(TxnCoverage.OPERATOR_ABORTS, error == ErrorCode.NONE ? 1 : 0);
-                reply.accept(TxnClient.Result.failed(error == ErrorCode.NONE ? ErrorCode.CONCURRENT_TRANSACTIONS : error));
+                reply.accept(
+                        TxnClient.Result.failed(error == ErrorCode.NONE ? ErrorCode.CONCURRENT_TRANSACTIONS : error));
             });
         };
-        client.once(new TxnClient.Call<>(MessageKind.TXN, topic.partition(), server), null, result -> done.accept(result.error()));
+        client.once(
+                new TxnClient.Call<>(MessageKind.TXN, topic.partition(), server),
+                null,
+                result -> done.accept(result.error()));
     }
 
     private List<String> unstable() {
         List<String> found = new ArrayList<>();
-        logs.keySet().forEach(topic -> replicas(topic).forEach((id, replica) -> {
-            if (replica.view().lastStableOffset() != replica.log().end().offset()) {
-                found.add(topic.text() + " on broker " + id + " at " + replica.view().lastStableOffset() + " of " + replica.log().end().offset());
-            }
-        }));
+        logs.keySet()
+                .forEach(topic -> replicas(topic).forEach((id, replica) -> {
+                    if (replica.view().lastStableOffset() != replica.log().end().offset()) {
+                        found.add(topic.text() + " on broker " + id + " at "
+                                + replica.view().lastStableOffset() + " of "
+                                + replica.log().end().offset());
+                    }
+                }));
         return found;
     }
 
@@ -245,7 +290,8 @@ public final class TxnWorkload {
 
     private SortedMap<Integer, Partition> replicas(TxnTopic topic) {
         SortedMap<Integer, Partition> found = new TreeMap<>();
-        for (int id : Objects.requireNonNull(cluster.checks().recorded(topic.partition())).replicas()) {
+        for (int id : Objects.requireNonNull(cluster.checks().recorded(topic.partition()))
+                .replicas()) {
             cluster.partitionOf(id, topic.partition()).ifPresent(replica -> found.put(id, replica));
         }
         return found;

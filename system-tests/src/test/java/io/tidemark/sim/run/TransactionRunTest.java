@@ -1,38 +1,52 @@
 package io.tidemark.sim.run;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import io.tidemark.sim.plan.FaultMix;
-import java.util.List;
-import java.util.stream.LongStream;
-import io.tidemark.sim.plan.Mix;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.tidemark.sim.plan.PlanText;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
-import io.tidemark.sim.plan.SimPlan;
-import java.util.stream.Stream;
 import io.tidemark.runtime.SystemClock;
-import org.junit.jupiter.api.Test;
 import io.tidemark.sim.Trace;
-import io.tidemark.core.config.TruncationMode;
+import io.tidemark.sim.plan.FaultMix;
+import io.tidemark.sim.plan.Mix;
+import io.tidemark.sim.plan.PlanText;
+import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.txn.TxnCoverage;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs of the ordinary mix that all have transactions. The other planted faults of transactions have scenarios. */
 final class TransactionRunTest {
-    private static final Mix TRANSACTIONS = new Mix(Mix.ORDINARY.families(), Mix.ORDINARY.steps(), SafetyRules.ALL, TruncationMode.LEADER_EPOCH, Mix.ORDINARY.groupsOneIn(), 1);
+    private static final Mix TRANSACTIONS = new Mix(
+            Mix.ORDINARY.families(),
+            Mix.ORDINARY.steps(),
+            SafetyRules.ALL,
+            TruncationMode.LEADER_EPOCH,
+            Mix.ORDINARY.groupsOneIn(),
+            1);
 
     // Fails if: TxnMix.over() adds no clients; MarkerRoute.send() reports a partition without a leader as done
     @Test
     void shouldViolateNothingAndShowAllThatIsCounted() {
-        RunReport report = new SeedPool(new SystemClock(), new SeedPool.Limits(2, 1)).run(Seeds.from(1, 40), seed -> run(seed, TRANSACTIONS, Trace.OFF), result -> {});
+        RunReport report = new SeedPool(new SystemClock(), new SeedPool.Limits(2, 1))
+                .run(Seeds.from(1, 40), seed -> run(seed, TRANSACTIONS, Trace.OFF), result -> {});
 
-        assertThat(report.violations()).as("replay with ./tidemark-sim replay SEED --transactions-one-in 1").isEmpty();
-        assertThat(report.sum().transactions().keySet()).containsAll(Stream.of(TxnCoverage.values()).filter(what -> !what.needsDisaster()).toList());
+        assertThat(report.violations())
+                .as("replay with ./tidemark-sim replay SEED --transactions-one-in 1")
+                .isEmpty();
+        assertThat(report.sum().transactions().keySet())
+                .containsAll(Stream.of(TxnCoverage.values())
+                        .filter(what -> !what.needsDisaster())
+                        .toList());
     }
 
-    // Fails if: the named check is removed. The search goes on from the recorded seed, since any change of timing moves it.
+    // Fails if: the named check is removed. The search goes on from the recorded seed, since any change of timing moves
+    // it.
     @ParameterizedTest
     @CsvSource({
         "STABLE_WHEN_MARKER_COMMITTED, CommittedReads, 1",
@@ -44,7 +58,8 @@ final class TransactionRunTest {
     void shouldFindAPlantedFault(SafetyRule waived, String check, long recorded) {
         Mix planted = TRANSACTIONS.with(SafetyRules.without(waived));
 
-        boolean isFound = LongStream.range(recorded, recorded + 200).anyMatch(seed -> run(seed, planted, Trace.OFF).violated().equals(Optional.of(check)));
+        boolean isFound = LongStream.range(recorded, recorded + 200)
+                .anyMatch(seed -> run(seed, planted, Trace.OFF).violated().equals(Optional.of(check)));
 
         assertThat(isFound).as("%s in 200 seeds from %d", check, recorded).isTrue();
     }
@@ -58,13 +73,20 @@ final class TransactionRunTest {
     // Fails if: TxnMix draws from the randomness of another part; PlanText leaves out the clients of transactions
     @Test
     void shouldOnlyAddToAPlan() {
-        Mix without = new Mix(Mix.ORDINARY.families(), Mix.ORDINARY.steps(), SafetyRules.ALL, TruncationMode.LEADER_EPOCH, Mix.ORDINARY.groupsOneIn(), 0);
+        Mix without = new Mix(
+                Mix.ORDINARY.families(),
+                Mix.ORDINARY.steps(),
+                SafetyRules.ALL,
+                TruncationMode.LEADER_EPOCH,
+                Mix.ORDINARY.groupsOneIn(),
+                0);
         for (long seed = 1; seed <= 20; seed++) {
             SimPlan plain = FaultMix.draw(seed, without);
             SimPlan plan = FaultMix.draw(seed, TRANSACTIONS);
 
             assertThat(plan.faults()).containsAll(plain.faults());
-            assertThat(plan.withFaults(plain.faults()).withTransactions(List.of())).isEqualTo(plain);
+            assertThat(plan.withFaults(plain.faults()).withTransactions(List.of()))
+                    .isEqualTo(plain);
             assertThat(PlanText.parse(PlanText.write(plan))).isEqualTo(new PlanText.Parsed.Plan(plan));
         }
     }

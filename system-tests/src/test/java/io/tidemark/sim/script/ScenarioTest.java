@@ -117,7 +117,15 @@ final class ScenarioTest {
                         "I11-wipe",
                         "I12",
                         "two-sets",
-                        "lowered-min-isr", "jepsen-duplicate", "jepsen-stable-offset-too-far", "jepsen-failed-commit", "jepsen-coordinator-returns", "jepsen-offset-beside-error", "jepsen-stale-stable-offset", "jepsen-end-of-another-epoch", "jepsen-size-limit");
+                        "lowered-min-isr",
+                        "jepsen-duplicate",
+                        "jepsen-stable-offset-too-far",
+                        "jepsen-failed-commit",
+                        "jepsen-coordinator-returns",
+                        "jepsen-offset-beside-error",
+                        "jepsen-stale-stable-offset",
+                        "jepsen-end-of-another-epoch",
+                        "jepsen-size-limit");
     }
 
     /** Compares with what is kept; writes that anew if asked to, for a person to read before it is committed. */

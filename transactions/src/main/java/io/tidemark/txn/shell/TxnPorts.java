@@ -19,5 +19,6 @@ public interface TxnPorts {
     boolean exists(TopicPartition partition);
 
     /** One attempt. The callback gets the partitions that are done: the marker is committed there, or the topic was deleted. */
-    void writeMarker(TxnMarker marker, SortedSet<TopicPartition> partitions, Consumer<SortedSet<TopicPartition>> callback);
+    void writeMarker(
+            TxnMarker marker, SortedSet<TopicPartition> partitions, Consumer<SortedSet<TopicPartition>> callback);
 }

@@ -1,9 +1,9 @@
 package io.tidemark.core.log.cleaner;
 
-import io.tidemark.record.MarkerBatch;
 import io.tidemark.core.log.segment.LogTime;
 import io.tidemark.record.BatchCompactor;
 import io.tidemark.record.LogRecord;
+import io.tidemark.record.MarkerBatch;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -98,7 +98,9 @@ final class BatchFilter {
     }
 
     private Filtered filterMarker(RecordBatch batch) {
-        if (transactions.end(batch) || isProducersLast(batch) || MarkerBatch.in(batch).isEmpty()) {
+        if (transactions.end(batch)
+                || isProducersLast(batch)
+                || MarkerBatch.in(batch).isEmpty()) {
             return Filtered.asIs(batch);
         }
         boolean hasHorizon = batch.deleteHorizonMs().isPresent();

@@ -1,10 +1,10 @@
 package io.tidemark.core.log.cleaner;
 
-import io.tidemark.model.AbortedTxn;
 import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.segment.Segment;
 import io.tidemark.core.log.segment.SegmentSpace;
 import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.model.AbortedTxn;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.util.List;

@@ -28,7 +28,12 @@ final class DirtyMapper {
      *
      * @param segments that hold the part from {@code plan}'s first dirty to its first uncleanable offset
      */
-    DirtyMapper(List<Segment> segments, CleaningPlan plan, CleaningTools tools, CleaningStats stats, CleanableLog.Transactions transactions) {
+    DirtyMapper(
+            List<Segment> segments,
+            CleaningPlan plan,
+            CleaningTools tools,
+            CleaningStats stats,
+            CleanableLog.Transactions transactions) {
         this.transactions = new CleanedTransactions(transactions);
         this.map = tools.map();
         this.reader = new ChunkReader(segments, plan.firstUncleanable(), tools.ioBufferBytes());

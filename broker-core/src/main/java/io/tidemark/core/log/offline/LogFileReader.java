@@ -1,12 +1,12 @@
 package io.tidemark.core.log.offline;
 
-import io.tidemark.record.MarkerBatch;
-import io.tidemark.model.TxnMarker;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.segment.BatchScan;
+import io.tidemark.model.TxnMarker;
 import io.tidemark.record.InvalidBatchException;
 import io.tidemark.record.LogRecord;
+import io.tidemark.record.MarkerBatch;
 import io.tidemark.record.ProducerStamp;
 import io.tidemark.record.RecordBatch;
 import java.io.Closeable;
@@ -46,7 +46,8 @@ public final class LogFileReader implements Closeable {
             return Optional.empty();
         }
         boolean isCrcValid = scan.isCrcValid();
-        boolean mayBeMarker = isCrcValid && scan.header().isControl() && scan.header().sizeBytes() <= MarkerBatch.MAX_BYTES;
+        boolean mayBeMarker =
+                isCrcValid && scan.header().isControl() && scan.header().sizeBytes() <= MarkerBatch.MAX_BYTES;
         Optional<TxnMarker> marker = mayBeMarker ? MarkerBatch.in(scan.whole()) : Optional.empty();
         RecordBatch header = scan.header();
         return Optional.of(new StoredBatch(

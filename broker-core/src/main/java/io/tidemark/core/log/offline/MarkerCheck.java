@@ -38,10 +38,14 @@ final class MarkerCheck implements CrossCheck {
         if (isIndexUsable) {
             run.countFile();
             AbortIndex.Content content = AbortIndex.read(
-                    run.io(), file, files.base(), entry -> listed.put(entry.txn().markerOffset(), entry.txn()));
+                    run.io(),
+                    file,
+                    files.base(),
+                    entry -> listed.put(entry.txn().markerOffset(), entry.txn()));
             if (content.damaged()) {
                 isIndexUsable = false;
-                run.found(Finding.ofFile(file, "the abort index is damaged after " + content.entries() + " entries", REBUILD));
+                run.found(Finding.ofFile(
+                        file, "the abort index is damaged after " + content.entries() + " entries", REBUILD));
             }
         }
     }
@@ -98,7 +102,8 @@ final class MarkerCheck implements CrossCheck {
         if (index != null && isIndexUsable) {
             run.found(Finding.ofFile(index, "the abort index is wrong: " + what, REBUILD));
         } else if (index != null) {
-            run.cannotKnow("the aborted transactions: " + index + " is missing or damaged (the next start rebuilds it)");
+            run.cannotKnow(
+                    "the aborted transactions: " + index + " is missing or damaged (the next start rebuilds it)");
         }
     }
 }

@@ -90,7 +90,8 @@ final class PartitionCheck {
         }
     }
 
-    private Extent segment(Path log, OptionalLong base, Place place, List<CrossCheck> epochs, MarkerCheck markers) throws IOException {
+    private Extent segment(Path log, OptionalLong base, Place place, List<CrossCheck> epochs, MarkerCheck markers)
+            throws IOException {
         List<CrossCheck> own = new ArrayList<>();
         if (base.isPresent()) {
             SegmentFiles files = new SegmentFiles(OfflineTarget.directoryOf(log), base.getAsLong());

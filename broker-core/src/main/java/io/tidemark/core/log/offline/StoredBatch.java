@@ -1,8 +1,8 @@
 package io.tidemark.core.log.offline;
 
-import java.util.Optional;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.record.ProducerStamp;
+import java.util.Optional;
 
 /**
  * A batch as it lies in a log file.
@@ -43,7 +43,31 @@ public record StoredBatch(
     }
 
     /** A plain batch. */
-    public StoredBatch(int position, int sizeBytes, long baseOffset, long lastOffset, int recordCount, int leaderEpoch, long maxTimestampMs, int codec, ProducerStamp producer, long crc, boolean isCrcValid) {
-        this(position, sizeBytes, baseOffset, lastOffset, recordCount, leaderEpoch, maxTimestampMs, codec, producer, crc, isCrcValid, Kind.PLAIN, Optional.empty());
+    public StoredBatch(
+            int position,
+            int sizeBytes,
+            long baseOffset,
+            long lastOffset,
+            int recordCount,
+            int leaderEpoch,
+            long maxTimestampMs,
+            int codec,
+            ProducerStamp producer,
+            long crc,
+            boolean isCrcValid) {
+        this(
+                position,
+                sizeBytes,
+                baseOffset,
+                lastOffset,
+                recordCount,
+                leaderEpoch,
+                maxTimestampMs,
+                codec,
+                producer,
+                crc,
+                isCrcValid,
+                Kind.PLAIN,
+                Optional.empty());
     }
 }

@@ -3,12 +3,12 @@ package io.tidemark.core.log.offline;
 import static io.tidemark.core.log.offline.OfflineRig.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.Batches;
 import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.log.UnknownProducers;
-import io.tidemark.core.config.LogConfig;
 import io.tidemark.core.log.segment.AbortIndex;
 import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.testkit.ManualClock;
@@ -46,7 +46,8 @@ final class MarkerCheckTest {
             log.transactions().append(batch, 4, UnknownProducers.NEW_ONLY, 1);
             if (producer < 3) {
                 log.transactions()
-                        .appendMarker(new TxnMarker(new ProducerIdAndEpoch(producer, (short) 1), producer == 2, 9, 1), 1, 4);
+                        .appendMarker(
+                                new TxnMarker(new ProducerIdAndEpoch(producer, (short) 1), producer == 2, 9, 1), 1, 4);
             }
         }
         directories.closeCleanly();
@@ -54,7 +55,9 @@ final class MarkerCheckTest {
 
     private List<String> findingsWith(AbortedTxn... entries) throws IOException {
         new AbortIndex(rig.disk, last)
-                .append(Stream.of(entries).map(txn -> new AbortIndex.Entry(txn, 0)).toList());
+                .append(Stream.of(entries)
+                        .map(txn -> new AbortIndex.Entry(txn, 0))
+                        .toList());
         rig.findings.clear();
         rig.verify(PARTITION);
         return rig.findings.stream().map(Finding::what).toList();
@@ -70,7 +73,9 @@ final class MarkerCheckTest {
 
     @Test
     void shouldReadAMarker() throws IOException {
-        FoundRecord found = new LogFinder(rig.disk, rig).find(PARTITION, new Sought.AtOffset(7)).orElseThrow();
+        FoundRecord found = new LogFinder(rig.disk, rig)
+                .find(PARTITION, new Sought.AtOffset(7))
+                .orElseThrow();
 
         assertThat(found.batch().marker()).contains(new TxnMarker(new ProducerIdAndEpoch(1, (short) 1), false, 9, 1));
     }
@@ -80,9 +85,18 @@ final class MarkerCheckTest {
         AbortedTxn right = new AbortedTxn(1, 6, 7);
 
         assertThat(findingsWith()).singleElement().asString().contains("lacks the transaction of producer 1");
-        assertThat(findingsWith(new AbortedTxn(1, 7, 7))).singleElement().asString().contains("from offset 6");
-        assertThat(findingsWith(right, new AbortedTxn(2, 8, 9))).singleElement().asString().contains("offset 9 does not match");
-        assertThat(findingsWith(right, new AbortedTxn(2, 8, 10))).singleElement().asString().contains("no marker");
+        assertThat(findingsWith(new AbortedTxn(1, 7, 7)))
+                .singleElement()
+                .asString()
+                .contains("from offset 6");
+        assertThat(findingsWith(right, new AbortedTxn(2, 8, 9)))
+                .singleElement()
+                .asString()
+                .contains("offset 9 does not match");
+        assertThat(findingsWith(right, new AbortedTxn(2, 8, 10)))
+                .singleElement()
+                .asString()
+                .contains("no marker");
     }
 
     @Test
@@ -91,6 +105,8 @@ final class MarkerCheckTest {
 
         rig.verify(PARTITION);
 
-        assertThat(rig.findings).singleElement().satisfies(found -> assertThat(found.what()).contains("damaged after 0 entries"));
+        assertThat(rig.findings)
+                .singleElement()
+                .satisfies(found -> assertThat(found.what()).contains("damaged after 0 entries"));
     }
 }

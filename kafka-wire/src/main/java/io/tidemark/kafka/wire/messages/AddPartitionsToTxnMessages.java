@@ -16,7 +16,10 @@ public final class AddPartitionsToTxnMessages {
 
     /** The partitions that the producer is about to write to. */
     public record Request(
-            String v3AndBelowTransactionalId, long v3AndBelowProducerId, int v3AndBelowProducerEpoch, List<Topic> v3AndBelowTopics) {
+            String v3AndBelowTransactionalId,
+            long v3AndBelowProducerId,
+            int v3AndBelowProducerEpoch,
+            List<Topic> v3AndBelowTopics) {
         private static Request read(WireReader in) {
             return new Request(in.string(), in.int64(), in.int16(), in.structs(Topic::read));
         }

@@ -45,9 +45,15 @@ public final class DescribeProducersMessages {
 
     /** The producers of one partition. */
     public record PartitionResult(
-            int partitionIndex, KafkaError errorCode, @Nullable String errorMessage, List<Producer> activeProducers) {
+            int partitionIndex,
+            KafkaError errorCode,
+            @Nullable String errorMessage,
+            List<Producer> activeProducers) {
         private void write(WireWriter out) {
-            out.int32(partitionIndex).error(errorCode).nullableString(errorMessage).structs(activeProducers, Producer::write);
+            out.int32(partitionIndex)
+                    .error(errorCode)
+                    .nullableString(errorMessage)
+                    .structs(activeProducers, Producer::write);
         }
     }
 

@@ -8,8 +8,7 @@ import io.tidemark.kafka.wire.WireWriter;
 
 /** EndTxn: commits or aborts a transaction. */
 public final class EndTxnMessages {
-    public static final Api<Request, Response> API =
-            new Codec<>(26, "EndTxn", 0, 5, 3, Request::read, Response::write);
+    public static final Api<Request, Response> API = new Codec<>(26, "EndTxn", 0, 5, 3, Request::read, Response::write);
 
     private EndTxnMessages() {}
 

@@ -17,14 +17,19 @@ public final class ListTransactionsMessages {
     /** An empty filter, or a negative duration, matches every id. The duration is in milliseconds. */
     public record Request(List<String> stateFilters, List<Long> producerIdFilters, long durationFilter) {
         private static Request read(WireReader in) {
-            return new Request(in.array(WireReader::string), in.array(WireReader::int64), in.since(1) ? in.int64() : -1);
+            return new Request(
+                    in.array(WireReader::string), in.array(WireReader::int64), in.since(1) ? in.int64() : -1);
         }
     }
 
     /** The ids that match all filters. */
-    public record Response(KafkaError errorCode, List<String> unknownStateFilters, List<Transaction> transactionStates) {
+    public record Response(
+            KafkaError errorCode, List<String> unknownStateFilters, List<Transaction> transactionStates) {
         private void write(WireWriter out) {
-            out.noThrottle().error(errorCode).strings(unknownStateFilters).structs(transactionStates, Transaction::write);
+            out.noThrottle()
+                    .error(errorCode)
+                    .strings(unknownStateFilters)
+                    .structs(transactionStates, Transaction::write);
         }
     }
 

@@ -1,14 +1,13 @@
 package io.tidemark.server.kafka.data;
 
-import io.tidemark.kafka.wire.messages.WriteTxnMarkersMessages;
-import io.tidemark.kafka.wire.messages.DescribeProducersMessages;
 import io.tidemark.kafka.wire.messages.DescribeClusterMessages;
+import io.tidemark.kafka.wire.messages.DescribeProducersMessages;
 import io.tidemark.kafka.wire.messages.FetchMessages;
-import io.tidemark.kafka.wire.messages.InitProducerIdMessages;
 import io.tidemark.kafka.wire.messages.ListOffsetsMessages;
 import io.tidemark.kafka.wire.messages.MetadataMessages;
 import io.tidemark.kafka.wire.messages.OffsetForLeaderEpochMessages;
 import io.tidemark.kafka.wire.messages.ProduceMessages;
+import io.tidemark.kafka.wire.messages.WriteTxnMarkersMessages;
 import io.tidemark.runtime.Scheduler;
 import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.kafka.Route;

@@ -1,18 +1,17 @@
 package io.tidemark.server.kafka.data;
 
-import io.tidemark.kafka.wire.messages.FetchMessages.AbortedTransaction;
-import java.util.Comparator;
-import io.tidemark.model.AbortedTxn;
-import io.tidemark.model.Isolation;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.FetchMessages;
+import io.tidemark.kafka.wire.messages.FetchMessages.AbortedTransaction;
 import io.tidemark.kafka.wire.messages.FetchMessages.EpochEndOffset;
 import io.tidemark.kafka.wire.messages.FetchMessages.PartitionResult;
 import io.tidemark.kafka.wire.messages.FetchMessages.TopicResult;
 import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
+import io.tidemark.model.AbortedTxn;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.RecordBatch;
@@ -26,6 +25,7 @@ import io.tidemark.server.kafka.Exchange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +119,13 @@ final class KafkaFetch {
                     .fetch(
                             exchange.caller(),
                             new ConsumerFetch.Request(
-                                    Math.max(0, request.maxWaitMs()), minBytes, maxBytes, entries, true, lease, isolation),
+                                    Math.max(0, request.maxWaitMs()),
+                                    minBytes,
+                                    maxBytes,
+                                    entries,
+                                    true,
+                                    lease,
+                                    isolation),
                             this::onResults));
         }
 
@@ -215,7 +221,12 @@ final class KafkaFetch {
         private PartitionResult throttled(TopicPartition partition, @Nullable TopicId id) {
             // In this order, so that the stable offset is not the greater one.
             long stable = end(partition, id, Isolation.READ_COMMITTED);
-            return empty(partition.partition(), KafkaError.NONE, end(partition, id, Isolation.READ_UNCOMMITTED), stable, null);
+            return empty(
+                    partition.partition(),
+                    KafkaError.NONE,
+                    end(partition, id, Isolation.READ_UNCOMMITTED),
+                    stable,
+                    null);
         }
 
         /** -1 if it is unknown. */
@@ -232,7 +243,16 @@ final class KafkaFetch {
         private PartitionResult empty(
                 int index, KafkaError error, long highWatermark, long stable, @Nullable LeaderIdAndEpoch leader) {
             return new PartitionResult(
-                    index, error, highWatermark, stable, -1, null, leader, aborted(List.of()), -1, ByteBuffer.allocate(0));
+                    index,
+                    error,
+                    highWatermark,
+                    stable,
+                    -1,
+                    null,
+                    leader,
+                    aborted(List.of()),
+                    -1,
+                    ByteBuffer.allocate(0));
         }
     }
 }

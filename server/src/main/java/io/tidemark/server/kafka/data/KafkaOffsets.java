@@ -51,8 +51,13 @@ final class KafkaOffsets {
                 } else if (position == null) {
                     parts.refuse(ErrorCode.INVALID_REQUEST, noOffset(index, KafkaError.UNSUPPORTED_VERSION));
                 } else {
-                    OffsetQuery query =
-                            new OffsetQuery(partition, null, asked.currentLeaderEpoch(), position, asked.timestamp(), KafkaFetch.isolation(request.isolationLevel()));
+                    OffsetQuery query = new OffsetQuery(
+                            partition,
+                            null,
+                            asked.currentLeaderEpoch(),
+                            position,
+                            asked.timestamp(),
+                            KafkaFetch.isolation(request.isolationLevel()));
                     queries.add(query);
                     parts.accept(lookup -> convert(query, lookup, leaders, version));
                 }

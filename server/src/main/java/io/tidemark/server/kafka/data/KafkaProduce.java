@@ -1,6 +1,5 @@
 package io.tidemark.server.kafka.data;
 
-import io.tidemark.model.TxnProtocol;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
 import io.tidemark.kafka.wire.messages.ProduceMessages;
@@ -9,6 +8,7 @@ import io.tidemark.kafka.wire.messages.ProduceMessages.TopicResult;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.record.Codec;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.produce.Produce;
@@ -62,21 +62,17 @@ final class KafkaProduce {
         Produce.Request converted = convert(request, accepted, version);
         Acks acks = converted.acks();
         // The callback must not refer to the request, whose buffers are released while it waits.
-        exchange.cancelOnClose(api.produce()
-                .produce(
-                        exchange.caller(),
-                        converted,
-                        results -> {
-                            List<TopicResult> topics =
-                                    parts.merge(results, (name, id, partitions) -> new TopicResult(name, partitions));
-                            if (acks == Acks.NONE) {
-                                endWithoutResponse(topics, exchange);
-                            } else {
-                                exchange.respond(
-                                        new ProduceMessages.Response(topics, leaders.endpoints()),
-                                        parts.outcome(results, Produce.Result::error));
-                            }
-                        }));
+        exchange.cancelOnClose(api.produce().produce(exchange.caller(), converted, results -> {
+            List<TopicResult> topics =
+                    parts.merge(results, (name, id, partitions) -> new TopicResult(name, partitions));
+            if (acks == Acks.NONE) {
+                endWithoutResponse(topics, exchange);
+            } else {
+                exchange.respond(
+                        new ProduceMessages.Response(topics, leaders.endpoints()),
+                        parts.outcome(results, Produce.Result::error));
+            }
+        }));
     }
 
     private static Produce.Request convert(ProduceMessages.Request request, List<Produce.Part> parts, int version) {

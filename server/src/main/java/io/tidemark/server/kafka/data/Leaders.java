@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.data;
 
-import io.tidemark.kafka.wire.messages.FindCoordinatorMessages.Coordinator;
 import io.tidemark.kafka.wire.KafkaError;
+import io.tidemark.kafka.wire.messages.FindCoordinatorMessages.Coordinator;
 import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
 import io.tidemark.kafka.wire.messages.NodeEndpoint;
 import io.tidemark.model.BrokerRegistration;

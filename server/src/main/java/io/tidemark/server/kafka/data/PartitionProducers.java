@@ -34,8 +34,9 @@ final class PartitionProducers {
     /** Each partition once, or a small request could ask for a response of any size. */
     void describe(DescribeProducersMessages.Request request, Exchange<DescribeProducersMessages.Response> exchange) {
         Map<String, Set<Integer>> asked = new LinkedHashMap<>();
-        request.topics().forEach(topic -> asked.computeIfAbsent(topic.name(), name -> new LinkedHashSet<>())
-                .addAll(topic.partitionIndexes()));
+        request.topics()
+                .forEach(topic -> asked.computeIfAbsent(topic.name(), name -> new LinkedHashSet<>())
+                        .addAll(topic.partitionIndexes()));
         List<DescribeProducersMessages.TopicResult> topics = new ArrayList<>();
         ErrorCode outcome = ErrorCode.NONE;
         for (Map.Entry<String, Set<Integer>> topic : asked.entrySet()) {
@@ -47,7 +48,9 @@ final class PartitionProducers {
                         index,
                         DataErrors.ofOffsets(found.error(), false),
                         null,
-                        found.producers().stream().map(PartitionProducers::convert).toList()));
+                        found.producers().stream()
+                                .map(PartitionProducers::convert)
+                                .toList()));
             }
             topics.add(new DescribeProducersMessages.TopicResult(topic.getKey(), results));
         }
@@ -72,7 +75,8 @@ final class PartitionProducers {
                         .toList()),
                 error);
         Marker marker = only(request.markers());
-        WriteTxnMarkersMessages.Topic topic = marker == null || marker.transactionResult() ? null : only(marker.topics());
+        WriteTxnMarkersMessages.Topic topic =
+                marker == null || marker.transactionResult() ? null : only(marker.topics());
         Integer index = topic == null ? null : only(topic.partitionIndexes());
         if (marker == null || topic == null || index == null) {
             exchange.warn("a client may only abort one transaction in one partition");

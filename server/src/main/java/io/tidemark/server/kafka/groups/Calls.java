@@ -1,17 +1,16 @@
 package io.tidemark.server.kafka.groups;
 
-import io.tidemark.server.kafka.common.Gather;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent.GroupRequest;
 import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.Response;
 import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.kafka.Exchange;
+import io.tidemark.server.kafka.common.Gather;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;

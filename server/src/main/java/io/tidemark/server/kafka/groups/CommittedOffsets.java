@@ -1,15 +1,5 @@
 package io.tidemark.server.kafka.groups;
 
-import io.tidemark.server.kafka.txn.TxnResults;
-import io.tidemark.server.kafka.txn.TxnErrors;
-import io.tidemark.replication.produce.Produce;
-import io.tidemark.model.ProducerIdAndEpoch;
-import io.tidemark.model.TxnProtocol;
-import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
-import io.tidemark.server.api.TransactionApi;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
 import io.tidemark.groups.GroupEvent.Identity;
@@ -21,9 +11,16 @@ import io.tidemark.kafka.wire.messages.OffsetDeleteMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages.GroupResult;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages.PartitionResult;
+import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnProtocol;
+import io.tidemark.replication.produce.Produce;
 import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.api.TransactionApi;
 import io.tidemark.server.kafka.Exchange;
+import io.tidemark.server.kafka.txn.TxnErrors;
+import io.tidemark.server.kafka.txn.TxnResults;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +31,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Serves OffsetCommit, TxnOffsetCommit, OffsetDelete and OffsetFetch. */
 final class CommittedOffsets {
@@ -55,13 +55,20 @@ final class CommittedOffsets {
                 new Identity(request.memberId(), request.groupInstanceId()),
                 request.generationIdOrMemberEpoch(),
                 offsets(request.topics()));
-        Calls.one(groups, exchange, commit, response -> new OffsetCommitMessages.Response(results(request.topics(), (topic, index) -> {
-            KafkaError error = error(response, topic, index);
-            return error == KafkaError.GROUP_ID_NOT_FOUND && exchange.version() < 9 ? KafkaError.ILLEGAL_GENERATION : error;
-        })));
+        Calls.one(
+                groups,
+                exchange,
+                commit,
+                response -> new OffsetCommitMessages.Response(results(request.topics(), (topic, index) -> {
+                    KafkaError error = error(response, topic, index);
+                    return error == KafkaError.GROUP_ID_NOT_FOUND && exchange.version() < 9
+                            ? KafkaError.ILLEGAL_GENERATION
+                            : error;
+                })));
     }
 
-    void commitInTransaction(TxnOffsetCommitMessages.Request request, Exchange<TxnOffsetCommitMessages.Response> exchange) {
+    void commitInTransaction(
+            TxnOffsetCommitMessages.Request request, Exchange<TxnOffsetCommitMessages.Response> exchange) {
         int version = exchange.version();
         Function<BiFunction<String, Integer, KafkaError>, TxnOffsetCommitMessages.Response> convert =
                 errors -> new TxnOffsetCommitMessages.Response(results(request.topics(), errors));
@@ -77,11 +84,14 @@ final class CommittedOffsets {
                         request.generationIdOrMemberEpoch(),
                         offsets(request.topics())),
                 refused -> TxnResults.respond(
-                        exchange, refused, convert.apply((topic, index) -> TxnErrors.ofOffsetCommit(refused.error(), version))),
+                        exchange,
+                        refused,
+                        convert.apply((topic, index) -> TxnErrors.ofOffsetCommit(refused.error(), version))),
                 response -> Calls.respond(
                         exchange,
                         response,
-                        convert.apply((topic, index) -> TxnErrors.ofCommittedOffset(error(response, topic, index), version))));
+                        convert.apply((topic, index) ->
+                                TxnErrors.ofCommittedOffset(error(response, topic, index), version))));
     }
 
     /** Of a partition that is named twice, the last offset counts. */
@@ -104,7 +114,8 @@ final class CommittedOffsets {
                         topic.name(),
                         topic.partitions().stream()
                                 .map(OffsetCommitMessages.Partition::partitionIndex)
-                                .map(index -> new OffsetCommitMessages.PartitionResult(index, errors.apply(topic.name(), index)))
+                                .map(index -> new OffsetCommitMessages.PartitionResult(
+                                        index, errors.apply(topic.name(), index)))
                                 .toList()))
                 .toList();
     }

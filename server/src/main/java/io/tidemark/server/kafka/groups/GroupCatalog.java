@@ -7,18 +7,15 @@ import io.tidemark.kafka.wire.messages.FindCoordinatorMessages;
 import io.tidemark.kafka.wire.messages.FindCoordinatorMessages.Coordinator;
 import io.tidemark.kafka.wire.messages.ListGroupsMessages;
 import io.tidemark.model.ErrorCode;
-import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.api.MetadataApi;
-import io.tidemark.server.api.TopicSelection;
 import io.tidemark.server.kafka.Exchange;
-import io.tidemark.server.kafka.txn.TxnCatalog;
 import io.tidemark.server.kafka.data.Leaders;
+import io.tidemark.server.kafka.txn.TxnCatalog;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Serves FindCoordinator, ListGroups and DeleteGroups, which are the same for both group protocols. */
 final class GroupCatalog {
@@ -37,20 +34,22 @@ final class GroupCatalog {
 
     void find(FindCoordinatorMessages.Request request, Exchange<FindCoordinatorMessages.Response> exchange) {
         switch (request.keyType()) {
-            case GROUP -> Calls.each(
-                    exchange,
-                    request.coordinatorKeys(),
-                    (group, done) -> groups.find(exchange.caller(), group, done),
-                    (group, response) -> response instanceof Response.Located located
-                            ? Leaders.coordinator(metadata, exchange.caller(), group, located.brokerId())
-                            : Coordinator.none(group, Codes.error(response), Codes.message(response)),
-                    FindCoordinatorMessages.Response::new);
+            case GROUP ->
+                Calls.each(
+                        exchange,
+                        request.coordinatorKeys(),
+                        (group, done) -> groups.find(exchange.caller(), group, done),
+                        (group, response) -> response instanceof Response.Located located
+                                ? Leaders.coordinator(metadata, exchange.caller(), group, located.brokerId())
+                                : Coordinator.none(group, Codes.error(response), Codes.message(response)),
+                        FindCoordinatorMessages.Response::new);
             case TRANSACTION -> transactions.find(request, exchange);
-            default -> exchange.respond(
-                    new FindCoordinatorMessages.Response(request.coordinatorKeys().stream()
-                            .map(key -> Coordinator.none(key, KafkaError.INVALID_REQUEST, "unknown key type"))
-                            .toList()),
-                    ErrorCode.INVALID_REQUEST);
+            default ->
+                exchange.respond(
+                        new FindCoordinatorMessages.Response(request.coordinatorKeys().stream()
+                                .map(key -> Coordinator.none(key, KafkaError.INVALID_REQUEST, "unknown key type"))
+                                .toList()),
+                        ErrorCode.INVALID_REQUEST);
         }
     }
 

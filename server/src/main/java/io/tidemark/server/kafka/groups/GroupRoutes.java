@@ -1,9 +1,5 @@
 package io.tidemark.server.kafka.groups;
 
-import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
-import io.tidemark.server.kafka.txn.TxnCatalog;
-import io.tidemark.runtime.Clock;
-import io.tidemark.server.api.BrokerApi;
 import io.tidemark.kafka.wire.messages.ConsumerGroupDescribeMessages;
 import io.tidemark.kafka.wire.messages.ConsumerGroupHeartbeatMessages;
 import io.tidemark.kafka.wire.messages.DeleteGroupsMessages;
@@ -17,9 +13,12 @@ import io.tidemark.kafka.wire.messages.OffsetCommitMessages;
 import io.tidemark.kafka.wire.messages.OffsetDeleteMessages;
 import io.tidemark.kafka.wire.messages.OffsetFetchMessages;
 import io.tidemark.kafka.wire.messages.SyncGroupMessages;
+import io.tidemark.kafka.wire.messages.TxnOffsetCommitMessages;
+import io.tidemark.runtime.Clock;
+import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.GroupApi;
-import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.kafka.Route;
+import io.tidemark.server.kafka.txn.TxnCatalog;
 import java.util.List;
 
 /** The Kafka APIs of consumer groups and their offsets, and FindCoordinator. */

@@ -41,13 +41,14 @@ final class ProducerIdRequests {
     private void allocate(Exchange<Response> exchange) {
         try {
             // Every failure to get a block of ids from the controller is temporary.
-            api.produce().initProducerId(
-                    exchange.caller(),
-                    allocated -> exchange.respond(
-                            allocated.error() == ErrorCode.NONE
-                                    ? new Response(KafkaError.NONE, allocated.producerId(), 0)
-                                    : noId(KafkaError.COORDINATOR_LOAD_IN_PROGRESS),
-                            allocated.error()));
+            api.produce()
+                    .initProducerId(
+                            exchange.caller(),
+                            allocated -> exchange.respond(
+                                    allocated.error() == ErrorCode.NONE
+                                            ? new Response(KafkaError.NONE, allocated.producerId(), 0)
+                                            : noId(KafkaError.COORDINATOR_LOAD_IN_PROGRESS),
+                                    allocated.error()));
         } catch (NotAuthorizedException e) {
             exchange.respond(noId(KafkaError.CLUSTER_AUTHORIZATION_FAILED), ErrorCode.AUTHORIZATION_FAILED);
         }

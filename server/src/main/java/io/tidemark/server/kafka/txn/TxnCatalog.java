@@ -65,7 +65,8 @@ public final class TxnCatalog {
     }
 
     /** Each id once, or a small request could ask for a response of any size. */
-    void describe(DescribeTransactionsMessages.Request request, Exchange<DescribeTransactionsMessages.Response> exchange) {
+    void describe(
+            DescribeTransactionsMessages.Request request, Exchange<DescribeTransactionsMessages.Response> exchange) {
         each(
                 exchange,
                 request.transactionalIds().stream().distinct().toList(),
@@ -97,13 +98,16 @@ public final class TxnCatalog {
     void list(ListTransactionsMessages.Request request, Exchange<ListTransactionsMessages.Response> exchange) {
         Set<String> states = new HashSet<>(request.stateFilters());
         Set<Long> producers = new HashSet<>(request.producerIdFilters());
-        List<String> unknown =
-                request.stateFilters().stream().filter(name -> !STATES.contains(name)).toList();
+        List<String> unknown = request.stateFilters().stream()
+                .filter(name -> !STATES.contains(name))
+                .toList();
         api.transactions().list(exchange.caller(), response -> {
-            List<TxnDescription> all = response instanceof TxnResponse.Listed listed ? listed.transactions() : List.of();
+            List<TxnDescription> all =
+                    response instanceof TxnResponse.Listed listed ? listed.transactions() : List.of();
             var matching = all.stream()
                     .filter(each -> states.isEmpty() || states.contains(name(each.state())))
-                    .filter(each -> producers.isEmpty() || producers.contains(each.producer().id()))
+                    .filter(each -> producers.isEmpty()
+                            || producers.contains(each.producer().id()))
                     .filter(each -> request.durationFilter() < 0 || isOpenFor(each, request.durationFilter()))
                     .map(each -> new ListTransactionsMessages.Transaction(
                             each.transactionalId(), each.producer().id(), name(each.state())))

@@ -43,10 +43,8 @@ public final class TxnErrors {
     public static KafkaError ofOffsetCommit(ErrorCode error, int version) {
         KafkaError plain = ofAddOffsets(error, 0);
         return switch (plain) {
-            case NOT_COORDINATOR,
-                    COORDINATOR_NOT_AVAILABLE,
-                    CONCURRENT_TRANSACTIONS,
-                    COORDINATOR_LOAD_IN_PROGRESS -> ofCommittedOffset(KafkaError.COORDINATOR_LOAD_IN_PROGRESS, version);
+            case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS ->
+                ofCommittedOffset(KafkaError.COORDINATOR_LOAD_IN_PROGRESS, version);
             default -> ofCommittedOffset(plain, version);
         };
     }

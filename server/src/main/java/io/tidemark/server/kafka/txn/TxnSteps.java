@@ -42,7 +42,8 @@ final class TxnSteps {
     }
 
     /** Adds all partitions or none. */
-    void addPartitions(AddPartitionsToTxnMessages.Request request, Exchange<AddPartitionsToTxnMessages.Response> exchange) {
+    void addPartitions(
+            AddPartitionsToTxnMessages.Request request, Exchange<AddPartitionsToTxnMessages.Response> exchange) {
         List<Topic> topics = request.v3AndBelowTopics();
         Consumer<TxnResponse> respond = response -> TxnResults.respond(
                 exchange,
@@ -58,7 +59,8 @@ final class TxnSteps {
                 partitions.add(new TopicPartition(topic.name(), index));
             }
         }
-        var producer = new ProducerIdAndEpoch(request.v3AndBelowProducerId(), (short) request.v3AndBelowProducerEpoch());
+        var producer =
+                new ProducerIdAndEpoch(request.v3AndBelowProducerId(), (short) request.v3AndBelowProducerEpoch());
         var add = new TxnRequest.Add(request.v3AndBelowTransactionalId(), producer, partitions, TxnProtocol.V1);
         api.transactions().call(exchange.caller(), add, respond);
     }
@@ -110,10 +112,11 @@ final class TxnSteps {
 
     void addOffsets(AddOffsetsToTxnMessages.Request request, Exchange<AddOffsetsToTxnMessages.Response> exchange) {
         var producer = new ProducerIdAndEpoch(request.producerId(), (short) request.producerEpoch());
-        api.transactions().addGroup(exchange.caller(), request.transactionalId(), producer, request.groupId(), response -> {
-            KafkaError error = TxnErrors.ofAddOffsets(TxnResults.error(response), exchange.version());
-            TxnResults.respond(exchange, response, new AddOffsetsToTxnMessages.Response(error));
-        });
+        api.transactions()
+                .addGroup(exchange.caller(), request.transactionalId(), producer, request.groupId(), response -> {
+                    KafkaError error = TxnErrors.ofAddOffsets(TxnResults.error(response), exchange.version());
+                    TxnResults.respond(exchange, response, new AddOffsetsToTxnMessages.Response(error));
+                });
     }
 
     void end(EndTxnMessages.Request request, Exchange<EndTxnMessages.Response> exchange) {

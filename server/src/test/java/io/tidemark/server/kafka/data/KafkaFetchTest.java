@@ -1,7 +1,5 @@
 package io.tidemark.server.kafka.data;
 
-import io.tidemark.model.Isolation;
-import io.tidemark.model.AbortedTxn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.core.buffer.ReadLease;
@@ -15,8 +13,10 @@ import io.tidemark.kafka.wire.messages.FetchMessages.Request;
 import io.tidemark.kafka.wire.messages.FetchMessages.Response;
 import io.tidemark.kafka.wire.messages.FetchMessages.Topic;
 import io.tidemark.kafka.wire.messages.LeaderIdAndEpoch;
+import io.tidemark.model.AbortedTxn;
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.record.Placeholder;
@@ -109,8 +109,8 @@ final class KafkaFetchTest {
     @Test
     void shouldSendNoRecordsAndTheTrueEndsAfterAPauseWhenThrottled() {
         completeWith(index -> ErrorCode.THROTTLED);
-        rig.ends =
-                (partition, id, which, epoch) -> new OffsetLookup.Found(which == OffsetLookup.Which.LATEST ? 42 : 40, 0);
+        rig.ends = (partition, id, which, epoch) ->
+                new OffsetLookup.Found(which == OffsetLookup.Which.LATEST ? 42 : 40, 0);
 
         RecordingExchange<Response> exchange = send(12, topic("t", DataRig.ID, 0));
         rig.scheduler.advance(KafkaFetch.THROTTLE_PAUSE.minusMillis(1));
@@ -211,7 +211,8 @@ final class KafkaFetchTest {
         assertThat(passed.get(0).isolation()).isEqualTo(Isolation.READ_COMMITTED);
         assertThat(result.lastStableOffset()).isEqualTo(15);
         assertThat(result.abortedTransactions())
-                .containsExactly(new FetchMessages.AbortedTransaction(8, 2), new FetchMessages.AbortedTransaction(7, 5));
+                .containsExactly(
+                        new FetchMessages.AbortedTransaction(8, 2), new FetchMessages.AbortedTransaction(7, 5));
     }
 
     @Test

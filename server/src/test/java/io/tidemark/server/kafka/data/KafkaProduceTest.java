@@ -103,11 +103,7 @@ final class KafkaProduceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        ", 2, INVALID_REQUIRED_ACKS",
-        ", -2, INVALID_REQUIRED_ACKS",
-        "txn, 1, INVALID_REQUIRED_ACKS"
-    })
+    @CsvSource({", 2, INVALID_REQUIRED_ACKS", ", -2, INVALID_REQUIRED_ACKS", "txn, 1, INVALID_REQUIRED_ACKS"})
     void shouldAppendNothingOfARequestThatIsInvalid(String transactionalId, int acks, KafkaError expected) {
         assertThat(results(rig.send(
                         ProduceMessages.API, 11, new Request(transactionalId, acks, 0, List.of(topic("t", 0, 1))))))

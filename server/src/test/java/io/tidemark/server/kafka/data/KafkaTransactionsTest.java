@@ -30,9 +30,12 @@ final class KafkaTransactionsTest {
 
     @Test
     void shouldNameThePartitionsThatPreventAnAddWithoutRevealingTopics() {
-        Topic[] topics = {new Topic("t", List.of(0, 9)), new Topic("secret", List.of(0)), new Topic(TopicNames.OFFSETS, List.of(0))};
+        Topic[] topics = {
+            new Topic("t", List.of(0, 9)), new Topic("secret", List.of(0)), new Topic(TopicNames.OFFSETS, List.of(0))
+        };
 
-        rig.restrictTo(ON_ID, Access.toTopic(Operation.WRITE, "t"), Access.toTopic(Operation.WRITE, TopicNames.OFFSETS));
+        rig.restrictTo(
+                ON_ID, Access.toTopic(Operation.WRITE, "t"), Access.toTopic(Operation.WRITE, TopicNames.OFFSETS));
         assertThat(add(topics))
                 .containsExactly(
                         KafkaError.OPERATION_NOT_ATTEMPTED,
@@ -48,12 +51,18 @@ final class KafkaTransactionsTest {
     void shouldNeedTheRightToReadAGroupThatIsAdded() {
         rig.restrictTo(ON_ID);
 
-        assertThat(rig.send(AddOffsetsToTxnMessages.API, 4, new AddOffsetsToTxnMessages.Request("id", 1, 0, "g")).response().errorCode())
+        assertThat(rig.send(AddOffsetsToTxnMessages.API, 4, new AddOffsetsToTxnMessages.Request("id", 1, 0, "g"))
+                        .response()
+                        .errorCode())
                 .isEqualTo(KafkaError.GROUP_AUTHORIZATION_FAILED);
     }
 
     private List<KafkaError> add(Topic... topics) {
-        return rig.send(AddPartitionsToTxnMessages.API, 3, new AddPartitionsToTxnMessages.Request("id", 1, 0, List.of(topics)))
+        return rig
+                .send(
+                        AddPartitionsToTxnMessages.API,
+                        3,
+                        new AddPartitionsToTxnMessages.Request("id", 1, 0, List.of(topics)))
                 .response()
                 .resultsByTopicV3AndBelow()
                 .stream()

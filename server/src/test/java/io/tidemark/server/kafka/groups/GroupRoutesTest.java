@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.groups.GroupError;
 import io.tidemark.groups.GroupEvent;
@@ -32,6 +33,7 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.runtime.Cancellable;
+import io.tidemark.server.api.BrokerApi;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.api.MetadataApi;
@@ -61,8 +63,18 @@ final class GroupRoutesTest {
     private final List<Consumer<Response>> waiting = new ArrayList<>();
     private final List<GroupRequest> cancelled = new ArrayList<>();
     private final List<Route<?, ?>> routes = GroupRoutes.routes(
-            new GroupApi(new WaitingCoordinator(), GroupRoutesTest::view, Runnable::run, null),
-            new MetadataApi(GroupRoutesTest::view, "cluster", 1, Map.of(), null));
+            new BrokerApi(
+                    null,
+                    null,
+                    null,
+                    new MetadataApi(GroupRoutesTest::view, "cluster", 1, Map.of(), null),
+                    null,
+                    null,
+                    null,
+                    new GroupApi(new WaitingCoordinator(), GroupRoutesTest::view, Runnable::run, null),
+                    null,
+                    null),
+            new ManualClock());
     private Caller caller = Caller.ANONYMOUS;
 
     @ParameterizedTest
