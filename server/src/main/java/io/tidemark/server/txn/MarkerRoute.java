@@ -71,7 +71,7 @@ public final class MarkerRoute {
                 List.copyOf(byLeader.keySet()),
                 (leader, committed) -> send(cluster, leader, Objects.requireNonNull(byLeader.get(leader)), committed),
                 all -> {
-                    all.forEach(done::addAll);
+                    all.forEach(part -> done.addAll(part));
                     callback.accept(done);
                 });
     }

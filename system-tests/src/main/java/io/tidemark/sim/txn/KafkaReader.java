@@ -20,6 +20,8 @@ import java.util.function.Consumer;
 
 /** A model of Kafka's consumer: it gets batches as they are stored, and drops markers and the transactions of the aborted list itself. */
 final class KafkaReader extends TxnReader {
+    private static final List<TxnTopic> TOPICS = List.of(TxnTopic.values());
+
     private int fetches;
 
     private record Fetched(List<BatchMark> batches, List<AbortedTxn> aborted) {}
@@ -30,7 +32,7 @@ final class KafkaReader extends TxnReader {
 
     @Override
     void poll() {
-        TxnTopic topic = TxnTopic.values()[fetches++ % TxnTopic.values().length];
+        TxnTopic topic = TOPICS.get(fetches++ % TOPICS.size());
         long from = position(topic);
         List<ConsumerFetch.Entry> entries =
                 List.of(new ConsumerFetch.Entry(topic.partition(), -1, from, -1, plan.maxBytes()));

@@ -116,7 +116,7 @@ final class TxnClient {
                 call.partition(),
                 partition -> cluster.leader(partition).orElseGet(() -> random.pick(cluster.brokerIds()))));
         this.<Result<T>>send(
-                call.kind(), host, transaction, reply -> call.server().serve(host, reply::accept), received -> {
+                call.kind(), host, transaction, reply -> call.server().serve(host, reply), received -> {
                     Result<T> result = received == null ? Result.failed(ErrorCode.REQUEST_TIMED_OUT) : received;
                     if (result.error() != ErrorCode.NONE) {
                         leaders.remove(call.partition());
