@@ -2,7 +2,6 @@ package io.tidemark.kafkatests;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -32,7 +31,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -223,20 +221,9 @@ final class KafkaClientsIT {
         assertThat(results).as("%s", expected.keySet()).containsExactlyElementsOf(expected.values());
     }
 
-    @Test
-    @Order(5)
-    void shouldRefuseTransactionsAtOnceAndSayWhy() {
-        assumeFalse(PEER, "Kafka has transactions");
-        try (var producer = producer(Map.of("transactional.id", "payments", "max.block.ms", 20_000))) {
-            assertThatThrownBy(producer::initTransactions)
-                    .isExactlyInstanceOf(KafkaException.class)
-                    .hasMessageContaining("Tidemark does not support transactions");
-        }
-    }
-
     /** The last test, because it leaves a broker dead. */
     @Test
-    @Order(6)
+    @Order(5)
     void shouldProduceAndConsumeThroughTheKillOfTheLeader() throws Exception {
         // given
         assumeFalse(PEER, "Kafka runs with one broker");

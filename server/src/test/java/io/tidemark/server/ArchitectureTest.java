@@ -21,6 +21,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.tidemark.replication..",
             "io.tidemark.coordination..",
             "io.tidemark.groups..",
+            "io.tidemark.txn..",
             "io.tidemark.server..",
             "io.tidemark.kafka.wire..",
             "io.tidemark.client.."
@@ -70,7 +71,7 @@ final class ArchitectureTest extends ArchitectureContract {
     void shouldAssembleABrokerWithoutATransportOrAThread() {
         check(noClasses()
                 .that()
-                .resideInAPackage("io.tidemark.server.broker..")
+                .resideInAnyPackage("io.tidemark.server.broker..", "io.tidemark.server.txn..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +123,12 @@ public final class SimHost implements NetworkPeer {
             throw new IllegalStateException("nobody listens at " + id);
         }
         return there;
+    }
+
+    /** Defers a response of its process until the checks have seen this event. The response is lost if the process ends in the event. */
+    public <A extends @Nullable Object> Consumer<A> afterChecks(Consumer<A> reply) {
+        ProcessThreads threads = running().threads();
+        return response -> threads.schedule(Duration.ZERO, () -> reply.accept(response));
     }
 
     /** Starts a process on what the disk holds, if none is there. */

@@ -10,10 +10,14 @@ import io.tidemark.coordination.controller.BrokerCommands;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.log.LogDirectories;
 import io.tidemark.core.runtime.KafkaStorageException;
+import io.tidemark.groups.GroupCoordinator;
 import io.tidemark.model.Endpoint;
 import io.tidemark.replication.ReplicationAssembly;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
+import io.tidemark.server.api.FileComparisons;
+import io.tidemark.server.api.GroupApi;
+import io.tidemark.server.api.MetadataApi;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.server.broker.BrokerContext;
 import io.tidemark.server.broker.BrokerLifecycle;
@@ -28,6 +32,7 @@ import io.tidemark.sim.check.StartsFromRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -35,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A broker process in the simulator: the shipped {@link BrokerAssembly} on simulated threads, messages, disk and ZooKeeper. */
 public final class SimProcess {
+    /** Never used: it would start its thread for the first comparison. */
+    private static final FileComparisons NO_FILE = FileComparisons.start(() -> BrokerConfig.parse(new TreeMap<>()));
+
     private final SimSurroundings around;
     private final ProcessThreads threads;
     private final Endpoint endpoint;
@@ -199,6 +207,16 @@ public final class SimProcess {
     /** Its view of the cluster. */
     public MetadataCache metadata() {
         return metadata;
+    }
+
+    /** The request layer's metadata, for the services that run without a transport. */
+    public MetadataApi metadataApi() {
+        return new MetadataApi(metadata::view, broker().identity().clusterId(), threads.id(), new TreeMap<>(), NO_FILE);
+    }
+
+    /** The same for groups. */
+    public GroupApi groupApi(GroupCoordinator coordinator) {
+        return new GroupApi(coordinator, metadata::view, Runnable::run, threads);
     }
 
     /** Sends a request to this broker's controller. */

@@ -59,6 +59,7 @@ final class ProducerStates {
     /** Far longer than a verified batch takes to reach the log. */
     static final Duration MARKER_GUARD = Duration.ofMinutes(2);
 
+    private static final int MAX_SPARED = 256;
     private static final long NEVER = Long.MIN_VALUE;
 
     private final LinkedHashMap<Long, ProducerState> byId = new LinkedHashMap<>();
@@ -114,6 +115,11 @@ final class ProducerStates {
         return firstAbortOffset;
     }
 
+    /** Whether the log is known to have held a transactional batch or a marker. */
+    boolean hasTransactions() {
+        return lastTransactionalOffset >= 0;
+    }
+
     boolean hasAborts() {
         return firstAbortOffset != Long.MAX_VALUE;
     }
@@ -147,7 +153,8 @@ final class ProducerStates {
      * inside a transaction, and a retry from an earlier one has an old number.
      */
     Verdict checkTransactional(Iterable<RecordBatch> batches, UnknownProducers unknown) {
-        return check(batches, unknown == UnknownProducers.NEW_ONLY ? UnknownProducers.FROM_SEQUENCE_ZERO : unknown, true);
+        return check(
+                batches, unknown == UnknownProducers.NEW_ONLY ? UnknownProducers.FROM_SEQUENCE_ZERO : unknown, true);
     }
 
     private Verdict check(Iterable<RecordBatch> batches, UnknownProducers unknown, boolean transactional) {
@@ -210,7 +217,8 @@ final class ProducerStates {
         return new Verdict.Refused(
                 ErrorCode.INVALID_TXN_STATE,
                 "the batch does not belong to the transaction that producer " + known.producerId()
-                        + " has open in epoch " + known.epoch() + " since offset " + known.txn().firstOffset());
+                        + " has open in epoch " + known.epoch() + " since offset "
+                        + known.txn().firstOffset());
     }
 
     private Verdict checkUnknown(RecordBatch batch, UnknownProducers unknown) {
@@ -335,17 +343,7 @@ final class ProducerStates {
     }
 
     private void evictOne() {
-        ProducerState victim = null;
-        for (ProducerState state : byId.values()) {
-            if (isPinned(state)) {
-                continue;
-            }
-            if (!isGuarded(state)) {
-                victim = state;
-                break;
-            }
-            victim = victim == null ? state : victim;
-        }
+        ProducerState victim = nextVictim();
         if (victim == null) {
             return;
         }
@@ -356,6 +354,25 @@ final class ProducerStates {
         byId.remove(victim.producerId());
         evicted.add(victim.producerId());
         share.hit();
+    }
+
+    /** The one that was silent longest and is not guarded; if the first few all are, the first of them. */
+    private @Nullable ProducerState nextVictim() {
+        ProducerState firstGuarded = null;
+        int spared = 0;
+        for (ProducerState state : byId.values()) {
+            if (isPinned(state)) {
+                continue;
+            }
+            if (!isGuarded(state)) {
+                return state;
+            }
+            firstGuarded = firstGuarded == null ? state : firstGuarded;
+            if (++spared == MAX_SPARED) {
+                break;
+            }
+        }
+        return firstGuarded;
     }
 
     private boolean isPinned(ProducerState state) {
@@ -384,7 +401,8 @@ final class ProducerStates {
     ProducerSnapshot snapshot(LogEnd end, int precedingBytes) {
         ProducerSnapshot.Transactions transactions =
                 new ProducerSnapshot.Transactions(lastTransactionalOffset, firstAbortOffset, unstable.ended());
-        return new ProducerSnapshot(end.offset(), end.lastEpoch(), precedingBytes, byId.values(), evicted, transactions);
+        return new ProducerSnapshot(
+                end.offset(), end.lastEpoch(), precedingBytes, byId.values(), evicted, transactions);
     }
 
     /**
@@ -421,7 +439,8 @@ final class ProducerStates {
         int before = byId.size();
         lastExpiryMs = nowMs;
         byId.values()
-                .removeIf(state -> state.hasBeenSilent(nowMs, limit.toMillis()) && !isPinned(state) && !isGuarded(state));
+                .removeIf(
+                        state -> state.hasBeenSilent(nowMs, limit.toMillis()) && !isPinned(state) && !isGuarded(state));
         share.set(byId.size());
         if (unguardedSinceMs == NEVER) {
             unguardedSinceMs = nowMs;

@@ -63,7 +63,7 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.INVALID_TOPIC,
                     "the topic name is invalid or reserved for internal use",
-                    "Use at most 249 letters, digits, dots, underscores and hyphens. Only brokers write to __consumer_offsets."),
+                    "Use at most 249 letters, digits, dots, underscores and hyphens. Only brokers write to __consumer_offsets and __transaction_state."),
             entry(
                     ErrorCode.NOT_ENOUGH_REPLICAS,
                     "fewer replicas are in sync than min.insync.replicas, so the acks=all write was rejected",
@@ -215,12 +215,13 @@ public final class ErrorGuide {
                     "Clients find the new coordinator automatically; if it persists, see tidemark cluster health."),
             entry(
                     ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                    "the group's partition of __consumer_offsets has no leader or too few in-sync replicas, or the "
-                            + "topic cannot be created",
-                    "Restore the missing brokers; a small cluster needs a lower offsets.topic.replication.factor."),
+                    "the coordinator's partition of __consumer_offsets or __transaction_state has no leader or too few "
+                            + "in-sync replicas, or the topic cannot be created",
+                    "Restore the missing brokers; a small cluster needs a lower offsets.topic.replication.factor and "
+                            + "transaction.state.log.replication.factor."),
             entry(
                     ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-                    "the coordinator is loading its groups after a leader change",
+                    "the coordinator is loading its state after a leader change",
                     "Retry shortly, or increase --timeout."),
             entry(
                     ErrorCode.INVALID_GROUP_ID,
@@ -270,15 +271,42 @@ public final class ErrorGuide {
                     ErrorCode.OFFSET_METADATA_TOO_LARGE,
                     "the metadata of an offset is longer than offset.metadata.max.bytes",
                     "Commit shorter metadata, or raise offset.metadata.max.bytes."),
-entry(ErrorCode.INVALID_TXN_STATE, "the transaction is not in a state that allows the request: it has ended, or ended the other way", "Abort the transaction, and begin a new one."),
-entry(ErrorCode.INVALID_PRODUCER_ID_MAPPING, "the transactional id has expired, or has another producer id", "Create a new producer."),
-entry(ErrorCode.INVALID_TRANSACTION_TIMEOUT, "the transaction timeout is not positive, or exceeds transaction.max.timeout.ms", "Lower the producer's transaction.timeout.ms."),
-entry(ErrorCode.CONCURRENT_TRANSACTIONS, "the producer's previous transaction is still being completed", "Retry; if it persists, see tidemark txn describe."),
-entry(ErrorCode.PRODUCER_FENCED, "another producer has taken over the transactional id, or an operator aborted its transaction", "Close this producer; give each running producer its own transactional id."),
-entry(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, "the coordinator knows no such transactional id", "List the ids with tidemark txn list."),
-entry(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "the principal may not use this transactional id", "Allow WRITE on the transactional id with tidemark acl."),
-entry(ErrorCode.UNSTABLE_OFFSET_COMMIT, "an open transaction has committed offsets for the partition", "Retry; if it persists, see tidemark txn list."),
-entry(ErrorCode.FORMAT_TOO_OLD, "the cluster's storage format does not have the feature", "Upgrade all brokers, then run tidemark cluster upgrade-format."));
+            entry(
+                    ErrorCode.INVALID_TXN_STATE,
+                    "the transaction is not in a state that allows the request: it has ended, or ended the other way",
+                    "Abort the transaction, and begin a new one."),
+            entry(
+                    ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+                    "the transactional id has expired, or has another producer id",
+                    "Create a new producer."),
+            entry(
+                    ErrorCode.INVALID_TRANSACTION_TIMEOUT,
+                    "the transaction timeout is not positive, or exceeds transaction.max.timeout.ms",
+                    "Lower the producer's transaction.timeout.ms."),
+            entry(
+                    ErrorCode.CONCURRENT_TRANSACTIONS,
+                    "the producer's previous transaction is still being completed",
+                    "Retry; if it persists, see tidemark txn describe."),
+            entry(
+                    ErrorCode.PRODUCER_FENCED,
+                    "another producer has taken over the transactional id, or an operator aborted its transaction",
+                    "Close this producer; give each running producer its own transactional id."),
+            entry(
+                    ErrorCode.TRANSACTIONAL_ID_NOT_FOUND,
+                    "the coordinator knows no such transactional id",
+                    "List the ids with tidemark txn list."),
+            entry(
+                    ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    "the principal may not use this transactional id",
+                    "Allow WRITE on the transactional id with tidemark acl."),
+            entry(
+                    ErrorCode.UNSTABLE_OFFSET_COMMIT,
+                    "an open transaction has committed offsets for the partition",
+                    "Retry; if it persists, see tidemark txn list."),
+            entry(
+                    ErrorCode.FORMAT_TOO_OLD,
+                    "the cluster's storage format does not have the feature",
+                    "Upgrade all brokers, then run tidemark cluster upgrade-format."));
 
     private ErrorGuide() {}
 

@@ -18,7 +18,8 @@ final class GroupMetrics {
         rebalances = Counter.builder("tidemark.group.rebalances")
                 .description("assignments that were made for groups")
                 .register(registry);
-        groups = new StateGauges<>(registry, "tidemark.groups", "groups that this broker coordinates", GroupState.values());
+        groups = new StateGauges<>(
+                registry, "tidemark.groups", "groups that this broker coordinates", GroupState.values());
     }
 
     void census(List<GroupDecider> loaded) {

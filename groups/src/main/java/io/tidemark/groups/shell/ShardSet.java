@@ -58,7 +58,8 @@ public final class ShardSet<D extends Decider<E, R>, E, R> {
 
     private void open(int partition, GroupLog log) {
         if (!terms.containsKey(partition)) {
-            ShardTerm<D, E, R> term = new ShardTerm<>(context, log, partition, () -> kind.replays().apply(partition, log));
+            ShardTerm<D, E, R> term = new ShardTerm<>(
+                    context, log, partition, () -> kind.replays().apply(partition, log));
             terms.put(partition, term);
             term.load();
         }
@@ -86,7 +87,8 @@ public final class ShardSet<D extends Decider<E, R>, E, R> {
     }
 
     private void route(Optional<ShardTerm<D, E, R>> term, long token, E request) {
-        term.ifPresentOrElse(found -> found.submit(token, request), () -> context.respond(token, context.notCoordinator));
+        term.ifPresentOrElse(
+                found -> found.submit(token, request), () -> context.respond(token, context.notCoordinator));
     }
 
     /**
@@ -95,15 +97,24 @@ public final class ShardSet<D extends Decider<E, R>, E, R> {
      * @param request makes one from its token
      * @param success the type of a response that is no failure
      */
-    public <P extends R> void gather(LongFunction<E> request, Class<P> success, Function<Stream<P>, R> merge, Consumer<R> callback) {
+    public <P extends R> void gather(
+            LongFunction<E> request, Class<P> success, Function<Stream<P>, R> merge, Consumer<R> callback) {
         long token = newToken();
         enqueue(token, callback, () -> {
-            List<CompletableFuture<R>> parts = leading().map(term -> ask(term, request)).toList();
-            var unused = CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new)).thenRun(() -> {
-                List<R> responses = parts.stream().map(CompletableFuture::join).toList();
-                Optional<R> failure = responses.stream().filter(part -> !success.isInstance(part)).findFirst();
-                context.respond(token, failure.orElseGet(() -> merge.apply(responses.stream().map(success::cast))));
-            });
+            List<CompletableFuture<R>> parts =
+                    leading().map(term -> ask(term, request)).toList();
+            var unused = CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> {
+                        List<R> responses =
+                                parts.stream().map(CompletableFuture::join).toList();
+                        Optional<R> failure = responses.stream()
+                                .filter(part -> !success.isInstance(part))
+                                .findFirst();
+                        context.respond(
+                                token,
+                                failure.orElseGet(
+                                        () -> merge.apply(responses.stream().map(success::cast))));
+                    });
         });
     }
 
@@ -150,7 +161,9 @@ public final class ShardSet<D extends Decider<E, R>, E, R> {
 
     /** A loaded shard, unless it waits for a write. Confined to the loop. */
     public Optional<D> idle(int partition) {
-        return Optional.ofNullable(terms.get(partition)).filter(ShardTerm::isIdle).flatMap(ShardTerm::shard);
+        return Optional.ofNullable(terms.get(partition))
+                .filter(ShardTerm::isIdle)
+                .flatMap(ShardTerm::shard);
     }
 
     private Stream<ShardTerm<D, E, R>> leading() {

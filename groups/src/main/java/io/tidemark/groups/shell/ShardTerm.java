@@ -50,7 +50,8 @@ final class ShardTerm<D extends Decider<E, R>, E, R> {
         this.replays = replays;
         this.name = context.names.topic() + "-" + partition;
         this.noun = context.names.noun();
-        this.loading = context.failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "the coordinator is loading the " + noun);
+        this.loading =
+                context.failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "the coordinator is loading the " + noun);
         this.refusal = loading;
         this.log = log;
     }
@@ -99,7 +100,7 @@ final class ShardTerm<D extends Decider<E, R>, E, R> {
         charge(shard == null ? replay.heapBytes() : shard.heapBytes());
         // A broker must be able to take over the shards of another one, so a load may exceed the limit.
         if (heapBytes > 0 && context.heapBytes / 2 > context.maxHeapBytes) {
-            unavailable("this broker's " + noun + "s would exceed twice " + context.names.memorySetting(), READ_RETRY);
+            unavailable("this broker's " + noun + "s would exceed twice " + context.names.memoryLimit(), READ_RETRY);
         } else if (shard == null) {
             read(loader, replay);
         } else {
@@ -152,9 +153,17 @@ final class ShardTerm<D extends Decider<E, R>, E, R> {
         } else if (loaded == null) {
             context.respond(token, refusal);
         } else if (loaded.writer().isFull() && !loaded.shard().ignoresBacklog(request)) {
-            context.respond(token, context.unavailable("too many writes to the " + context.names.topicLabel() + " are waiting for its replicas"));
+            context.respond(
+                    token,
+                    context.unavailable(
+                            "too many writes to the " + context.names.topicLabel() + " are waiting for its replicas"));
         } else {
-            decide(request, () -> context.respond(token, context.failure(ErrorCode.UNKNOWN_SERVER_ERROR, "the coordinator failed; see the broker's log")));
+            decide(
+                    request,
+                    () -> context.respond(
+                            token,
+                            context.failure(
+                                    ErrorCode.UNKNOWN_SERVER_ERROR, "the coordinator failed; see the broker's log")));
         }
     }
 
@@ -171,7 +180,8 @@ final class ShardTerm<D extends Decider<E, R>, E, R> {
         ShardWriter<R> writer = loaded.writer();
         Now now = context.now();
         try {
-            OptionalLong deadlineMs = shard.decide(event, now, context.heapBytes - heapBytes, writer, loaded.feedback());
+            OptionalLong deadlineMs =
+                    shard.decide(event, now, context.heapBytes - heapBytes, writer, loaded.feedback());
             charge(shard.heapBytes());
             writer.flush();
             deadlineMs.ifPresent(atMs -> scheduleTick(shard, atMs, now));

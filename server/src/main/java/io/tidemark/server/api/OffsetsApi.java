@@ -2,6 +2,7 @@ package io.tidemark.server.api;
 
 import io.tidemark.model.Access;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.OffsetLookup;
@@ -55,10 +56,11 @@ public final class OffsetsApi {
         }
     }
 
-    /** The high watermark, as {@link #list} gives it. Needs DESCRIBE on the topic. */
-    public OffsetLookup latest(Caller caller, TopicPartition partition, @Nullable TopicId topicId) {
-        return Objects.requireNonNull(
-                withoutSearch(caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0)));
+    /** The high watermark or last stable offset, as {@link #list} gives it. Needs DESCRIBE on the topic. */
+    public OffsetLookup latest(
+            Caller caller, TopicPartition partition, @Nullable TopicId topicId, Isolation isolation) {
+        return Objects.requireNonNull(withoutSearch(
+                caller, new OffsetQuery(partition, topicId, -1, OffsetQuery.Position.LATEST, 0, isolation)));
     }
 
     /**
@@ -93,7 +95,11 @@ public final class OffsetsApi {
             case EARLIEST ->
                 ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.EARLIEST, query.leaderEpoch());
             case LATEST ->
-                ends.lookup(query.partition(), query.topicId(), OffsetLookup.Which.endFor(query.isolation()), query.leaderEpoch());
+                ends.lookup(
+                        query.partition(),
+                        query.topicId(),
+                        OffsetLookup.Which.endFor(query.isolation()),
+                        query.leaderEpoch());
             case TIMESTAMP, MAX_TIMESTAMP -> null;
         };
     }

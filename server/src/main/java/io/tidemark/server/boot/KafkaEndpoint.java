@@ -22,6 +22,7 @@ import io.tidemark.server.kafka.admin.AdminRoutes;
 import io.tidemark.server.kafka.data.DataRoutes;
 import io.tidemark.server.kafka.groups.GroupRoutes;
 import io.tidemark.server.kafka.sasl.SaslMechanism;
+import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.tidemark.server.kafka.users.UserRoutes;
 import io.tidemark.server.metrics.LoadMeters;
 import io.tidemark.server.security.CertificateJudge;
@@ -64,7 +65,8 @@ final class KafkaEndpoint {
     private List<Route<?, ?>> routes(BrokerApi api) {
         List<Route<?, ?>> routes = new ArrayList<>(
                 DataRoutes.routes(api, runtime.scheduler(), config.kafka().autoCreateTopics()));
-        routes.addAll(GroupRoutes.routes(api.groups(), api.metadata()));
+        routes.addAll(GroupRoutes.routes(api, runtime.clock()));
+        routes.addAll(TxnRoutes.routes(api, runtime.clock()));
         routes.addAll(UserRoutes.routes(api.users()));
         routes.addAll(AdminRoutes.routes(
                 api, config.brokerId(), runtime.scheduler(), runtime.clock(), runtime.randomness("kafka")));
@@ -83,7 +85,7 @@ final class KafkaEndpoint {
                 new InFlightBytes(config.requests().clientBudgetBytes()),
                 budgets);
         return new KafkaContext(
-                new Routes(routes(api)),
+                new Routes(routes(api), api.transactions()::isEnabled),
                 limits,
                 new RequestMeters(runtime.registry(), runtime.clock()),
                 new Disconnects(runtime.registry(), refusals(), runtime.clock()),

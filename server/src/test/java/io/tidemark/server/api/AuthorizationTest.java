@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.groups.GroupCoordinator;
@@ -19,10 +20,13 @@ import io.tidemark.model.AclChange;
 import io.tidemark.model.AclPolicy;
 import io.tidemark.model.BrokerPolicy;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.Isolation;
 import io.tidemark.model.Principal;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.replication.partition.OffsetLookup;
 import io.tidemark.replication.produce.Produce;
@@ -33,6 +37,9 @@ import io.tidemark.server.grpc.control.AdminMethods;
 import io.tidemark.server.lag.ClusterLags;
 import io.tidemark.server.lag.LagRoute;
 import io.tidemark.server.metadata.ClusterView;
+import io.tidemark.server.txn.TxnService;
+import io.tidemark.txn.TxnRequest;
+import io.tidemark.txn.TxnResponse;
 import io.tidemark.wire.v1.DeleteRecordsRequest;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -86,7 +93,8 @@ final class AuthorizationTest {
             new GroupApi(spy(GroupCoordinator.class), spy(Supplier.class), spy(Executor.class), spy(Scheduler.class)),
             new LagApi(
                     spy(GroupCoordinator.class),
-                    new ClusterLags(spy(Supplier.class), spy(LagRoute.class), spy(EventLoop.class))));
+                    new ClusterLags(spy(Supplier.class), spy(LagRoute.class), spy(EventLoop.class))),
+            new TransactionApi(spy(TxnService.class), spy(Supplier.class)));
 
     @FunctionalInterface
     private interface Call {
@@ -99,8 +107,13 @@ final class AuthorizationTest {
                 .flatMap(part -> Stream.of(part.getType().getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .map(AuthorizationTest::name)
-                // A token or a lease reveals nothing, and a listing is filtered instead of refused: see GroupApiTest.
-                .filter(name -> !List.of("FetchApi.lease", "GroupApi.newToken", "GroupApi.list")
+                // A token, a lease or the format reveals nothing, and a listing is filtered instead of refused.
+                .filter(name -> !List.of(
+                                "FetchApi.lease",
+                                "GroupApi.newToken",
+                                "GroupApi.list",
+                                "TransactionApi.isEnabled",
+                                "TransactionApi.list")
                         .contains(name));
     }
 
@@ -149,6 +162,7 @@ final class AuthorizationTest {
         allow(Access.toTopic(Operation.READ, SECRET.topic()));
         FetchPort revoking = (request, callback) -> {
             assertThat(request.skipEmptyBatches()).isTrue();
+            assertThat(request.isolation()).isEqualTo(Isolation.READ_COMMITTED);
             acls.clear();
             callback.accept(List.of(
                     new ConsumerFetch.Result(SECRET, ErrorCode.NONE, "", 1, 0, ByteBuffer.allocate(9), null, -1, -1)));
@@ -243,7 +257,8 @@ final class AuthorizationTest {
             case "OffsetsApi.list" ->
                 () -> api.offsets().list(caller, queries, () -> true, all -> all.forEach(this::note));
             case "OffsetsApi.endOfEpoch" -> () -> note(api.offsets().endOfEpoch(caller, SECRET, 0, -1));
-            case "OffsetsApi.latest" -> () -> note(api.offsets().latest(caller, SECRET, null));
+            case "OffsetsApi.latest" ->
+                () -> note(api.offsets().latest(caller, SECRET, null, Isolation.READ_COMMITTED));
             case "MetadataApi.lookUp" ->
                 () -> new MetadataApi(() -> ClusterView.EMPTY, "cluster", 1, Map.of(), null)
                         .lookUp(caller, new TopicSelection.ByName(List.of("secret")))
@@ -279,6 +294,25 @@ final class AuthorizationTest {
                 () -> GroupApiTest.RIGHTS
                         .keySet()
                         .forEach(each -> api.groups().call(caller, each, this::noteGroupRefusal));
+            default -> transactionCall(operation);
+        };
+    }
+
+    private Call transactionCall(String operation) {
+        TransactionApi transactions = api.transactions();
+        ProducerIdAndEpoch producer = new ProducerIdAndEpoch(1, (short) 0);
+        var transaction = new Produce.Transaction("secret", TxnProtocol.V2);
+        return switch (operation) {
+            case "TransactionApi.find" -> () -> transactions.find(caller, "secret", this::noteIdRefusal);
+            case "TransactionApi.call" ->
+                () -> transactions.call(caller, new TxnRequest.Describe("secret"), this::noteIdRefusal);
+            case "TransactionApi.addGroup" ->
+                () -> transactions.addGroup(caller, "secret", producer, "g", this::noteIdRefusal);
+            case "TransactionApi.commitOffsets" ->
+                () -> transactions.commitOffsets(caller, transaction, producer, null, this::noteIdRefusal, null);
+            case "TransactionApi.producers" ->
+                () -> errors.add(transactions.producers(caller, SECRET).error());
+            case "TransactionApi.abortOpenAt" -> () -> transactions.abortOpenAt(caller, SECRET, 0, errors::add);
             default -> throw new AssertionError(operation + " needs a case in this test");
         };
     }
@@ -330,6 +364,11 @@ final class AuthorizationTest {
         errors.add(ErrorCode.AUTHORIZATION_FAILED);
     }
 
+    private void noteIdRefusal(TxnResponse response) {
+        assertThat(((TxnResponse.Failed) response).error()).isEqualTo(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        errors.add(ErrorCode.AUTHORIZATION_FAILED);
+    }
+
     private void allow(Access access) {
         acls.add(new Acl(Acl.Permission.ALLOW, "eve", access));
     }
@@ -339,7 +378,14 @@ final class AuthorizationTest {
     }
 
     private static ConsumerFetch.Request fetch() {
-        return new ConsumerFetch.Request(0, 0, 99, List.of(new ConsumerFetch.Entry(SECRET, -1, 0, -1, 99)), true);
+        return new ConsumerFetch.Request(
+                0,
+                0,
+                99,
+                List.of(new ConsumerFetch.Entry(SECRET, -1, 0, -1, 99)),
+                true,
+                ReadLease.NONE,
+                Isolation.READ_COMMITTED);
     }
 
     private static String name(Method method) {

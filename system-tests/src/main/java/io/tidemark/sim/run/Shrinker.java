@@ -4,6 +4,7 @@ import io.tidemark.sim.plan.ClientPlan;
 import io.tidemark.sim.plan.MemberPlan;
 import io.tidemark.sim.plan.SimPlan;
 import io.tidemark.sim.plan.TimedFault;
+import io.tidemark.sim.plan.TxnClientPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -50,6 +51,7 @@ public final class Shrinker {
         dropFaults();
         dropClients();
         dropMembers();
+        dropTxnClients();
         cutLength();
         eachFault(Shrinker::shorter);
         eachFault(Shrinker::rounder);
@@ -107,6 +109,14 @@ public final class Shrinker {
         for (MemberPlan member : best.members()) {
             attempt(best.withMembers(best.members().stream()
                     .filter(other -> !other.equals(member))
+                    .toList()));
+        }
+    }
+
+    private void dropTxnClients() {
+        for (TxnClientPlan client : best.transactions()) {
+            attempt(best.withTransactions(best.transactions().stream()
+                    .filter(other -> !other.equals(client))
                     .toList()));
         }
     }

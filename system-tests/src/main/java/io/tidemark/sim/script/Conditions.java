@@ -13,10 +13,13 @@ import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.plan.Link;
 import io.tidemark.sim.plan.Target;
 import io.tidemark.sim.run.Roles;
+import io.tidemark.sim.txn.ScriptedProducer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Looks whether what a scenario waits for is there. */
@@ -27,6 +30,7 @@ final class Conditions {
     private final ClusterLevers levers;
     private final Roles roles;
     private final Gates gates;
+    private final SortedMap<Integer, ScriptedProducer> producers = new TreeMap<>();
 
     Conditions(SimCluster cluster, ClusterLevers levers, Gates gates) {
         this.cluster = cluster;
@@ -38,6 +42,15 @@ final class Conditions {
     /** The host that is meant; throws {@link Failure} if nobody has the role. */
     int host(Target target) {
         return roles.resolve(target).orElseThrow(() -> new Failure("no broker is " + target.text()));
+    }
+
+    void add(int id, ScriptedProducer producer) {
+        producers.put(id, producer);
+    }
+
+    /** Throws {@link Failure} if none was started. */
+    ScriptedProducer producer(int id) {
+        return Optional.ofNullable(producers.get(id)).orElseThrow(() -> new Failure("no txn-producer " + id));
     }
 
     Gates.Place place(MessageKind kind, Link link) {
@@ -59,6 +72,9 @@ final class Conditions {
         }
         if (condition instanceof Condition.Waiting waiting) {
             return gates.waiting(place(waiting.kind(), waiting.link())) >= waiting.count();
+        }
+        if (condition instanceof Condition.TxnState txn) {
+            return producer(txn.producer()).state().equals(txn.state());
         }
         return holdsOfCluster(condition);
     }
@@ -98,6 +114,9 @@ final class Conditions {
         }
         if (condition instanceof Condition.Acknowledged) {
             return "acknowledged are " + cluster.acked().all();
+        }
+        if (condition instanceof Condition.TxnState txn) {
+            return "it is " + producer(txn.producer()).state();
         }
         return "it does not hold";
     }

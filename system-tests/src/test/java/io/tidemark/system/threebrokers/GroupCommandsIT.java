@@ -49,10 +49,18 @@ final class GroupCommandsIT extends CommandsIT {
         return new ThreeBrokers(
                 directory,
                 Map.of(
-                        "kafka.listeners", "127.0.0.1:0",
-                        "offsets.topic.num.partitions", "3",
-                        "offsets.topic.replication.factor", "1",
-                        "group.initial.rebalance.delay.ms", "0"));
+                        "kafka.listeners",
+                        "127.0.0.1:0",
+                        "offsets.topic.num.partitions",
+                        "3",
+                        "transaction.state.log.num.partitions",
+                        "3",
+                        "offsets.topic.replication.factor",
+                        "1",
+                        "transaction.state.log.replication.factor",
+                        "1",
+                        "group.initial.rebalance.delay.ms",
+                        "0"));
     }
 
     @BeforeAll
@@ -293,7 +301,7 @@ final class GroupCommandsIT extends CommandsIT {
         return new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT);
     }
 
-    private static List<String> finish(Process process) throws Exception {
+    static List<String> finish(Process process) throws Exception {
         try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
             assertThat(process.onExit()).succeedsWithin(ThreeBrokersIT.PATIENCE).returns(0, Process::exitValue);
             return out.lines().toList();

@@ -30,13 +30,18 @@ public final class TxnCodec {
 
     public static ByteBuffer key(String transactionalId) {
         byte[] id = transactionalId.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(4 + id.length).putShort(KEY_VERSION).putShort((short) id.length).put(id).flip();
+        return ByteBuffer.allocate(4 + id.length)
+                .putShort(KEY_VERSION)
+                .putShort((short) id.length)
+                .put(id)
+                .flip();
     }
 
     public static ByteBuffer value(StoredTxn txn) {
         TransactionValue.Builder out = TransactionValue.newBuilder()
                 .setProducer(toStored(txn.producer()))
-                .setState(TransactionValue.State.valueOf(STATE_PREFIX + txn.state().name()))
+                .setState(TransactionValue.State.valueOf(
+                        STATE_PREFIX + txn.state().name()))
                 .setNumber(txn.number())
                 .setTimeoutMs(txn.timeoutMs())
                 .setSinceMs(txn.sinceMs());
@@ -50,12 +55,16 @@ public final class TxnCodec {
         for (Outcome each : txn.history()) {
             out.addHistory(TransactionValue.Outcome.newBuilder()
                     .setProducer(toStored(each.producer()))
-                    .setCause(TransactionValue.Cause.valueOf(CAUSE_PREFIX + each.cause().name()))
+                    .setCause(TransactionValue.Cause.valueOf(
+                            CAUSE_PREFIX + each.cause().name()))
                     .setCommitted(each.committed())
                     .setSuccessor(toStored(each.successor())));
         }
         byte[] message = out.build().toByteArray();
-        return ByteBuffer.allocate(2 + message.length).putShort(VALUE_VERSION).put(message).flip();
+        return ByteBuffer.allocate(2 + message.length)
+                .putShort(VALUE_VERSION)
+                .put(message)
+                .flip();
     }
 
     /**
@@ -72,7 +81,9 @@ public final class TxnCodec {
             }
             byte[] id = new byte[Short.toUnsignedInt(key.getShort())];
             key.get(id);
-            return new TxnRecord(new String(id, StandardCharsets.UTF_8), valueBytes == null ? null : decodeValue(valueBytes.duplicate()));
+            return new TxnRecord(
+                    new String(id, StandardCharsets.UTF_8),
+                    valueBytes == null ? null : decodeValue(valueBytes.duplicate()));
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("a key or value is too short", e);
         } catch (InvalidProtocolBufferException e) {
@@ -117,7 +128,10 @@ public final class TxnCodec {
     }
 
     private static TransactionValue.Producer toStored(ProducerIdAndEpoch producer) {
-        return TransactionValue.Producer.newBuilder().setId(producer.id()).setEpoch(producer.epoch()).build();
+        return TransactionValue.Producer.newBuilder()
+                .setId(producer.id())
+                .setEpoch(producer.epoch())
+                .build();
     }
 
     private static ProducerIdAndEpoch fromStored(TransactionValue.Producer producer) {

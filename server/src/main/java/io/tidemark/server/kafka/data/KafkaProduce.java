@@ -8,6 +8,7 @@ import io.tidemark.kafka.wire.messages.ProduceMessages.TopicResult;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.record.Codec;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.produce.Produce;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Serves Produce. */
 final class KafkaProduce {
     private static final int FIRST_VERSION_WITH_ZSTD = 7;
+    private static final int FIRST_VERSION_OF_V2 = 12;
     private static final int CODEC_MASK = 0x07;
 
     private final BrokerApi api;
@@ -57,36 +59,38 @@ final class KafkaProduce {
                 }
             }
         }
+        Produce.Request converted = convert(request, accepted, version);
+        Acks acks = converted.acks();
+        // The callback must not refer to the request, whose buffers are released while it waits.
+        exchange.cancelOnClose(api.produce().produce(exchange.caller(), converted, results -> {
+            List<TopicResult> topics =
+                    parts.merge(results, (name, id, partitions) -> new TopicResult(name, partitions));
+            if (acks == Acks.NONE) {
+                endWithoutResponse(topics, exchange);
+            } else {
+                exchange.respond(
+                        new ProduceMessages.Response(topics, leaders.endpoints()),
+                        parts.outcome(results, Produce.Result::error));
+            }
+        }));
+    }
+
+    private static Produce.Request convert(ProduceMessages.Request request, List<Produce.Part> parts, int version) {
         Acks acks = switch (request.acks()) {
             case 0 -> Acks.NONE;
             case 1 -> Acks.LEADER;
             default -> Acks.ALL;
         };
-        // The callback must not refer to the request, whose buffers are released while it waits.
-        exchange.cancelOnClose(api.produce()
-                .produce(
-                        exchange.caller(),
-                        new Produce.Request(acks, Math.max(0, request.timeoutMs()), accepted, Produce.Origin.KAFKA),
-                        results -> {
-                            List<TopicResult> topics =
-                                    parts.merge(results, (name, id, partitions) -> new TopicResult(name, partitions));
-                            if (acks == Acks.NONE) {
-                                endWithoutResponse(topics, exchange);
-                            } else {
-                                exchange.respond(
-                                        new ProduceMessages.Response(topics, leaders.endpoints()),
-                                        parts.outcome(results, Produce.Result::error));
-                            }
-                        }));
+        String id = request.transactionalId();
+        Produce.Transaction transaction = id == null || id.isEmpty()
+                ? null
+                : new Produce.Transaction(id, version >= FIRST_VERSION_OF_V2 ? TxnProtocol.V2 : TxnProtocol.V1);
+        return new Produce.Request(acks, Math.max(0, request.timeoutMs()), parts, Produce.Origin.KAFKA, transaction);
     }
 
     /** What Kafka's protocol forbids, whatever the topic. */
     private static @Nullable PartitionResult refusal(
             ProduceMessages.Request request, int index, ByteBuffer batches, int version) {
-        String transactionalId = request.transactionalId();
-        if (transactionalId != null && !transactionalId.isEmpty()) {
-            return failed(index, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, KafkaProducerIds.NO_TRANSACTIONS);
-        }
         if (request.acks() < -1 || request.acks() > 1) {
             return failed(index, KafkaError.INVALID_REQUIRED_ACKS, "acks must be -1, 0 or 1, not " + request.acks());
         }

@@ -6,11 +6,11 @@ import io.tidemark.groups.GroupRecord.Client;
 import io.tidemark.groups.Response;
 import io.tidemark.server.api.GroupApi;
 import io.tidemark.server.kafka.Exchange;
+import io.tidemark.server.kafka.common.Gather;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -48,27 +48,15 @@ final class Calls {
             BiConsumer<K, Consumer<Response>> call,
             BiFunction<K, Response, P> convert,
             Function<List<P>, R> join) {
-        Response[] responses = new Response[keys.size()];
-        AtomicInteger open = new AtomicInteger(keys.size() + 1);
-        Runnable countDown = () -> {
-            if (open.decrementAndGet() == 0) {
-                List<P> parts = new ArrayList<>();
-                Response firstFailure = new Response.Done();
-                for (int i = 0; i < responses.length; i++) {
-                    parts.add(convert.apply(keys.get(i), responses[i]));
-                    firstFailure = firstFailure instanceof Response.Failed ? firstFailure : responses[i];
-                }
-                respond(exchange, firstFailure, join.apply(parts));
+        Gather.all(keys, call, responses -> {
+            List<P> parts = new ArrayList<>();
+            Response firstFailure = new Response.Done();
+            for (int i = 0; i < responses.size(); i++) {
+                parts.add(convert.apply(keys.get(i), responses.get(i)));
+                firstFailure = firstFailure instanceof Response.Failed ? firstFailure : responses.get(i);
             }
-        };
-        for (int i = 0; i < responses.length; i++) {
-            int index = i;
-            call.accept(keys.get(i), response -> {
-                responses[index] = response;
-                countDown.run();
-            });
-        }
-        countDown.run();
+            respond(exchange, firstFailure, join.apply(parts));
+        });
     }
 
     /** Each id once, or a small request could ask for a response of any size. */
