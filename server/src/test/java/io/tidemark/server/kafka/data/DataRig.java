@@ -35,8 +35,10 @@ import io.tidemark.server.api.ProduceApi;
 import io.tidemark.server.api.ProducePort;
 import io.tidemark.server.api.ProducerIdSource;
 import io.tidemark.server.api.TimeOffsetsPort;
+import io.tidemark.server.api.TransactionApi;
 import io.tidemark.server.kafka.Route;
 import io.tidemark.server.kafka.common.RecordingExchange;
+import io.tidemark.server.kafka.txn.TxnRoutes;
 import io.tidemark.server.metadata.ClusterView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +50,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The data routes of broker 1 over the real request layer and fake ports. Brokers 1 and 2 have a Kafka listener, 3 has none and 4 is
+ * The data and transaction routes of broker 1 over the real request layer and fake ports. Brokers 1 and 2 have a Kafka listener, 3 has none and 4 is
  * down. Partition N of topic "t" is led by broker N + 1, except the last, which has no leader.
  */
 final class DataRig {
@@ -98,8 +100,9 @@ final class DataRig {
                 null,
                 null,
                 null,
-                null);
-        routes = DataRoutes.routes(api, scheduler, autoCreate);
+                new TransactionApi(null, this::view));
+        routes = new ArrayList<>(DataRoutes.routes(api, scheduler, autoCreate));
+        routes.addAll(TxnRoutes.routes(api, new ManualClock()));
     }
 
     /** From now on the caller has these rights and no others. */

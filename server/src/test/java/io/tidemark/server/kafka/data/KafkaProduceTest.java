@@ -14,6 +14,7 @@ import io.tidemark.model.Access;
 import io.tidemark.model.Acks;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnProtocol;
 import io.tidemark.record.Codec;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.replication.produce.Produce;
@@ -103,7 +104,19 @@ final class KafkaProduceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({", 2, INVALID_REQUIRED_ACKS", ", -2, INVALID_REQUIRED_ACKS", "txn, 1, INVALID_REQUIRED_ACKS"})
+    @CsvSource({"11, V1", "12, V2"})
+    void shouldChooseTheTransactionProtocolByTheVersion(int version, TxnProtocol expected) {
+        completeWith(ErrorCode.NONE, true);
+
+        rig.send(ProduceMessages.API, version, new Request("txn", -1, 0, List.of(topic("t", 0))));
+
+        assertThat(passed)
+                .extracting(Produce.Request::transaction)
+                .containsExactly(new Produce.Transaction("txn", expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({", 2, INVALID_REQUIRED_ACKS", ", -2, INVALID_REQUIRED_ACKS", "txn, 2, INVALID_REQUIRED_ACKS"})
     void shouldAppendNothingOfARequestThatIsInvalid(String transactionalId, int acks, KafkaError expected) {
         assertThat(results(rig.send(
                         ProduceMessages.API, 11, new Request(transactionalId, acks, 0, List.of(topic("t", 0, 1))))))
