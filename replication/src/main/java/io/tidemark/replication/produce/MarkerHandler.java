@@ -61,12 +61,18 @@ public final class MarkerHandler {
 
     /** The producers of a partition that this broker leads. */
     public Producers producers(TopicPartition name) {
+        return producers(name, false);
+    }
+
+    /** @param orFollower whether a follower responds too, with what it has replicated */
+    public Producers producers(TopicPartition name, boolean orFollower) {
         Optional<Partition> partition = replicas.partition(name);
         if (partition.isEmpty()) {
             return new Producers(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, List.of());
         }
         try {
-            return partition.get().view().role() == PartitionView.Role.LEADER
+            PartitionView.Role role = partition.get().view().role();
+            return role == PartitionView.Role.LEADER || (orFollower && role == PartitionView.Role.FOLLOWER)
                     ? new Producers(
                             ErrorCode.NONE, partition.get().log().transactions().producers())
                     : new Producers(ErrorCode.NOT_LEADER_OR_FOLLOWER, List.of());

@@ -142,6 +142,7 @@ final class TransactionalWritesTest {
         assertThat(deposed).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         assertThat(producer.commit()).containsExactly(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         assertThat(broker.markers().producers(P0).error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        assertThat(broker.markers().producers(P0, true).producers()).hasSize(1);
         assertThat(log.end().offset()).isEqualTo(2);
 
         broker.stop(P0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);

@@ -98,11 +98,11 @@ public final class TransactionApi {
         service.coordinator().list(response -> callback.accept(visible(caller, response)));
     }
 
-    /** The producers of a partition that this broker leads. Needs READ on the topic. */
-    public MarkerHandler.Producers producers(Caller caller, TopicPartition partition) {
+    /** The producers of a partition that this broker leads, or also follows if {@code orFollower}. Needs READ on the topic. */
+    public MarkerHandler.Producers producers(Caller caller, TopicPartition partition, boolean orFollower) {
         return caller.refusal(Operation.READ, partition.topic()).isPresent()
                 ? new MarkerHandler.Producers(ErrorCode.AUTHORIZATION_FAILED, List.of())
-                : service.producers(partition);
+                : service.producers(partition, orFollower);
     }
 
     /** Aborts the open transaction that begins at the offset, in this partition only. Needs ALTER on the cluster. */

@@ -136,8 +136,8 @@ final class Transactions implements TxnService {
     }
 
     @Override
-    public MarkerHandler.Producers producers(TopicPartition partition) {
-        return markers.producers(partition);
+    public MarkerHandler.Producers producers(TopicPartition partition, boolean orFollower) {
+        return markers.producers(partition, orFollower);
     }
 
     @Override

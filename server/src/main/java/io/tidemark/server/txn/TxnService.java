@@ -45,7 +45,7 @@ public interface TxnService {
             Consumer<Response> callback);
 
     /** As {@link MarkerHandler#producers}. */
-    MarkerHandler.Producers producers(TopicPartition partition);
+    MarkerHandler.Producers producers(TopicPartition partition, boolean orFollower);
 
     /** As {@link MarkerHandler#abortOpenAt}. */
     void abortOpenAt(TopicPartition partition, long firstOffset, Consumer<ErrorCode> callback);

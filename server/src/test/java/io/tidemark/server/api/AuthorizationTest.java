@@ -311,7 +311,7 @@ final class AuthorizationTest {
             case "TransactionApi.commitOffsets" ->
                 () -> transactions.commitOffsets(caller, transaction, producer, null, this::noteIdRefusal, null);
             case "TransactionApi.producers" ->
-                () -> errors.add(transactions.producers(caller, SECRET).error());
+                () -> errors.add(transactions.producers(caller, SECRET, false).error());
             case "TransactionApi.abortOpenAt" -> () -> transactions.abortOpenAt(caller, SECRET, 0, errors::add);
             default -> throw new AssertionError(operation + " needs a case in this test");
         };

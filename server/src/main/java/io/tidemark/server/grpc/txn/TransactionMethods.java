@@ -103,7 +103,7 @@ public final class TransactionMethods implements UnaryService.Methods {
                     caller, transaction, producer, commit, fail, response -> succeed.accept(toWire(response)));
         } else if (request instanceof DescribeProducersRequest describe) {
             TopicPartition partition = AdminMapper.fromWire(describe.getPartition());
-            return () -> succeed.accept(toWire(caller, partition, api.producers(caller, partition)));
+            return () -> succeed.accept(toWire(caller, partition, api.producers(caller, partition, false)));
         } else if (request instanceof AbortHangingTransactionRequest abort) {
             TopicPartition partition = AdminMapper.fromWire(abort.getPartition());
             return () -> api.abortOpenAt(

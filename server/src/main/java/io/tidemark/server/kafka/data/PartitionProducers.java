@@ -42,7 +42,8 @@ final class PartitionProducers {
         for (Map.Entry<String, Set<Integer>> topic : asked.entrySet()) {
             List<PartitionResult> results = new ArrayList<>();
             for (int index : topic.getValue()) {
-                Producers found = producers(exchange.caller(), Parts.partition(topic.getKey(), index));
+                // Kafka's find-hanging asks a broker about all its replicas.
+                Producers found = producers(exchange.caller(), Parts.partition(topic.getKey(), index), true);
                 outcome = outcome == ErrorCode.NONE ? found.error() : outcome;
                 results.add(new PartitionResult(
                         index,
@@ -87,7 +88,7 @@ final class PartitionProducers {
     }
 
     private void abort(Caller caller, Marker marker, @Nullable TopicPartition partition, Consumer<ErrorCode> respond) {
-        Producers found = producers(caller, partition);
+        Producers found = producers(caller, partition, false);
         ActiveProducer open = found.producers().stream()
                 .filter(each -> each.producer().id() == marker.producerId() && each.openTxnFirstOffset() >= 0)
                 .findAny()
@@ -101,11 +102,11 @@ final class PartitionProducers {
         }
     }
 
-    private Producers producers(Caller caller, @Nullable TopicPartition partition) {
+    private Producers producers(Caller caller, @Nullable TopicPartition partition, boolean orFollower) {
         if (partition == null) {
             return new Producers(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, List.of());
         }
-        Producers found = api.transactions().producers(caller, partition);
+        Producers found = api.transactions().producers(caller, partition, orFollower);
         return new Producers(new Leaders(api.metadata(), caller).refine(partition, found.error()), found.producers());
     }
 
