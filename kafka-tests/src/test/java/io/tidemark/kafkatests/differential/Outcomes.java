@@ -75,12 +75,20 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
                     .addAll(node.valueStream()
                             .filter(element -> isCompared(field, element))
                             .map(element -> normalise(field, element))
-                            .sorted(field.equals("synonyms") ? (a, b) -> 0 : Comparator.comparing(Outcomes::key))
+                            .sorted(order(field))
                             .toList());
         }
         return node instanceof BinaryNode bytes && field.equals("records")
                 ? Batches.describe(bytes.binaryValue(), this::time)
                 : new TextNode(value(field, node));
+    }
+
+    private static Comparator<JsonNode> order(String field) {
+        return switch (field) {
+            case "synonyms" -> (a, b) -> 0;
+            case "partitions" -> Comparator.comparing(Outcomes::key).thenComparing(JsonNode::asText);
+            default -> Comparator.comparing(Outcomes::key);
+        };
     }
 
     /** Leaves out what other passes made, and the defaults that every CreateTopics repeats; one DescribeConfigs compares those. */

@@ -103,7 +103,8 @@ final class ScriptRun implements AutoCloseable {
         if (step.eventually()) {
             return poll(
                     () -> outcomes.normalise(noteProducer(step, client.call(message, version))),
-                    outcome -> Outcomes.errors(outcome).equals(step.errors()));
+                    outcome -> Outcomes.errors(outcome).equals(step.errors())
+                            && !outcome.findPath("transactionState").asText().startsWith("Prepare"));
         }
         long sentAt = System.nanoTime();
         ObjectNode outcome = (ObjectNode) noteProducer(step, client.call(message, version));

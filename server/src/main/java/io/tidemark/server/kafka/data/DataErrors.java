@@ -55,7 +55,7 @@ final class DataErrors {
                 KafkaError.NOT_ENOUGH_REPLICAS;
             case CONCURRENT_TRANSACTIONS ->
                 version >= 12 ? KafkaError.CONCURRENT_TRANSACTIONS : KafkaError.NOT_ENOUGH_REPLICAS;
-            case INVALID_TXN_STATE -> version >= 11 ? KafkaError.TRANSACTION_ABORTABLE : KafkaError.INVALID_TXN_STATE;
+            case INVALID_TXN_STATE -> KafkaError.INVALID_TXN_STATE;
             case INVALID_PRODUCER_ID_MAPPING -> KafkaError.INVALID_PRODUCER_ID_MAPPING;
             case TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
             default -> KafkaError.UNKNOWN_SERVER_ERROR;
@@ -64,11 +64,9 @@ final class DataErrors {
 
     /** Of WriteTxnMarkers. An admin client repeats the abort after NOT_LEADER_OR_FOLLOWER, so that code promises nothing. */
     static KafkaError ofAbort(ErrorCode error) {
-        return switch (error) {
-            case AUTHORIZATION_FAILED -> KafkaError.CLUSTER_AUTHORIZATION_FAILED;
-            case INVALID_TXN_STATE -> KafkaError.INVALID_TXN_STATE;
-            default -> ofProduce(error, false, 0);
-        };
+        return error == ErrorCode.AUTHORIZATION_FAILED
+                ? KafkaError.CLUSTER_AUTHORIZATION_FAILED
+                : ofProduce(error, false, 0);
     }
 
     /** A partition that is throttled has no error and no records: Java's {@code poll} throws on the codes that would fit. */

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Serves Produce. */
 final class KafkaProduce {
     private static final int FIRST_VERSION_WITH_ZSTD = 7;
+    private static final int FIRST_VERSION_WITH_ABORTABLE = 11;
     private static final int FIRST_VERSION_OF_V2 = 12;
     private static final int CODEC_MASK = 0x07;
 
@@ -35,6 +36,7 @@ final class KafkaProduce {
 
     void produce(ProduceMessages.Request request, Exchange<ProduceMessages.Response> exchange) {
         int version = exchange.version();
+        boolean canAbort = request.transactionalId() != null && version >= FIRST_VERSION_WITH_ABORTABLE;
         Leaders leaders = new Leaders(api.metadata(), exchange.caller());
         Parts<Produce.Result, PartitionResult> parts = new Parts<>();
         List<Produce.Part> accepted = new ArrayList<>();
@@ -55,7 +57,7 @@ final class KafkaProduce {
                                     "the topic name is empty or the partition is negative"));
                 } else {
                     accepted.add(new Produce.Part(partition, -1, batches));
-                    parts.accept(result -> convert(result, leaders, version));
+                    parts.accept(result -> convert(result, leaders, version, canAbort));
                 }
             }
         }
@@ -107,10 +109,11 @@ final class KafkaProduce {
                 && (batches.getShort(start + RecordBatch.ATTRIBUTES_AT) & CODEC_MASK) == Codec.ZSTD.id();
     }
 
-    private static PartitionResult convert(Produce.Result result, Leaders leaders, int version) {
+    private static PartitionResult convert(Produce.Result result, Leaders leaders, int version, boolean canAbort) {
         TopicPartition partition = result.partition();
-        KafkaError error =
-                DataErrors.ofProduce(leaders.refine(partition, result.error()), result.mayBeWritten(), version);
+        KafkaError error = canAbort && result.error() == ErrorCode.INVALID_TXN_STATE
+                ? KafkaError.TRANSACTION_ABORTABLE
+                : DataErrors.ofProduce(leaders.refine(partition, result.error()), result.mayBeWritten(), version);
         if (error == KafkaError.NONE) {
             return new PartitionResult(
                     partition.partition(),

@@ -77,7 +77,7 @@ public final class TxnCatalog {
 
     private static Transaction described(String id, TxnResponse response) {
         if (!(response instanceof TxnResponse.Described described)) {
-            return new Transaction(TxnErrors.ofQuery(TxnResults.error(response)), id, "", 0, -1, -1, -1, List.of());
+            return new Transaction(TxnErrors.ofQuery(TxnResults.error(response)), id, "", 0, 0, 0, 0, List.of());
         }
         TxnDescription found = described.transaction();
         List<DescribeTransactionsMessages.Topic> topics = new ArrayList<>();
