@@ -86,7 +86,7 @@ record Outcomes(ApiKeys api, String address, String prefix, long startMs, Map<St
     private static Comparator<JsonNode> order(String field) {
         return switch (field) {
             case "synonyms" -> (a, b) -> 0;
-            case "partitions" -> Comparator.comparing(Outcomes::key).thenComparing(JsonNode::asText);
+            case "partitions" -> Comparator.comparing(Outcomes::key).thenComparing(index -> index.asInt());
             default -> Comparator.comparing(Outcomes::key);
         };
     }
