@@ -55,6 +55,9 @@ final class TransactionServiceIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final List<Integer> PARTITIONS = List.of(0, 1, 2);
 
+    /** With old records, a marker would begin a new segment, and a fetch reads one segment. */
+    private static final long NOW_MS = System.currentTimeMillis();
+
     private static ThreeBrokers brokers;
 
     /** Also the test's topic and group. */
@@ -243,7 +246,7 @@ final class TransactionServiceIT {
                                         .setTopic(id)
                                         .setPartition(partition)
                                         .setLeaderEpoch(-1)
-                                        .setBatches(ByteString.copyFrom(batch(producer, i, values[i])));
+                                        .setBatches(ByteString.copyFrom(batch(producer, i, values[i], NOW_MS)));
                                 stream.onNext(request.build());
                             }
                             stream.onCompleted();

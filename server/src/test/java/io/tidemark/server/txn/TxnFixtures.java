@@ -31,8 +31,12 @@ public final class TxnFixtures {
 
     /** A transactional batch of one record. */
     public static ByteBuffer batch(ProducerIdAndEpoch producer, int sequence, String value) {
+        return batch(producer, sequence, value, 1);
+    }
+
+    public static ByteBuffer batch(ProducerIdAndEpoch producer, int sequence, String value, long timestampMs) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, 1 << 20, 1 << 20);
-        builder.tryAppend(1, null, ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)), List.of());
+        builder.tryAppend(timestampMs, null, ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)), List.of());
         return builder.buildTransactional(new ProducerStamp(producer.id(), producer.epoch(), sequence));
     }
 
