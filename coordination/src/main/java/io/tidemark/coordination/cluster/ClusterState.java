@@ -77,6 +77,11 @@ public final class ClusterState {
         }
     }
 
+    /** Before the storage format is read. */
+    ClusterState(int controllerEpoch, Brokers brokers, Catalog catalog, Progress progress) {
+        this(controllerEpoch, brokers, catalog, progress, VersionedFormat.unread(StorageFormat.FIRST));
+    }
+
     ClusterState(int controllerEpoch, Brokers brokers, Catalog catalog, Progress progress, VersionedFormat format) {
         this.controllerEpoch = controllerEpoch;
         this.brokers = brokers;
@@ -108,8 +113,7 @@ public final class ClusterState {
                 new Brokers(
                         new TreeMap<>(), byId, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), VersionedPolicy.NONE),
                 new Catalog(byName, deletions, new TreeMap<>(), new TreeMap<>(), producerIds),
-                new Progress(Phase.LOADED, 1, new TreeMap<>()),
-                VersionedFormat.unread(StorageFormat.FIRST));
+                new Progress(Phase.LOADED, 1, new TreeMap<>()));
     }
 
     /** This with the topics of an earlier term: the fault that {@link SafetyRule#TERM_STARTS_FROM_ZOOKEEPER} rules out. */
