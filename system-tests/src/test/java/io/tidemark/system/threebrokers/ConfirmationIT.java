@@ -3,20 +3,28 @@ package io.tidemark.system.threebrokers;
 import static io.tidemark.system.threebrokers.ThreeBrokersIT.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.client.Tidemark;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerConfig;
+import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.model.PartitionMove;
 import io.tidemark.model.ReassignmentSpec;
 import io.tidemark.model.ReassignmentStatus;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.zookeeper.data.ACL;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -39,6 +47,7 @@ final class ConfirmationIT extends CommandsIT {
     private Path plan;
     private Path offsets;
     private Path topics;
+    private Producer writer;
 
     /** @param arrange brings about a state in which the command would do its work */
     private record Row(String command, Executable arrange) {
@@ -49,7 +58,8 @@ final class ConfirmationIT extends CommandsIT {
 
     private List<Row> destructive() {
         return List.of(
-                new Row("topic delete kept"),
+                new Row("cluster upgrade-format"),
+                new Row("topic delete kept", this::raiseFormat),
                 new Row("acl delete " + ACL, () -> ok("acl create " + ACL)),
                 new Row("topic apply --prune-acls -f " + topics, () -> {
                     awaitOutput("acl list -o name", "ALLOW app READ on topic kept\n");
@@ -81,7 +91,9 @@ final class ConfirmationIT extends CommandsIT {
                 new Row("broker recommission 3"),
                 new Row("group seek readers --to latest", this::createGroup),
                 new Row("group import readers -f " + offsets),
-                new Row("group delete readers"));
+                new Row("group delete readers"),
+                new Row("txn abort writer", this::beginTransaction),
+                new Row("txn abort --partition kept/0 --first-offset 3 --force"));
     }
 
     @Override
@@ -96,7 +108,8 @@ final class ConfirmationIT extends CommandsIT {
                         "offsets.topic.replication.factor",
                         "1",
                         "transaction.state.log.replication.factor",
-                        "1"));
+                        "1"),
+                StorageFormat.FIRST);
     }
 
     @BeforeAll
@@ -108,6 +121,13 @@ final class ConfirmationIT extends CommandsIT {
         write("kept", 0, 3);
         ok("partition transfer-leader kept/0 1");
         awaitOutput("partition list --not-preferred -o name", "kept/0\n");
+    }
+
+    @AfterAll
+    void closeWriter() {
+        if (writer != null) {
+            writer.close();
+        }
     }
 
     @TestFactory
@@ -148,8 +168,8 @@ final class ConfirmationIT extends CommandsIT {
     void shouldHaveARowForEveryCommandThatAsks() {
         assertThat(asking(io.tidemark.cli.Tidemark.commandLine()))
                 .isNotEmpty()
-                .allMatch(name ->
-                        destructive().stream().anyMatch(row -> ("tidemark " + row.command()).startsWith(name + " ")));
+                .allMatch(name -> destructive().stream()
+                        .anyMatch(row -> ("tidemark " + row.command() + " ").startsWith(name + " ")));
     }
 
     private static Stream<String> asking(CommandLine command) {
@@ -163,6 +183,19 @@ final class ConfirmationIT extends CommandsIT {
         Files.writeString(
                 topics,
                 "topics: [{name: new, partitions: 1}, {name: kept, partitions: 1, configs: {" + configs + "}}]");
+    }
+
+    /** While all brokers are up; the rows of transactions need it. */
+    private void raiseFormat() {
+        assertThat(ok("cluster upgrade-format --yes")).contains("from 1 to 2");
+    }
+
+    private void beginTransaction() {
+        writer = Tidemark.producer(
+                ProducerConfig.of(List.of(brokers.listenerOf(1))).withTransactions("writer", Duration.ofMinutes(5)));
+        writer.initTransactions();
+        writer.beginTransaction();
+        writer.send(ProducerRecord.of("kept", null, ByteBuffer.allocate(1))).join();
     }
 
     private void createUser() {
@@ -228,6 +261,10 @@ final class ConfirmationIT extends CommandsIT {
                         Files.exists(offsets)
                                 ? admin.groups().offsets("readers").join()
                                 : "no group yet",
+                        writer == null
+                                ? "no transaction yet"
+                                : ok("txn list --state ongoing -o name") + ok("txn describe -p kept/0 -o json"),
+                        ok("cluster upgrade-format --dry-run"),
                         ok("config get cluster log.retention.ms"),
                         ok("acl create --dry-run " + ACL),
                         admin.describeCluster().join().topics(),

@@ -8,9 +8,12 @@ import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Wire;
 import io.tidemark.coordination.zookeeper.EmbeddedZooKeeper;
 import io.tidemark.coordination.zookeeper.EmbeddedZooKeeperConfig;
+import io.tidemark.coordination.zookeeper.StoredIdentity;
+import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.model.Endpoint;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.server.boot.Broker;
 import io.tidemark.server.boot.Platform;
@@ -30,6 +33,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 
 /**
  * Three whole brokers and their ZooKeeper in this process, over real gRPC on free ports of the loopback. All that comes to a
@@ -70,14 +76,33 @@ final class ThreeBrokers implements AutoCloseable {
 
     /** @param settings of each broker, beside those that make it one of the three */
     ThreeBrokers(Path directory, Map<String, String> settings) throws Exception {
+        this(directory, settings, StorageFormat.LATEST);
+    }
+
+    /** @param format an earlier one gives a cluster that an earlier release has created */
+    ThreeBrokers(Path directory, Map<String, String> settings, int format) throws Exception {
         this.directory = directory;
         this.settings = settings;
         zooKeeper = EmbeddedZooKeeper.start(EmbeddedZooKeeperConfig.onLoopback(directory.resolve("zk"), 0), () -> {});
+        if (format < StorageFormat.LATEST) {
+            createIdentity(new StoredIdentity("0123456789abcdef0123456789abcdef", format));
+        }
         for (int id = 1; id <= 3; id++) {
             sites.put(id, new Site(new Cable(), new Cable(), new Cable(), new BrokerDisk()));
             start(id);
         }
         admin = Tidemark.admin(new Admin.Settings(bootstrap(), CALL_LIMIT));
+    }
+
+    private void createIdentity(StoredIdentity identity) throws Exception {
+        byte[] text = identity.encode("").getBytes(StandardCharsets.UTF_8);
+        ZooKeeper client = new ZooKeeper(LOCALHOST + ":" + zooKeeper.port(), 30_000, event -> {});
+        try {
+            client.create("/cluster", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            client.create(ZkPaths.CLUSTER_ID, text, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        } finally {
+            client.close();
+        }
     }
 
     /** A new process over what the last one left. */
