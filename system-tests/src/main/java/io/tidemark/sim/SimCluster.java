@@ -64,7 +64,7 @@ public final class SimCluster {
     private final AckedRecords acked;
     private final RunChecks checks;
     private final ReplicaNotes notes;
-    private final Set<String> compacted = new HashSet<>(Set.of(TopicNames.OFFSETS, TopicNames.TRANSACTIONS));
+    private final Set<String> compacted = new HashSet<>(List.of(TopicNames.OFFSETS, TopicNames.TRANSACTIONS));
 
     public SimCluster(SimWorld world, int brokers, SimSettings settings) {
         this.world = world;

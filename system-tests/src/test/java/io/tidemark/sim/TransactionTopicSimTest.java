@@ -21,7 +21,7 @@ import io.tidemark.txn.TxnResponse.Located;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ final class TransactionTopicSimTest {
     // Fails if: a coordinator writes its barrier into a topic that a user created with the release
     @Test
     void shouldLeaveAUsersTopicAlone() {
-        createTopic(Map.of("cleanup.policy", "compact"));
+        createTopic("cleanup.policy=compact");
 
         assertThat(((Failed) find()).error()).isEqualTo(ErrorCode.FORMAT_TOO_OLD);
         assertThat(describe()).isEqualTo(ErrorCode.NOT_COORDINATOR);
@@ -72,7 +72,7 @@ final class TransactionTopicSimTest {
 
     @Test
     void shouldNameTheCauseIfAUsersTopicIsNotCompacted() {
-        createTopic(Map.of());
+        createTopic();
         raiseFormat();
 
         assertThat(find())
@@ -83,19 +83,24 @@ final class TransactionTopicSimTest {
     // Fails if: transactions stay open when the cluster's format is lost
     @Test
     void shouldServeTheBrokersTopicWhateverTheFormat() {
-        createTopic(Map.of(
-                "cleanup.policy", "compact",
-                "segment.bytes", "1024",
-                "max.message.bytes", "1048576",
-                "min.insync.replicas", "2",
-                "unclean.leader.election.enable", "false"));
+        createTopic(
+                "cleanup.policy=compact",
+                "segment.bytes=1024",
+                "max.message.bytes=1048576",
+                "min.insync.replicas=2",
+                "unclean.leader.election.enable=false");
 
         assertThat(find()).isInstanceOf(Located.class);
         assertThat(describe()).isEqualTo(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND);
     }
 
-    private void createTopic(Map<String, String> configs) {
-        cluster.createTopic(new TopicSpec(TopicNames.TRANSACTIONS, 1, 3, new TreeMap<>(configs)));
+    private void createTopic(String... settings) {
+        SortedMap<String, String> configs = new TreeMap<>();
+        for (String each : settings) {
+            String[] pair = each.split("=", 2);
+            configs.put(pair[0], pair[1]);
+        }
+        cluster.createTopic(new TopicSpec(TopicNames.TRANSACTIONS, 1, 3, configs));
         cluster.run(Duration.ofSeconds(1));
     }
 

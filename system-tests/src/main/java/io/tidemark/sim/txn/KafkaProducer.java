@@ -24,7 +24,6 @@ import io.tidemark.sim.txn.TxnClient.Server;
 import io.tidemark.txn.TxnRequest;
 import io.tidemark.txn.TxnResponse;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -181,8 +180,8 @@ final class KafkaProducer implements TxnProducer {
     public void sendOffset(Transaction transaction, Consumer<Outcome> callback) {
         Epoch sent = epoch;
         TopicPartition partition = SimCluster.offsetsOf(session.id());
-        SortedMap<TopicPartition, Commit> offsets =
-                new TreeMap<>(Map.of(TxnClient.INPUT, new Commit(transaction.inputTo, -1, transaction.name, null)));
+        SortedMap<TopicPartition, Commit> offsets = new TreeMap<>();
+        offsets.put(TxnClient.INPUT, new Commit(transaction.inputTo, -1, transaction.name, null));
         Server<Response> server = (host, reply) -> {
             BrokerAssembly broker = host.running().broker();
             sent.unfinished++;

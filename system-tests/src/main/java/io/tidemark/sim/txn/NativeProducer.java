@@ -26,8 +26,8 @@ import io.tidemark.sim.client.SimClientTransport;
 import io.tidemark.wire.v1.EndTransactionRequest;
 import io.tidemark.wire.v1.FindCoordinatorRequest;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +131,9 @@ final class NativeProducer implements TxnProducer, GroupListener {
         CommittedOffset offset = new CommittedOffset("", transaction.inputTo, -1, transaction.name, 0);
         report(
                 producer.transactions()
-                        .sendOffsets(Map.of(TxnClient.INPUT, offset), GroupMembership.withoutMember(session.id())),
+                        .sendOffsets(
+                                Collections.singletonMap(TxnClient.INPUT, offset),
+                                GroupMembership.withoutMember(session.id())),
                 callback);
     }
 

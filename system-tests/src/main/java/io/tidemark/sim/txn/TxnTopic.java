@@ -6,32 +6,24 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The topics that transactions write to. Each has one partition on the brokers 1 to 3, and they are led in this order. */
 public enum TxnTopic {
-    KEPT(Map.of()),
-    COMPACTED(Map.of(
-            "cleanup.policy",
-            "compact",
-            "min.cleanable.dirty.ratio",
-            "0.01",
-            "delete.retention.ms",
-            "50",
-            "segment.ms",
-            "100")),
-    EXPIRING(Map.of("retention.bytes", "300", "segment.ms", "100"));
+    KEPT(""),
+    COMPACTED("cleanup.policy=compact min.cleanable.dirty.ratio=0.01 delete.retention.ms=50 segment.ms=100"),
+    EXPIRING("retention.bytes=300 segment.ms=100");
 
     private static final int REPLICAS = 3;
+    private static final Pattern CONFIG = Pattern.compile("(\\S+)=(\\S+)");
 
-    @SuppressWarnings("ImmutableEnumChecker") // from Map.of
-    private final Map<String, String> configs;
+    private final String configs;
 
-    TxnTopic(Map<String, String> configs) {
+    TxnTopic(String configs) {
         this.configs = configs;
     }
 
@@ -50,7 +42,8 @@ public enum TxnTopic {
         List<Integer> replicas =
                 IntStream.rangeClosed(1, count).boxed().collect(Collectors.toCollection(ArrayList::new));
         Collections.rotate(replicas, -List.of(values()).indexOf(this));
-        SortedMap<String, String> all = new TreeMap<>(configs);
+        SortedMap<String, String> all = new TreeMap<>();
+        CONFIG.matcher(configs).results().forEach(each -> all.put(each.group(1), each.group(2)));
         all.put("segment.bytes", "1024");
         return new TopicSpec(text(), 0, 0, all, List.of(replicas));
     }
