@@ -318,16 +318,21 @@ public final class SimCluster {
 
     /** Creates the topic, on fewer brokers than there are. */
     public void createTopic(TopicSpec spec) {
+        requestTopic(spec);
+        await(
+                "the topic has a leader",
+                () -> leader(new TopicPartition(spec.name(), 0)).isPresent(),
+                Duration.ofSeconds(30));
+    }
+
+    /** Asks the controller for the topic, and does not wait. */
+    public void requestTopic(TopicSpec spec) {
         if (spec.configs().getOrDefault("cleanup.policy", "").contains("compact")) {
             compacted.add(spec.name());
         }
         TopicId id =
                 TopicId.random(world.fork(spec.name().equals(PARTITION.topic()) ? "topic" : "topic/" + spec.name()));
         ask(token -> new ClusterEvent.TopicCreationRequested(token, spec, id, 0));
-        await(
-                "the topic has a leader",
-                () -> leader(new TopicPartition(spec.name(), 0)).isPresent(),
-                Duration.ofSeconds(30));
     }
 
     private Cleanup cleanup(TopicPartition partition) {

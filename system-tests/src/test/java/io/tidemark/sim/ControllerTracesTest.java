@@ -166,7 +166,7 @@ final class ControllerTracesTest {
         levers.minInsyncReplicas(2);
         cluster.run(WHILE);
         Runnable deliver = levers.cutFromZooKeeper(1);
-        cluster.createTopic(new TopicSpec("late", 1, 1, new TreeMap<>()));
+        cluster.requestTopic(new TopicSpec("late", 1, 1, new TreeMap<>()));
         cluster.run(Duration.ofMillis(10));
         cluster.crash(1);
         cluster.await("a new controller", () -> levers.controller().orElse(1) != 1, WHILE);
