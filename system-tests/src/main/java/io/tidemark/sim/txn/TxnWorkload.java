@@ -18,6 +18,7 @@ import io.tidemark.txn.TxnResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -260,7 +261,32 @@ public final class TxnWorkload {
         client.once(
                 new TxnClient.Call<>(MessageKind.TXN, topic.partition(), server),
                 null,
-                result -> done.accept(result.error()));
+                result -> done.accept(
+                        result.error() == ErrorCode.NONE && (!cluster.checks().isAtRest() || electHanging(topic))
+                                ? ErrorCode.CONCURRENT_TRANSACTIONS
+                                : result.error()));
+    }
+
+    /**
+     * A replica that was copied after retention deleted all records of a hanging transaction does not know of it. The operator can abort it
+     * only while one of the others leads.
+     *
+     * @return whether such a follower was found, and asked to lead
+     */
+    private boolean electHanging(TxnTopic topic) {
+        SortedMap<Integer, Partition> replicas = replicas(topic);
+        long leaderStart = cluster.leader(topic.partition())
+                .map(replicas::get)
+                .map(leader -> leader.log().startOffset())
+                .orElse(0L);
+        Optional<Integer> hanging = replicas.entrySet().stream()
+                .filter(replica -> replica.getValue().log().transactions().producers().stream()
+                        .mapToLong(ActiveProducer::openTxnFirstOffset)
+                        .anyMatch(first -> first >= 0 && first < leaderStart))
+                .map(Map.Entry::getKey)
+                .findFirst();
+        hanging.ifPresent(id -> cluster.transferLeader(topic.partition(), id));
+        return hanging.isPresent();
     }
 
     private List<String> unstable() {
