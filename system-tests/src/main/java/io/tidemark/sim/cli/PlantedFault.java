@@ -40,6 +40,12 @@ record PlantedFault(String name, String text, String rule, String waived, Mix mi
         rule.shieldedBy().ifPresent(waived::add);
         String words = waived.stream().map(one -> "--without " + one.name()).collect(Collectors.joining(" "));
         SafetyRules rules = SafetyRules.without(waived.toArray(new SafetyRule[0]));
-        return new PlantedFault(rule.name(), rule.fault(), rule.rule(), words, Mix.ORDINARY.with(rules));
+        Mix mix = Mix.ORDINARY.with(rules);
+        if (rule.rule().startsWith("T")) {
+            // A run without transactions cannot show it.
+            words += " --transactions-one-in 1";
+            mix = mix.withTransactionsOneIn(1);
+        }
+        return new PlantedFault(rule.name(), rule.fault(), rule.rule(), words, mix);
     }
 }

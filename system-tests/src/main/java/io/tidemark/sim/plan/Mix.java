@@ -50,6 +50,11 @@ public record Mix(
         return new Mix(families, steps, otherRules, truncation, groupsOneIn, transactionsOneIn);
     }
 
+    /** The same with transactions in one plan in so many. */
+    public Mix withTransactionsOneIn(int plans) {
+        return new Mix(families, steps, rules, truncation, groupsOneIn, plans);
+    }
+
     /** The same with another way to truncate. */
     public Mix with(TruncationMode otherTruncation) {
         return new Mix(families, steps, rules, otherTruncation, groupsOneIn, transactionsOneIn);

@@ -2,7 +2,6 @@ package io.tidemark.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.core.config.TruncationMode;
 import io.tidemark.model.SafetyRule;
 import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.SystemClock;
@@ -22,13 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs of the ordinary mix that all have transactions. The other planted faults of transactions have scenarios. */
 final class TransactionRunTest {
-    private static final Mix TRANSACTIONS = new Mix(
-            Mix.ORDINARY.families(),
-            Mix.ORDINARY.steps(),
-            SafetyRules.ALL,
-            TruncationMode.LEADER_EPOCH,
-            Mix.ORDINARY.groupsOneIn(),
-            1);
+    private static final Mix TRANSACTIONS = Mix.ORDINARY.withTransactionsOneIn(1);
 
     // Fails if: TxnMix.over() adds no clients; MarkerRoute.send() reports a partition without a leader as done
     @Test
@@ -73,13 +66,7 @@ final class TransactionRunTest {
     // Fails if: TxnMix draws from the randomness of another part; PlanText leaves out the clients of transactions
     @Test
     void shouldOnlyAddToAPlan() {
-        Mix without = new Mix(
-                Mix.ORDINARY.families(),
-                Mix.ORDINARY.steps(),
-                SafetyRules.ALL,
-                TruncationMode.LEADER_EPOCH,
-                Mix.ORDINARY.groupsOneIn(),
-                0);
+        Mix without = Mix.ORDINARY.withTransactionsOneIn(0);
         for (long seed = 1; seed <= 20; seed++) {
             SimPlan plain = FaultMix.draw(seed, without);
             SimPlan plan = FaultMix.draw(seed, TRANSACTIONS);
