@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         usageHelpWidth = 120,
         showDefaultValues = true,
-        description = "Measures the consumer groups of Kafka and Tidemark in turn, with the same Kafka client.")
+        description =
+                "Measures the consumer groups or transactions of Kafka and Tidemark in turn, with the same Kafka client.")
 public final class GroupCompare implements Callable<Integer> {
     private static final String FIGURES = "figures.txt";
 
@@ -49,6 +50,12 @@ public final class GroupCompare implements Callable<Integer> {
 
     @Option(names = "--parts", split = ",", description = "failover and commits of either system; Tidemark's loads")
     private List<Part> parts = List.of(Part.values());
+
+    @Option(names = "--transactions", description = "measure small transactions instead of groups")
+    private boolean transactions;
+
+    @Option(names = "--warm-up", description = "seconds of warm-up in each system, with --transactions")
+    private int warmUpSeconds = 120;
 
     @Option(names = "--kills", description = "kills in each system; 0 leaves these rows out")
     private int kills = 3;
@@ -86,12 +93,16 @@ public final class GroupCompare implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (kills < 0 || rounds < 0) {
-            throw new ParameterException(spec.commandLine(), "--kills and --rounds must not be negative");
+        if (kills < 0 || rounds < 0 || warmUpSeconds < 0) {
+            throw new ParameterException(spec.commandLine(), "--kills, --rounds and --warm-up must not be negative");
         }
         if (quick) {
             kills = Math.min(kills, 1);
             rounds = Math.min(rounds, 1);
+            warmUpSeconds = Math.min(warmUpSeconds, 1);
+        }
+        if (transactions) {
+            parts = parts.stream().filter(each -> each != Part.LOAD).toList();
         }
         if (part != null) {
             measure(part);
@@ -151,18 +162,25 @@ public final class GroupCompare implements Callable<Integer> {
                     System.err.printf("groups: %s: %s: %.0f%n", figure.series(), figure.row().title, figure.value());
                 })) {
             testbed.prepare();
-            if (each != Part.LOAD && kills > 0) {
-                new CoordinatorKills(testbed, system).measure(kills);
-            }
-            if (each != Part.LOAD && rounds > 0) {
-                new CommitRate(testbed, system, rounds, Duration.ofSeconds(2))
-                        .measure(Duration.ofSeconds(quick ? 1 : 25));
-            }
-            if (each == Part.LOAD && rounds > 0) {
-                new LoadTime(testbed).measure(fewGroups(), quick ? 0 : Testbed.BROKERS, rounds);
+            if (transactions) {
+                new TransactionRate(testbed, system, rounds).measure(Duration.ofSeconds(warmUpSeconds));
+            } else {
+                measureGroups(each, testbed, system);
             }
         }
         brokers.remove();
+    }
+
+    private void measureGroups(Part each, Testbed testbed, String system) throws Exception {
+        if (each != Part.LOAD && kills > 0) {
+            new CoordinatorKills(testbed, system).measure(kills);
+        }
+        if (each != Part.LOAD && rounds > 0) {
+            new CommitRate(testbed, system, rounds, Duration.ofSeconds(2)).measure(Duration.ofSeconds(quick ? 1 : 25));
+        }
+        if (each == Part.LOAD && rounds > 0) {
+            new LoadTime(testbed).measure(fewGroups(), quick ? 0 : Testbed.BROKERS, rounds);
+        }
     }
 
     private int fewGroups() {
@@ -176,8 +194,8 @@ public final class GroupCompare implements Callable<Integer> {
         var systems = GroupTable.of(figures, "kafka", "tidemark");
         var loads =
                 GroupTable.of(figures, LoadTime.series(fewGroups()), LoadTime.series(fewGroups() * LoadTime.GROWTH));
-        Files.writeString(run.resolve("tables.md"), systems.markdown() + "\n" + loads.markdown());
-        System.out.print(systems.text() + "\n" + loads.text());
+        Files.writeString(run.resolve("tables.md"), systems.markdown() + (transactions ? "" : "\n" + loads.markdown()));
+        System.out.print(systems.text() + (transactions ? "" : "\n" + loads.text()));
         if (quick) {
             System.out.println("--quick: these figures are not meaningful");
         }

@@ -8,6 +8,12 @@ enum GroupRow {
     CONSUMER_REBALANCES("rebalances per kill, consumer", Target.NONE_AT_ALL),
     ONE_COMMITTER("commits/s, 1 group", Target.NOT_BEHIND),
     MANY_COMMITTERS("commits/s, " + CommitRate.MANY + " groups", Target.NOT_BEHIND),
+    ONE_TXN_RATE("transactions/s, 1 producer", Target.NOT_BEHIND),
+    ONE_TXN_P50("commit p50, 1 producer, us", Target.NOT_SLOWER),
+    ONE_TXN_P99("commit p99, 1 producer, us", Target.NOT_SLOWER),
+    MANY_TXN_RATE("transactions/s, " + TransactionRate.MANY + " producers", Target.NOT_BEHIND),
+    MANY_TXN_P50("commit p50, " + TransactionRate.MANY + " producers, us", Target.NOT_SLOWER),
+    MANY_TXN_P99("commit p99, " + TransactionRate.MANY + " producers, us", Target.NOT_SLOWER),
     LOAD_TIMER("load, coordinator's timer, ms", Target.LINEAR),
     LOAD_CLIENT("load, seen by a client, ms", Target.LINEAR);
 
@@ -16,6 +22,7 @@ enum GroupRow {
         FIVE_TIMES_SOONER("at most 0.2x"),
         NONE_AT_ALL("always 0"),
         NOT_BEHIND("at least 1x"),
+        NOT_SLOWER("at most 1x"),
         LINEAR("at most " + LoadTime.GROWTH + "x");
 
         final String text;

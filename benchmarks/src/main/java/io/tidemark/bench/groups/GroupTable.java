@@ -41,6 +41,7 @@ final class GroupTable {
             case FIVE_TIMES_SOONER -> ratio <= 0.2;
             case NONE_AT_ALL -> ours.max() == 0;
             case NOT_BEHIND -> ratio >= 1;
+            case NOT_SLOWER -> ratio <= 1;
             case LINEAR -> ratio <= LoadTime.GROWTH;
         };
         return isMet ? "yes" : "NO";

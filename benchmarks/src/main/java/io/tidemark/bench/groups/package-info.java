@@ -1,2 +1,2 @@
-/** Consumer groups beside Kafka's, through Kafka's client: {@code benchmarks/groups}. */
+/** Consumer groups and transactions beside Kafka's, through Kafka's client: {@code benchmarks/groups}. */
 package io.tidemark.bench.groups;

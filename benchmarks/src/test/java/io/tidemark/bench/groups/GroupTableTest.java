@@ -17,6 +17,8 @@ final class GroupTableTest {
         "CLASSIC_REBALANCES, 0, 0, yes",
         "ONE_COMMITTER, 100, 100, yes",
         "MANY_COMMITTERS, 100, 99, NO",
+        "ONE_TXN_P50, 100, 100, yes",
+        "MANY_TXN_P99, 100, 101, NO",
         "LOAD_TIMER, 10, 100, yes",
         "LOAD_CLIENT, 10, 101, NO"
     })
