@@ -1,12 +1,14 @@
 package io.tidemark.chaos.check;
 
 import io.tidemark.chaos.model.FaultSpan;
-import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.Host;
+import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.chaos.model.WorkloadPlan;
+import io.tidemark.model.TopicNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Which behaviour of a broker the faults of a run explain. Pure. */
@@ -14,8 +16,14 @@ record Excuses(List<FaultSpan> faults) {
     /** A fault may show a little after its heal, and both times are taken from outside. */
     private static final long SLACK_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private static final Pattern PARTITION = Pattern.compile(
-            "(" + WorkloadPlan.EVENTS + "|" + WorkloadPlan.KEYED + "|" + GroupPlan.OFFSETS_TOPIC + ")-\\d+");
+    private static final Pattern PARTITION = Pattern.compile(Stream.of(
+                    WorkloadPlan.EVENTS,
+                    WorkloadPlan.KEYED,
+                    TxnPlan.EVENTS,
+                    TxnPlan.KEYED,
+                    TopicNames.OFFSETS,
+                    TopicNames.TRANSACTIONS)
+            .collect(Collectors.joining("|", "(", ")-\\d+")));
 
     /** Whether a process that lived between these times met a failing disk. */
     boolean livedOnFailingDisk(Host host, long startNanos, long endNanos) {

@@ -14,6 +14,7 @@ import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.history.Action;
 import io.tidemark.history.ReadRecords;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -97,10 +99,20 @@ public final class RunCheck {
                 recoveryMs);
         checkMinimum(totals);
         List<GroupTotals> groups = run.workload().groups() ? checkGroups() : List.of();
+        Map<String, Long> transactions = run.workload().transactions() ? checkTransactions() : Map.of();
         findings.removeIf(finding -> finding.illegal() + finding.allowed() == 0);
         findings.sort(Comparator.comparing((Finding finding) -> finding.illegal() == 0)
                 .thenComparing(Finding::kind));
-        return new RunVerdict(outcome(), shortfalls, totals, findings, availability.outages(faults), groups);
+        return new RunVerdict(
+                outcome(), shortfalls, totals, findings, availability.outages(faults), groups, transactions);
+    }
+
+    private Map<String, Long> checkTransactions() {
+        TxnCheck.Result result = TxnCheck.check(
+                folder.txnEvents(), TxnPlan.partitions(run.workload().brokers()));
+        findings.addAll(result.findings());
+        shortfalls.addAll(result.shortfalls());
+        return result.counts();
     }
 
     private List<GroupTotals> checkGroups() {

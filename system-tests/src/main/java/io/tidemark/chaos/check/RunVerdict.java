@@ -1,8 +1,11 @@
 package io.tidemark.chaos.check;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -12,6 +15,7 @@ import java.util.Objects;
  * @param findings the kinds of anomalies that occurred, illegal ones first
  * @param outages one for each fault, in the order in which they began
  * @param groups none in a run without consumer groups
+ * @param transactions counts by what they count; none in a run without transactions
  */
 public record RunVerdict(
         Outcome outcome,
@@ -19,13 +23,16 @@ public record RunVerdict(
         Totals totals,
         List<Finding> findings,
         List<Outage> outages,
-        List<GroupTotals> groups) {
+        List<GroupTotals> groups,
+        Map<String, Long> transactions) {
     /** Copies the lists. */
     public RunVerdict {
         shortfalls = List.copyOf(shortfalls);
         findings = List.copyOf(findings);
         outages = List.copyOf(outages);
         groups = List.copyOf(Objects.requireNonNullElse(groups, List.of()));
+        transactions =
+                Collections.unmodifiableMap(new LinkedHashMap<>(Objects.requireNonNullElse(transactions, Map.of())));
     }
 
     /** An illegal anomaly fails a run however little else happened in it. */
@@ -76,6 +83,9 @@ public record RunVerdict(
                 totals.leaderChanges(),
                 Outage.text(totals.recoveryMs())));
         groups.forEach(group -> lines.add("  " + group.summary()));
+        if (!transactions.isEmpty()) {
+            lines.add("  " + new GroupTotals("transactions", transactions).summary());
+        }
         for (Finding finding : findings) {
             if (finding.illegal() > 0) {
                 lines.add("  " + finding.kind() + " (" + finding.illegal() + "): " + finding.meaning());

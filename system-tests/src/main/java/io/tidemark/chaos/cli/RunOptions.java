@@ -66,6 +66,9 @@ final class RunOptions {
     @Option(names = "--groups", description = "Add two consumer groups whose members come, go, pause and die.")
     private boolean groups;
 
+    @Option(names = "--transactions", description = "Add transactional producers and read_committed consumers.")
+    private boolean transactions;
+
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate = WorkloadPlan.of(brokers).recordsPerSecond();
 
@@ -84,6 +87,7 @@ final class RunOptions {
         require(duration == null || scenario.isMix(), scenario + " has a fixed duration: omit --duration");
         require(nemeses.isEmpty() || !scenario.nemeses().isEmpty(), scenario + " has its own faults: omit --nemeses");
         require(!groups || scenario.isMix(), "--groups needs a random mix, not " + scenario);
+        require(!transactions || scenario.isMix(), "--transactions needs a random mix, not " + scenario);
         List<String> flags =
                 Stream.of(jvmOptions.split(" ")).filter(flag -> !flag.isEmpty()).toList();
         ClusterPlan cluster = new ClusterPlan(brokers, zookeepers, network, disks, configs, flags);
@@ -93,6 +97,7 @@ final class RunOptions {
         Schedule schedule = scenario.schedule(
                         seed, duration == null ? DEFAULT_DURATION : parse(duration), chosen, rate, cluster)
                 .withClient(client);
+        schedule = transactions ? schedule.withTransactions() : schedule;
         return groups ? schedule.withGroups() : schedule;
     }
 

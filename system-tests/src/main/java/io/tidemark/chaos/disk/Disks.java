@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Disks implements AutoCloseable {
     private static final Pattern BESIDE_SEGMENTS =
-            Pattern.compile("\\d+\\.(index|timeindex|snapshot)|leader-epoch-checkpoint|partition\\.metadata");
+            Pattern.compile("\\d+\\.(index|timeindex|snapshot|aborts)|leader-epoch-checkpoint|partition\\.metadata");
 
     private final Path run;
     private final @Nullable UndoJournal journal;

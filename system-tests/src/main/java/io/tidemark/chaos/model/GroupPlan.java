@@ -25,7 +25,7 @@ public record GroupPlan(String name, List<MemberKind> members) {
                     "chaos-classic",
                     List.of(MemberKind.KAFKA_CLASSIC, MemberKind.KAFKA_CLASSIC, MemberKind.KAFKA_CLASSIC)));
 
-    /** Sessions end within one fault, and the offsets topic is compacted within one run. */
+    /** Sessions end within one fault, and the internal topics are compacted within one run. */
     public static final Map<String, String> BROKER_CONFIGS = Map.of(
             "group.consumer.heartbeat.interval.ms",
             Long.toString(HEARTBEAT.toMillis()),

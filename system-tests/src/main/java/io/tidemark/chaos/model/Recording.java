@@ -143,6 +143,16 @@ public final class Recording implements AutoCloseable {
         append(RunFolder.SAMPLES, sample);
     }
 
+    /** Records what a transactional client did or saw. */
+    public void transactional(TxnEvent event) {
+        append(RunFolder.TRANSACTIONS, event);
+    }
+
+    /** Records an event of a transactional client that has no offset and no records. */
+    public void transactional(String client, TxnEvent.TxnType type, String detail) {
+        transactional(new TxnEvent(nowNanos(), client, type, GroupEvent.NONE, List.of(), detail));
+    }
+
     /** Fails the run because a scenario did not see what it expects. */
     public void expectationFailed(String what) {
         history.note(EXPECTATION_FAILED, List.of(what));
@@ -180,7 +190,8 @@ public final class Recording implements AutoCloseable {
     private synchronized void append(String name, Object value) {
         Path file = folder.root().resolve(name);
         try {
-            Files.writeString(file, RunFolder.JSON.toJson(value) + "\n", StandardOpenOption.APPEND);
+            Files.writeString(
+                    file, RunFolder.JSON.toJson(value) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }

@@ -35,6 +35,7 @@ public record RunFolder(Path root) {
     static final String FAULTS = "faults.jsonl";
     static final String EXITS = "exits.jsonl";
     static final String SAMPLES = "samples.jsonl";
+    static final String TRANSACTIONS = "transactions.jsonl";
     private static final String GROUPS = "groups";
 
     /** The faults that were planned. */
@@ -103,6 +104,13 @@ public record RunFolder(Path root) {
         }
         events.sort(Comparator.comparingLong(GroupEvent::timeNanos));
         return events;
+    }
+
+    /** Reads the events of the transactional clients, in the order of time. */
+    public List<TxnEvent> txnEvents() {
+        return Files.exists(root.resolve(TRANSACTIONS))
+                ? lines(TRANSACTIONS, TxnEvent.class, TxnEvent::timeNanos)
+                : List.of();
     }
 
     /** The verdict for programs. */

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param topicConfigs settings of the topics that replace the workload's own
  * @param client native if the file does not name one
  * @param groups whether consumer groups read the topics too
+ * @param transactions whether the clients of {@link TxnPlan} run too
  */
 public record WorkloadPlan(
         int brokers,
@@ -25,7 +26,8 @@ public record WorkloadPlan(
         Consumers consumers,
         Map<String, String> topicConfigs,
         ClientKind client,
-        boolean groups) {
+        boolean groups,
+        boolean transactions) {
     /** The topic that keeps every record. */
     public static final String EVENTS = "chaos-events";
 
@@ -62,7 +64,7 @@ public record WorkloadPlan(
                 .filter(kind -> kind != ProducerKind.NO_RETRIES || client == ClientKind.KAFKA)
                 .toList();
         return new WorkloadPlan(
-                brokers, DEFAULT_RECORDS_PER_SECOND, producers, Consumers.CORRECT, Map.of(), client, false);
+                brokers, DEFAULT_RECORDS_PER_SECOND, producers, Consumers.CORRECT, Map.of(), client, false, false);
     }
 
     /** The topics that are written to. */
@@ -84,31 +86,39 @@ public record WorkloadPlan(
 
     /** The same with or without consumer groups. */
     public WorkloadPlan withGroups(boolean other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, topicConfigs, client, other);
+        return new WorkloadPlan(
+                brokers, recordsPerSecond, producers, consumers, topicConfigs, client, other, transactions);
+    }
+
+    /** The same with or without transactional clients. */
+    public WorkloadPlan withTransactions(boolean other) {
+        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, topicConfigs, client, groups, other);
     }
 
     /** Whether some client is Kafka's, so that the brokers need a listener for it. */
     public boolean usesKafka() {
-        return groups || client == ClientKind.KAFKA;
+        return groups || transactions || client == ClientKind.KAFKA;
     }
 
     /** The same at another number of records per second. */
     public WorkloadPlan withRate(int other) {
-        return new WorkloadPlan(brokers, other, producers, consumers, topicConfigs, client, groups);
+        return new WorkloadPlan(brokers, other, producers, consumers, topicConfigs, client, groups, transactions);
     }
 
     /** The same with other producers. */
     public WorkloadPlan withProducers(List<ProducerKind> other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, other, consumers, topicConfigs, client, groups);
+        return new WorkloadPlan(
+                brokers, recordsPerSecond, other, consumers, topicConfigs, client, groups, transactions);
     }
 
     /** The same with other consumers. */
     public WorkloadPlan withConsumers(Consumers other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, producers, other, topicConfigs, client, groups);
+        return new WorkloadPlan(
+                brokers, recordsPerSecond, producers, other, topicConfigs, client, groups, transactions);
     }
 
     /** The same with other topic settings. */
     public WorkloadPlan withTopicConfigs(Map<String, String> other) {
-        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, other, client, groups);
+        return new WorkloadPlan(brokers, recordsPerSecond, producers, consumers, other, client, groups, transactions);
     }
 }

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
@@ -64,7 +65,7 @@ public final class Report {
         conclusion();
         page.append("</header>\n");
         overview();
-        groups();
+        clients();
         add("h2", "Timeline");
         page.append("<div class=wide>")
                 .append(Timeline.draw(run.workload(), TimedHistory.read(folder), faults, folder.samples(), verdict))
@@ -122,13 +123,20 @@ public final class Report {
                         Outage.text(totals.recoveryMs())))));
     }
 
-    private void groups() {
+    private void clients() {
         for (GroupTotals group : verdict.groups()) {
-            add("h2", "Consumer group " + group.group());
-            page.append(Html.table(
-                    List.copyOf(group.counts().keySet()),
-                    List.of(group.counts().values().stream().map(Html::number).toList())));
+            counts("Consumer group " + group.group(), group.counts());
         }
+        if (!verdict.transactions().isEmpty()) {
+            counts("Transactions", verdict.transactions());
+        }
+    }
+
+    private void counts(String title, Map<String, Long> counts) {
+        add("h2", title);
+        page.append(Html.table(
+                List.copyOf(counts.keySet()),
+                List.of(counts.values().stream().map(Html::number).toList())));
     }
 
     private void anomalies() {

@@ -10,6 +10,7 @@ import io.tidemark.chaos.observe.Observer;
 import io.tidemark.chaos.schedule.Scenario;
 import io.tidemark.chaos.schedule.Schedule;
 import io.tidemark.chaos.workload.GroupWorkload;
+import io.tidemark.chaos.workload.TxnWorkload;
 import io.tidemark.chaos.workload.Workload;
 import io.tidemark.client.Tidemark;
 import io.tidemark.client.admin.Admin;
@@ -89,8 +90,12 @@ public final class ChaosRun {
                 Workload workload =
                         Workload.start(recording, cluster.bootstrap(schedule.client()), new SystemRandomness());
                 GroupWorkload groups =
-                        new GroupWorkload(recording, cluster.testbed().journal(), cluster::bootstrap)) {
+                        new GroupWorkload(recording, cluster.testbed().journal(), cluster::bootstrap);
+                TxnWorkload transactions = new TxnWorkload(recording)) {
             groups.start();
+            if (schedule.transactions()) {
+                transactions.start(cluster.bootstrap(ClientKind.KAFKA));
+            }
             new SchedulePlayer(cluster, workload, observer, recording, this::say).play(schedule);
             groups.calmDown();
             recording.healed();
@@ -101,6 +106,9 @@ public final class ChaosRun {
                 if (schedule.groups()) {
                     observer.awaitLevel();
                     groups.drain();
+                }
+                if (schedule.transactions()) {
+                    transactions.drain();
                 }
             });
             observer.awaitLevel();

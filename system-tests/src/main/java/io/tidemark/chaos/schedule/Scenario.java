@@ -95,6 +95,7 @@ public enum Scenario {
                 cluster.withDefaults(brokerConfigs()).withDefaults(demotion()),
                 rounds,
                 ClientKind.NATIVE,
+                false,
                 false);
     }
 

@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param recordsPerSecond of all producers together
  * @param client native if the file does not name one
  * @param groups whether consumer groups read the topics too
+ * @param transactions whether transactional clients run too
  */
 public record Schedule(
         Scenario scenario,
@@ -27,7 +28,8 @@ public record Schedule(
         ClusterPlan cluster,
         List<Round> rounds,
         ClientKind client,
-        boolean groups) {
+        boolean groups,
+        boolean transactions) {
     /** Copies the list; throws {@link IllegalArgumentException} for a cluster on which the scenario cannot show its point. */
     public Schedule {
         Objects.requireNonNull(scenario, "unknown scenario");
@@ -42,7 +44,7 @@ public record Schedule(
 
     /** The same with a workload on another client. */
     public Schedule withClient(ClientKind other) {
-        return new Schedule(scenario, seed, durationMs, recordsPerSecond, cluster, rounds, other, groups);
+        return new Schedule(scenario, seed, durationMs, recordsPerSecond, cluster, rounds, other, groups, transactions);
     }
 
     /** The same with consumer groups, and with some faults aimed at their coordinators. */
@@ -55,7 +57,14 @@ public record Schedule(
                 cluster.withDefaults(GroupPlan.BROKER_CONFIGS),
                 RandomMix.aimAtCoordinators(rounds),
                 client,
-                true);
+                true,
+                transactions);
+    }
+
+    /** The same with transactional clients. */
+    public Schedule withTransactions() {
+        ClusterPlan configured = cluster.withDefaults(GroupPlan.BROKER_CONFIGS);
+        return new Schedule(scenario, seed, durationMs, recordsPerSecond, configured, rounds, client, groups, true);
     }
 
     /** What the checks and the report need to know of it. */
@@ -68,7 +77,8 @@ public record Schedule(
         settings.put("client", client.name().toLowerCase(Locale.ROOT));
         WorkloadPlan workload = scenario.workload(WorkloadPlan.of(cluster.brokers(), client)
                 .withRate(recordsPerSecond)
-                .withGroups(groups));
+                .withGroups(groups)
+                .withTransactions(transactions));
         return new RunInfo(scenario.toString(), seed, durationMs, settings, workload, scenario.promises());
     }
 }

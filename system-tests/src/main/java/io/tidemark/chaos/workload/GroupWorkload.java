@@ -142,7 +142,7 @@ public final class GroupWorkload implements AutoCloseable {
     /** KIP-848 is a preview in the Kafka client that the harness is compiled with, so such a member gets the newest client. */
     private static String classPath(MemberKind kind) {
         String own = System.getProperty("java.class.path");
-        String newest = System.getProperty("tidemark.chaos.newestKafkaClient");
+        String newest = System.getProperty(NewestKafkaClient.PROPERTY);
         return kind == MemberKind.KAFKA_CONSUMER && newest != null ? newest + File.pathSeparator + own : own;
     }
 

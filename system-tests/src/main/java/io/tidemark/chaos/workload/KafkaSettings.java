@@ -2,6 +2,7 @@ package io.tidemark.chaos.workload;
 
 import io.tidemark.chaos.model.GroupPlan;
 import io.tidemark.chaos.model.ProducerKind;
+import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.history.SendMode;
 import io.tidemark.model.Endpoint;
 import java.time.Duration;
@@ -58,6 +59,28 @@ final class KafkaSettings {
         } else {
             settings.put("group.protocol", "consumer");
         }
+        return settings;
+    }
+
+    static Map<String, Object> transactional(List<Endpoint> bootstrap, String id) {
+        Map<String, Object> settings = producer(ProducerKind.IDEMPOTENT, bootstrap);
+        settings.put("transactional.id", id);
+        settings.put("transaction.timeout.ms", millis(TxnPlan.TIMEOUT));
+        // Shorter than many faults, so that some commits end as unknown.
+        settings.put("max.block.ms", 4_000);
+        return settings;
+    }
+
+    static Map<String, Object> committedReader(List<Endpoint> bootstrap) {
+        Map<String, Object> settings = consumer(bootstrap);
+        settings.put("isolation.level", "read_committed");
+        return settings;
+    }
+
+    static Map<String, Object> offsetReader(List<Endpoint> bootstrap, String group) {
+        Map<String, Object> settings = committedReader(bootstrap);
+        settings.put("group.id", group);
+        settings.put("enable.auto.commit", false);
         return settings;
     }
 

@@ -5,6 +5,7 @@ import io.tidemark.chaos.model.ProducerKind;
 import io.tidemark.chaos.model.Promises;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.chaos.model.TxnPlan;
 import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.chaos.model.WorkloadPlan.Consumers;
 import io.tidemark.client.admin.Admin;
@@ -70,13 +71,15 @@ public final class Workload implements AutoCloseable {
      */
     public static void createTopics(Admin admin, WorkloadPlan plan) {
         int replicas = Math.min(REPLICATION_FACTOR, plan.brokers());
-        for (String topic : plan.topics()) {
+        List<String> topics = new ArrayList<>(plan.topics());
+        topics.addAll(plan.transactions() ? TxnPlan.TOPICS : List.of());
+        for (String topic : topics) {
             SortedMap<String, String> configs = new TreeMap<>();
             configs.put("min.insync.replicas", Integer.toString(replicas / 2 + 1));
             configs.put("segment.bytes", Integer.toString(SEGMENT_BYTES));
             // A clock that jumps must not age records out: the checker would take that for a loss.
             configs.put("retention.ms", "-1");
-            if (topic.equals(WorkloadPlan.KEYED)) {
+            if (topic.equals(WorkloadPlan.KEYED) || topic.equals(TxnPlan.KEYED)) {
                 configs.put("cleanup.policy", "compact");
                 configs.put("segment.ms", "10000");
                 configs.put("min.cleanable.dirty.ratio", "0.1");
@@ -91,7 +94,10 @@ public final class Workload implements AutoCloseable {
     public static void requireLibrary(WorkloadPlan plan) {
         if (plan.usesKafka() && Workload.class.getResource("/org/apache/kafka/clients/KafkaClient.class") == null) {
             throw new IllegalArgumentException(
-                    "--client kafka and --groups need system-tests/target/chaos-lib/kafka-clients.jar on the class path");
+                    "--client kafka, --groups and --transactions need system-tests/target/chaos-lib/kafka-clients.jar on the class path");
+        }
+        if (plan.transactions()) {
+            NewestKafkaClient.jar();
         }
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.chaos.model.FaultSpan;
 import io.tidemark.history.Phase;
 import io.tidemark.history.SendMode.Acks;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class AvailabilityTest {
@@ -76,6 +77,7 @@ final class AvailabilityTest {
                 new RunVerdict.Totals(0, 0, 0, 0, 0, 0),
                 List.of(),
                 List.of(outages),
-                List.of());
+                List.of(),
+                Map.of());
     }
 }

@@ -7,6 +7,9 @@ import io.tidemark.chaos.model.GroupJournal;
 import io.tidemark.chaos.model.Recording;
 import io.tidemark.chaos.model.RunFolder;
 import io.tidemark.chaos.model.RunInfo;
+import io.tidemark.chaos.model.TxnEvent;
+import io.tidemark.chaos.model.TxnPlan;
+import io.tidemark.chaos.model.WorkloadPlan;
 import io.tidemark.chaos.report.Report;
 import io.tidemark.history.Phase;
 import io.tidemark.history.SendMode;
@@ -14,17 +17,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From the files of a run with groups to its verdict and report. */
+/** From the files of a run with groups or transactions to its verdict and report. */
 final class GroupRunCheckTest {
     @TempDir
     Path directory;
 
     @Test
     void shouldNotPassARunWhoseGroupsDidNothing() throws IOException {
-        RunVerdict verdict = runWithGroups().finish();
+        RunVerdict verdict = runWith(plan -> plan.withGroups(true)).finish();
 
         assertThat(verdict.outcome()).isEqualTo(RunVerdict.Outcome.INCONCLUSIVE);
         assertThat(verdict.shortfalls()).contains("chaos-classic, killed: 0, needed: 1");
@@ -32,7 +36,7 @@ final class GroupRunCheckTest {
 
     @Test
     void shouldDemandTheAcknowledgedRecordsAndThoseOfTheFinalRead() throws IOException {
-        ScriptedRun run = runWithGroups();
+        ScriptedRun run = runWith(plan -> plan.withGroups(true));
         run.send(new SendMode(SendMode.Acks.LEADER, SendMode.Idempotence.OFF), Phase.OK);
         GroupJournal journal = run.recording.groupJournal("chaos-mixed");
         journal.add("", GroupEvent.EventType.FETCHED_FINAL, Map.of(0, GroupEvent.NONE));
@@ -45,18 +49,25 @@ final class GroupRunCheckTest {
         assertThat(run.folder.report()).content().contains("Consumer group chaos-mixed", "members started");
     }
 
-    private ScriptedRun runWithGroups() throws IOException {
+    @Test
+    void shouldJudgeAndReportTransactions() throws IOException {
+        ScriptedRun run = runWith(plan -> plan.withTransactions(true));
+        run.recording.transactional(TxnPlan.FINAL_READER.name(), TxnEvent.TxnType.AT_END, "");
+
+        RunVerdict verdict = run.finish();
+        Report.write(run.folder, verdict);
+
+        assertThat(String.join("\n", verdict.summary()))
+                .contains("FAILED", "txn-none-committed", "transactions: 0 committed");
+        assertThat(run.folder.report()).content().contains("Transactions", "producers started");
+    }
+
+    private ScriptedRun runWith(UnaryOperator<WorkloadPlan> change) throws IOException {
         ScriptedRun run = new ScriptedRun(directory, ScriptedRun.SHORT);
         RunInfo info = run.recording.info();
         RunFolder.write(
                 directory.resolve("run.json"),
-                new RunInfo(
-                        "groups",
-                        7,
-                        info.durationMs(),
-                        Map.of(),
-                        info.workload().withGroups(true),
-                        info.promises()));
+                new RunInfo("groups", 7, info.durationMs(), Map.of(), change.apply(info.workload()), info.promises()));
         return run;
     }
 }

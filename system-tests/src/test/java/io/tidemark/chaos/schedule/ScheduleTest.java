@@ -45,6 +45,16 @@ final class ScheduleTest {
     }
 
     @Test
+    void shouldKeepTransactionsInItsFileAndHaveNoneByDefault() {
+        Schedule plain = tenMinutes(Scenario.RANDOM, 1);
+        Schedule read = RunFolder.JSON.fromJson(
+                RunFolder.JSON.toJson(plain.withTransactions().withGroups()), Schedule.class);
+
+        assertThat(read.info().workload().transactions()).isTrue();
+        assertThat(plain.info().workload().transactions()).isFalse();
+    }
+
+    @Test
     void shouldKeepItsClientInItsFileAndTakeAFileWithoutOneForNative() {
         Schedule plain = tenMinutes(Scenario.RANDOM, 1);
         JsonObject json =
