@@ -43,7 +43,10 @@ final class FaultsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--only", paramLabel = "NAME", description = "check only this planted fault, or those whose rule begins so, such as T; default: all")
+    @Option(
+            names = "--only",
+            paramLabel = "NAME",
+            description = "check only this planted fault, or those whose rule begins so, such as T; default: all")
     private String only = "";
 
     @Option(names = "--first-seed", paramLabel = "N", description = "first seed; default: 1")
@@ -86,7 +89,8 @@ final class FaultsCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--threads and --runs must be at least 1");
         }
         List<PlantedFault> asked = PlantedFault.all().stream()
-                .filter(fault -> fault.name().equalsIgnoreCase(only) || fault.rule().startsWith(only))
+                .filter(fault ->
+                        fault.name().equalsIgnoreCase(only) || fault.rule().startsWith(only))
                 .toList();
         if (asked.isEmpty()) {
             throw new ParameterException(
