@@ -276,7 +276,7 @@ public final class TxnWorkload {
     private boolean electHanging(TxnTopic topic) {
         SortedMap<Integer, Partition> replicas = replicas(topic);
         long leaderStart = cluster.leader(topic.partition())
-                .map(replicas::get)
+                .map(id -> replicas.get(id))
                 .map(leader -> leader.log().startOffset())
                 .orElse(0L);
         Optional<Integer> hanging = replicas.entrySet().stream()
