@@ -1,6 +1,7 @@
 package io.tidemark.sim.txn;
 
 import io.tidemark.model.ActiveProducer;
+import io.tidemark.model.BrokerAction;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.partition.Partition;
@@ -8,6 +9,7 @@ import io.tidemark.replication.produce.MarkerHandler;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.server.broker.BrokerAssembly;
 import io.tidemark.sim.MessageKind;
+import io.tidemark.sim.Reassigner;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimHost;
 import io.tidemark.sim.SimUpkeep;
@@ -285,7 +287,11 @@ public final class TxnWorkload {
                         .anyMatch(first -> first >= 0 && first < leaderStart))
                 .map(Map.Entry::getKey)
                 .findFirst();
-        hanging.ifPresent(id -> cluster.transferLeader(topic.partition(), id));
+        hanging.ifPresent(id -> {
+            // A plan can leave a broker drained, and such a broker may not lead.
+            new Reassigner(cluster).alterBroker(id, BrokerAction.UNDRAIN);
+            cluster.transferLeader(topic.partition(), id);
+        });
         return hanging.isPresent();
     }
 

@@ -144,7 +144,7 @@ final class PlanTextTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             seed many                              | a number
-            at 10ms crash nobody down 5ms          | a host, leader, follower, controller or coordinator
+            at 10ms crash nobody down 5ms          | a host, leader, follower, controller, coordinator or txn-coordinator
             at 10ms crash 1                        | "down"
             at 10ms crash 1 down 5                 | a time
             at 10ms crash 1 down 5ms again         | the end
