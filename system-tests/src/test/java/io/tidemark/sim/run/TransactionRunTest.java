@@ -43,8 +43,8 @@ final class TransactionRunTest {
     @ParameterizedTest
     @CsvSource({
         "STABLE_WHEN_MARKER_COMMITTED, CommittedReads, 1",
-        "MARKER_APPLIED_ONCE, WholeTransactions, 1",
-        "MARKERS_AFTER_DECISION, WholeTransactions, 1",
+        "MARKER_APPLIED_ONCE, FencedEnds, 31",
+        "MARKERS_AFTER_DECISION, WholeTransactions, 56",
         "LOAD_RESUMES_MARKERS, TransactionsSettle, 1",
         "OFFSETS_PENDING_UNTIL_MARKER, OffsetsWithCommit, 1"
     })
