@@ -85,6 +85,10 @@ final class SecuredClusterIT {
                 Long.toString(SESSION.toMillis()),
                 "acl.enable",
                 "true",
+                "transaction.state.log.num.partitions",
+                "1",
+                "transaction.state.log.replication.factor",
+                "2",
                 "acl.super.users",
                 "admin");
         cluster = LocalCluster.openOrCreate(
@@ -216,6 +220,31 @@ final class SecuredClusterIT {
         assertThat(as(root, "acl delete --yes" + right)).startsWith("0 ");
         assertThat(as(root, "acl delete --yes" + right)).startsWith("2 ");
         await().untilAsserted(() -> assertThat(as(root, "acl test" + right)).startsWith("2 denied"));
+    }
+
+    @Test
+    void shouldNotTakeAHiddenTransactionForAHangingOne() throws IOException {
+        Path operator = secret(authority.client("operator"));
+        List<Acl> acls = List.of(
+                new Acl(Acl.Permission.ALLOW, "operator", Access.toCluster(Access.Operation.ALTER)),
+                new Acl(Acl.Permission.ALLOW, "operator", Access.toTopic(Access.Operation.READ, "orders")));
+        admin.alterAcls(new AclChange(acls, List.of()), Wire.Effect.APPLIED).join();
+        try (Producer producer = Tidemark.producer(
+                ProducerConfig.of(cluster.bootstrapEndpoints()).withTransactions("hidden", Duration.ofMinutes(5)),
+                Optional.of(TlsFiles.of(authority.ca(), root)))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            long offset = producer.send(ProducerRecord.of("orders", null, null))
+                    .join()
+                    .offset();
+
+            await().atMost(SESSION)
+                    .untilAsserted(() -> assertThat(as(operator, "txn abort -y -p orders/0 --first-offset " + offset))
+                            .startsWith("4 ")
+                            .contains("some open transactions are hidden"));
+        } finally {
+            admin.alterAcls(new AclChange(List.of(), acls), Wire.Effect.APPLIED).join();
+        }
     }
 
     // Fails if: one of these dry runs only reads, and does not submit its request

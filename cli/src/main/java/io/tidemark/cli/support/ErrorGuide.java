@@ -298,7 +298,7 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
                     "the principal may not use this transactional id",
-                    "Allow WRITE on the transactional id with tidemark acl."),
+                    "Grant the right with tidemark acl create --transactional-id: WRITE for a producer, DESCRIBE for tidemark txn."),
             entry(
                     ErrorCode.UNSTABLE_OFFSET_COMMIT,
                     "an open transaction has committed offsets for the partition",

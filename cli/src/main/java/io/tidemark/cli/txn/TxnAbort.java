@@ -139,7 +139,8 @@ final class TxnAbort extends TxnSubcommand {
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     what + ": a coordinator may still have it; " + why,
-                    "check tidemark cluster health, then retry; --force can leave it committed in part");
+                    (all.problems().isEmpty() ? "retry with that right" : "check tidemark cluster health, then retry")
+                            + "; --force can leave it committed in part");
         });
     }
 

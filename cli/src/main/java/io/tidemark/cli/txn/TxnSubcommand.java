@@ -59,6 +59,10 @@ abstract class TxnSubcommand implements Callable<Integer> {
         if (!list.problems().isEmpty()) {
             return Optional.of("the list of transactions is incomplete: " + String.join("; ", list.problems()));
         }
+        if (list.hidesOpen()) {
+            return Optional.of(
+                    "some open transactions are hidden; to see them, this principal needs DESCRIBE on their transactional ids");
+        }
         return list.leadersChecked()
                 ? Optional.empty()
                 : Optional.of(

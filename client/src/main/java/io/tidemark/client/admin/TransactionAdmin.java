@@ -26,8 +26,15 @@ public final class TransactionAdmin {
 
     /** The ids that the caller may describe, from every broker. If some may still be missing at the timeout, the list says why. */
     public CompletableFuture<TransactionList> list() {
-        return calls.list(TopicNames.TRANSACTIONS, TransactionAdminMapper.list(), TxnDescription::transactionalId)
-                .thenApply(list -> new TransactionList(list.items(), list.problems(), list.leadersChecked()));
+        return calls.list(
+                        TopicNames.TRANSACTIONS,
+                        TransactionAdminMapper.list(),
+                        item -> item.map(TxnDescription::transactionalId).orElse(""))
+                .thenApply(list -> new TransactionList(
+                        list.items().stream().flatMap(Optional::stream).toList(),
+                        list.problems(),
+                        list.leadersChecked(),
+                        list.items().stream().anyMatch(Optional::isEmpty)));
     }
 
     /** Empty if the coordinator does not know the id. */
@@ -50,8 +57,8 @@ public final class TransactionAdmin {
 
     /**
      * Aborts the open transaction that begins at this offset, in this partition only, and returns the offset. <b>That breaks atomicity if
-     * the transaction commits elsewhere</b>, so check {@link TransactionList#openOf} first. Fails with INVALID_TXN_STATE if none begins
-     * there, which is also the outcome of a retry after a lost response.
+     * the transaction commits elsewhere</b>, so first check {@link TransactionList#openOf} in a list that lacks no open transaction. Fails with
+     * INVALID_TXN_STATE if none begins there, which is also the outcome of a retry after a lost response.
      */
     public CompletableFuture<Long> abortHanging(TopicPartition partition, long firstOffset) {
         return admin.sendToLeader(partition, TransactionAdminMapper.abortHanging(partition, firstOffset));

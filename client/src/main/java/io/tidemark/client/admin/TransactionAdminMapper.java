@@ -16,6 +16,7 @@ import io.tidemark.wire.v1.ListTransactionsRequest;
 import io.tidemark.wire.v1.Transaction;
 import io.tidemark.wire.v1.TransactionServiceGrpc;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -23,12 +24,16 @@ import java.util.stream.Stream;
 final class TransactionAdminMapper {
     private TransactionAdminMapper() {}
 
-    static AdminRequest<?, ?, List<TxnDescription>> list() {
+    /** An empty item stands for the open transactions that the caller may not describe. */
+    static AdminRequest<?, ?, List<Optional<TxnDescription>>> list() {
         return new AdminRequest<>(
                 TransactionServiceGrpc.getListTransactionsMethod(),
                 ListTransactionsRequest.getDefaultInstance(),
-                response -> response.getTransactionsList().stream()
-                        .map(TransactionAdminMapper::fromWire)
+                response -> Stream.concat(
+                                response.getTransactionsList().stream().map(each -> Optional.of(fromWire(each))),
+                                response.getHidesOpenTransactions()
+                                        ? Stream.of(Optional.<TxnDescription>empty())
+                                        : Stream.empty())
                         .toList());
     }
 

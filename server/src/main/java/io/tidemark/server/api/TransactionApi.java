@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -95,7 +96,23 @@ public final class TransactionApi {
 
     /** Gives {@link TxnResponse.Listed}, with the ids that the caller may describe. */
     public void list(Caller caller, Consumer<TxnResponse> callback) {
-        service.coordinator().list(response -> callback.accept(visible(caller, response)));
+        listAndReportHidden(caller, (response, hidesOpen) -> callback.accept(response));
+    }
+
+    /** Also gives whether an open transaction was left out; otherwise the caller would take it for a hanging one. */
+    public void listAndReportHidden(Caller caller, BiConsumer<TxnResponse, Boolean> callback) {
+        service.coordinator().list(all -> {
+            TxnResponse shown = visible(caller, all);
+            callback.accept(shown, countOpen(shown) < countOpen(all));
+        });
+    }
+
+    private static long countOpen(TxnResponse response) {
+        return response instanceof TxnResponse.Listed listed
+                ? listed.transactions().stream()
+                        .filter(each -> each.state().isOpen())
+                        .count()
+                : 0;
     }
 
     /** The producers of a partition that this broker leads, or also follows if {@code orFollower}. Needs READ on the topic. */

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -185,6 +186,21 @@ final class TransactionApiTest {
                 .containsExactly(
                         new TxnResponse.Listed(List.of(description("id"))),
                         new TxnResponse.Described(description("id", OPEN)));
+    }
+
+    @Test
+    void shouldReportOnlyHiddenTransactionsThatAreOpen() {
+        allow(DESCRIBE_ID);
+        List<Boolean> reported = new ArrayList<>();
+
+        for (TxnState state : List.of(TxnState.COMPLETE_COMMIT, TxnState.ONGOING, TxnState.PREPARE_COMMIT)) {
+            TxnDescription other =
+                    new TxnDescription("other", state, description("id").producer(), 1, 1, new TreeSet<>());
+            next = new TxnResponse.Listed(List.of(description("id"), other));
+            api.listAndReportHidden(caller, (response, hidesOpen) -> reported.add(hidesOpen));
+        }
+
+        assertThat(reported).containsExactly(false, true, true);
     }
 
     // Fails if: the format keeps an open transaction from ending, or a broker without metadata gives the final error

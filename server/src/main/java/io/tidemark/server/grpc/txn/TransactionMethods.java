@@ -94,7 +94,13 @@ public final class TransactionMethods implements UnaryService.Methods {
         if (request instanceof FindTransactionCoordinatorRequest find) {
             return () -> api.find(caller, find.getTransactionalId(), respond);
         } else if (request instanceof ListTransactionsRequest) {
-            return () -> api.list(caller, respond);
+            return () -> api.listAndReportHidden(caller, (response, hidesOpen) -> {
+                if (response instanceof TxnResponse.Listed listed) {
+                    succeed.accept(toWire(listed, hidesOpen));
+                } else {
+                    respond.accept(response);
+                }
+            });
         } else if (request instanceof CommitTransactionOffsetsRequest wire) {
             var transaction = new Produce.Transaction(wire.getTransactionalId(), TxnProtocol.V2);
             ProducerIdAndEpoch producer = producer(wire.hasProducer(), wire.getProducer());
@@ -153,14 +159,17 @@ public final class TransactionMethods implements UnaryService.Methods {
             return TransactionProducerResponse.newBuilder()
                     .setProducer(TxnMapper.toWire(granted.producer()))
                     .build();
-        } else if (response instanceof TxnResponse.Listed listed) {
-            ListTransactionsResponse.Builder wire = ListTransactionsResponse.newBuilder();
-            listed.transactions().forEach(each -> wire.addTransactions(toWire(each)));
-            return wire.build();
         }
         return DescribeTransactionResponse.newBuilder()
                 .setTransaction(toWire(((TxnResponse.Described) response).transaction()))
                 .build();
+    }
+
+    private static ListTransactionsResponse toWire(TxnResponse.Listed listed, boolean hidesOpen) {
+        ListTransactionsResponse.Builder wire =
+                ListTransactionsResponse.newBuilder().setHidesOpenTransactions(hidesOpen);
+        listed.transactions().forEach(each -> wire.addTransactions(toWire(each)));
+        return wire.build();
     }
 
     private static Transaction toWire(TxnDescription transaction) {
