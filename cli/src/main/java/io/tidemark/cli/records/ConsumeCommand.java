@@ -301,9 +301,7 @@ public final class ConsumeCommand implements Callable<Integer> {
             long last = bounded ? consumer.endOf(each, LogPosition.LATEST, cluster.timeout()) : Long.MAX_VALUE;
             ConsumeRun.Range range = new ConsumeRun.Range(first, last);
             if (start.position() == null && range.isBeyondTheEnd()) {
-                // Nothing would be asked for, and nobody say that there is no such offset.
-                throw new OffsetOutOfRangeException(
-                        each, first, consumer.endOf(each, LogPosition.EARLIEST, cluster.timeout()), last);
+                requireInLog(consumer, each, first);
             }
             offsets.put(each.partition(), first);
             ranges.put(
@@ -316,6 +314,15 @@ public final class ConsumeCommand implements Callable<Integer> {
             consumer.assign(topic, found.topicId(), offsets);
         }
         return ranges;
+    }
+
+    /** An empty range is never fetched, so no broker would refuse its offset. One beyond the last stable offset can be valid. */
+    private void requireInLog(Consumer consumer, TopicPartition each, long offset) {
+        long highWatermark = consumer.highWatermark(each, cluster.timeout());
+        if (offset > highWatermark) {
+            throw new OffsetOutOfRangeException(
+                    each, offset, consumer.endOf(each, LogPosition.EARLIEST, cluster.timeout()), highWatermark);
+        }
     }
 
     private long offsetOf(Consumer consumer, TopicPartition each, StartOffset given) {

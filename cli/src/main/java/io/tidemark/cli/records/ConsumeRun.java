@@ -31,7 +31,7 @@ final class ConsumeRun {
             return first >= end;
         }
 
-        /** Whether it begins at an offset that is not in the log yet. */
+        /** Whether it begins after its end. */
         boolean isBeyondTheEnd() {
             return first > end;
         }

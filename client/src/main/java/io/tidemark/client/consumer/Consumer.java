@@ -350,6 +350,14 @@ public final class Consumer implements AutoCloseable {
         return await(future, timeout, "looking up the offset of " + partition);
     }
 
+    /** The partition's high watermark, whatever the isolation level: the highest offset that is a valid position. */
+    public long highWatermark(TopicPartition partition, Duration timeout) {
+        CompletableFuture<Long> future = new CompletableFuture<>();
+        cluster.loop()
+                .execute(() -> offsets.findHighWatermark(partition, "", timeout, reply -> complete(future, reply)));
+        return await(future, timeout, "looking up the offset of " + partition);
+    }
+
     private static <T> void complete(CompletableFuture<T> future, Reply<T> reply) {
         if (reply instanceof Reply.Value<T> response) {
             future.complete(response.value());

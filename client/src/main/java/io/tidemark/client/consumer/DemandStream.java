@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 abstract class DemandStream implements AutoCloseable {
     private static final Duration MAX_WAIT = Duration.ofMillis(500);
     private static final Duration REQUEST = Duration.ofSeconds(10);
-    private static final Duration WITHOUT_LEADER = Duration.ofSeconds(30);
+    static final Duration WITHOUT_LEADER = Duration.ofSeconds(30);
 
     final ClusterClient cluster;
     final TopicLookup topics;

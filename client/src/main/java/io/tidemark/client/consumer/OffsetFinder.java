@@ -45,6 +45,7 @@ final class OffsetFinder implements AutoCloseable {
         private final TopicPartition partition;
         private final String topicId;
         private final Wire.LogPosition position;
+        private final Isolation isolation;
         private final long deadlineNs;
         private final Consumer<Reply<Long>> answer;
         private int attempts;
@@ -56,11 +57,13 @@ final class OffsetFinder implements AutoCloseable {
                 TopicPartition partition,
                 String topicId,
                 Wire.LogPosition position,
+                Isolation isolation,
                 long deadlineNs,
                 Consumer<Reply<Long>> answer) {
             this.partition = partition;
             this.topicId = topicId;
             this.position = position;
+            this.isolation = isolation;
             this.deadlineNs = deadlineNs;
             this.answer = answer;
         }
@@ -77,12 +80,27 @@ final class OffsetFinder implements AutoCloseable {
             Wire.LogPosition position,
             Duration patience,
             Consumer<Reply<Long>> answer) {
+        find(partition, topicId, position, isolation, patience, answer);
+    }
+
+    /** The highest valid position at either isolation level; a committed read waits if it is beyond the last stable offset. */
+    void findHighWatermark(TopicPartition partition, String topicId, Duration patience, Consumer<Reply<Long>> answer) {
+        find(partition, topicId, Wire.LogPosition.LATEST, Isolation.READ_UNCOMMITTED, patience, answer);
+    }
+
+    private void find(
+            TopicPartition partition,
+            String topicId,
+            Wire.LogPosition position,
+            Isolation level,
+            Duration patience,
+            Consumer<Reply<Long>> answer) {
         if (closed) {
             return;
         }
         cluster.track(partition.topic());
         long deadlineNs = cluster.clock().monotonicNs() + patience.toNanos();
-        Question question = new Question(partition, topicId, position, deadlineNs, answer);
+        Question question = new Question(partition, topicId, position, level, deadlineNs, answer);
         open.add(question);
         ask(question);
     }
@@ -146,7 +164,7 @@ final class OffsetFinder implements AutoCloseable {
                         -1,
                         question.position,
                         cluster.metadata().topicId(question.partition.topic()),
-                        isolation))
+                        question.isolation))
                 .toList();
         Cancellable underWay =
                 connection.listOffsets(queries, reply -> cluster.loop().execute(() -> onReply(questions, reply)));

@@ -3,6 +3,7 @@ package io.tidemark.client.consumer;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.net.ClusterClient;
 import io.tidemark.client.net.Metadata;
+import io.tidemark.client.net.Reply;
 import io.tidemark.client.net.TopicLookup;
 import io.tidemark.client.net.Wire.LogPosition;
 import io.tidemark.model.ErrorCode;
@@ -227,17 +228,34 @@ public final class RecordStream extends DemandStream {
         if (selection.until() == Selection.Until.END) {
             find(partition, StartAt.Edge.LATEST, end -> {
                 if (start instanceof StartAt.Offset given && given.offset() > end) {
-                    failBeyond(partition, given.offset(), end);
-                    return;
+                    checkInLog(partition, given.offset(), () -> readUntil(partition, start, end));
+                } else {
+                    readUntil(partition, start, end);
                 }
-                find(partition, start, offset -> {
-                    buffer.seek(partition, offset, topicId);
-                    buffer.endAt(partition, end);
-                });
             });
         } else {
             find(partition, start, offset -> buffer.seek(partition, offset, topicId));
         }
+    }
+
+    private void readUntil(TopicPartition partition, StartAt start, long end) {
+        find(partition, start, offset -> {
+            buffer.seek(partition, offset, topicId);
+            buffer.endAt(partition, end);
+        });
+    }
+
+    /** The end of a committed read is the last stable offset, and the log goes on beyond it. */
+    private void checkInLog(TopicPartition partition, long offset, Runnable ifValid) {
+        offsets.findHighWatermark(partition, topicId, WITHOUT_LEADER, reply -> {
+            if (reply instanceof Reply.Failure<Long> failure) {
+                fail(partition, failure.exception());
+            } else if (reply instanceof Reply.Value<Long> end && offset > end.value()) {
+                failBeyond(partition, offset, end.value());
+            } else {
+                ifValid.run();
+            }
+        });
     }
 
     private void find(TopicPartition partition, StartAt start, LongConsumer found) {
@@ -266,7 +284,7 @@ public final class RecordStream extends DemandStream {
     /** Asks for the end of the log first, so that the caller learns the whole valid range. */
     private void failWithRange(OffsetOutOfRangeException outside) {
         fetcher.close();
-        offsets.find(outside.partition(), topicId, LogPosition.LATEST, RANGE_PATIENCE, reply -> {
+        offsets.findHighWatermark(outside.partition(), topicId, RANGE_PATIENCE, reply -> {
             Long latest = reply.orNull();
             fail(
                     outside.partition(),

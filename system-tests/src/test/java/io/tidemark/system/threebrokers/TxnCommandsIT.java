@@ -154,6 +154,7 @@ final class TxnCommandsIT extends CommandsIT {
             assertThat(consume("-o start")).containsExactly("committed", "aborted", "open");
             assertThat(consume("-g printer --isolation read-committed")).containsExactly("committed");
             assertThat(offset("printer", "printed")).isEqualTo(4);
+            assertThat(consume("-o 5 --isolation read-committed")).isEmpty();
         }
     }
 
@@ -184,6 +185,15 @@ final class TxnCommandsIT extends CommandsIT {
                     .last()
                     .returns(4L, SubscribeResponse::getNextOffset)
                     .returns(4L, SubscribeResponse::getHighWatermark);
+
+            assertThat(subscribe(
+                            Isolation.ISOLATION_READ_COMMITTED,
+                            StartAt.newBuilder().setOffset(5)))
+                    .isEmpty();
+            assertThatThrownBy(() -> subscribe(
+                            Isolation.ISOLATION_READ_COMMITTED,
+                            StartAt.newBuilder().setOffset(6)))
+                    .hasMessageContaining("offset 6 of plain-0 is not in the log, which starts at 0 and ends at 5");
         }
     }
 
@@ -212,14 +222,17 @@ final class TxnCommandsIT extends CommandsIT {
     }
 
     private List<SubscribeResponse> subscribe(Isolation isolation) {
+        return subscribe(isolation, StartAt.newBuilder().setEdge(StartAt.Edge.EDGE_EARLIEST));
+    }
+
+    private List<SubscribeResponse> subscribe(Isolation isolation, StartAt.Builder from) {
         Responses<SubscribeResponse> responses = new Responses<>();
         SubscribeRequest.Builder request = SubscribeRequest.newBuilder();
         request.getStartBuilder()
                 .setTopic("plain")
                 .setStopAtEnd(true)
                 .setIsolation(isolation)
-                .getFromBuilder()
-                .setEdge(StartAt.Edge.EDGE_EARLIEST);
+                .setFrom(from);
         PlainServiceGrpc.newStub(channel).subscribe(responses).onNext(request.build());
         return responses.awaitEnd();
     }
