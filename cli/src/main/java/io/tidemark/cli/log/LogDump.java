@@ -55,7 +55,7 @@ final class LogDump implements Callable<Integer> {
         throw new CommandFailure(
                 ExitCode.USAGE,
                 "expected a .log or .index file, not " + file,
-                "these files are in the partition directories under log.dirs");
+                "these files are in the partition directories under log.dirs; tidemark log index prints .timeindex and .aborts files");
     }
 
     private int dumpLog(Output out) throws IOException {

@@ -10,10 +10,13 @@ import io.tidemark.core.log.offline.IndexEntry;
 import io.tidemark.core.log.offline.LogFiles;
 import io.tidemark.core.log.offline.OfflineTarget;
 import io.tidemark.core.log.offline.TimeIndexEntry;
+import io.tidemark.core.log.segment.AbortIndex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +26,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "index",
         description = {
-            "Print the entries of an .index or .timeindex file.",
-            "Use tidemark log verify to check the entries against the batches."
+            "Print the entries of an .index, .timeindex or .aborts file.",
+            "Use tidemark log verify to check the entries against the batches. Exit code 2 if an .aborts file is damaged."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -42,7 +45,14 @@ final class LogIndex implements Callable<Integer> {
             .text("TIME", entry -> Instant.ofEpochMilli(entry.timestampMs()).toString())
             .number("LAST OFFSET", TimeIndexEntry::lastOffset);
 
-    @Parameters(paramLabel = "FILE", description = "an .index or .timeindex file")
+    private static final Listing<AbortIndex.Entry> ABORTS = Listing.<AbortIndex.Entry>of(
+                    LogIndex::json, entry -> Long.toString(entry.txn().markerOffset()))
+            .number("PRODUCER", entry -> entry.txn().producerId())
+            .number("FIRST OFFSET", entry -> entry.txn().firstOffset())
+            .number("MARKER OFFSET", entry -> entry.txn().markerOffset())
+            .number("STABLE OFFSET", AbortIndex.Entry::stableOffset);
+
+    @Parameters(paramLabel = "FILE", description = "an .index, .timeindex or .aborts file")
     private Path file = Path.of(".");
 
     @Mixin
@@ -52,8 +62,8 @@ final class LogIndex implements Callable<Integer> {
     public Integer call() throws IOException {
         OfflinePath.require(
                 file,
-                EnumSet.of(OfflineTarget.Kind.INDEX, OfflineTarget.Kind.TIME_INDEX),
-                "an .index or .timeindex file");
+                EnumSet.of(OfflineTarget.Kind.INDEX, OfflineTarget.Kind.TIME_INDEX, OfflineTarget.Kind.ABORT_INDEX),
+                "an .index, .timeindex or .aborts file");
         if (OfflineTarget.baseOf(file).isEmpty()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
@@ -61,12 +71,36 @@ final class LogIndex implements Callable<Integer> {
                     "keep the original file name: 20 digits and the suffix");
         }
         Output out = output.output();
-        if (LogFiles.kindOf(file) == OfflineTarget.Kind.INDEX) {
+        OfflineTarget.Kind kind = LogFiles.kindOf(file);
+        if (kind == OfflineTarget.Kind.ABORT_INDEX) {
+            return printAborts(out);
+        } else if (kind == OfflineTarget.Kind.INDEX) {
             out.list(OFFSETS, LogFiles.index(file));
         } else {
             out.list(TIMES, LogFiles.timeIndex(file));
         }
         return ExitCode.OK;
+    }
+
+    private int printAborts(Output out) throws IOException {
+        List<AbortIndex.Entry> entries = new ArrayList<>();
+        AbortIndex.Content content =
+                LogFiles.abortIndex(file, OfflineTarget.baseOf(file).orElseThrow(), entries::add);
+        out.list(ABORTS, entries);
+        if (content.damaged()) {
+            out.note(file + " is damaged after these entries; the broker's next start rebuilds it");
+            return ExitCode.CHECK_FAILED;
+        }
+        return ExitCode.OK;
+    }
+
+    private static JsonObject json(AbortIndex.Entry entry) {
+        JsonObject json = new JsonObject();
+        json.addProperty("producerId", entry.txn().producerId());
+        json.addProperty("firstOffset", entry.txn().firstOffset());
+        json.addProperty("markerOffset", entry.txn().markerOffset());
+        json.addProperty("stableOffset", entry.stableOffset());
+        return json;
     }
 
     private static JsonObject json(TimeIndexEntry entry) {

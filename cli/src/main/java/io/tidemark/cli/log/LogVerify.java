@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
             "Checks each batch's framing, CRC, offsets and epochs, the indexes and epoch file against "
                     + "the batches,",
             "segment continuity, and checkpoints against the logs. Also reports what could not be checked.",
+            "Producer snapshots are not checked: a broker skips a damaged one.",
             "Writes nothing and takes no lock, so the log of a running broker may appear to end in a "
                     + "partial batch. Exit code 2 if a problem is found."
         },
@@ -75,7 +76,7 @@ final class LogVerify implements Callable<Integer> {
         OfflinePath.require(
                 path,
                 EnumSet.complementOf(EnumSet.of(OfflineTarget.Kind.OTHER)),
-                "a log directory, a partition directory or a file in one");
+                "a log directory, a partition directory, or a segment, index, epoch or checkpoint file");
         OfflinePath.refuseKafkas(path);
         Output out = output.output();
         LogVerifier verifier =

@@ -11,8 +11,11 @@ import io.tidemark.core.io.DiskFiles;
 import io.tidemark.core.log.LoadProgress;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogDirectories;
+import io.tidemark.core.log.segment.AbortIndex;
+import io.tidemark.core.log.segment.SegmentFiles;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
+import io.tidemark.model.AbortedTxn;
 import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
@@ -99,13 +102,53 @@ final class OfflineCommandsTest {
         Files.write(file, bytes);
     }
 
-    @Test
-    void shouldDumpAMarkerInsteadOfItsRecord() throws IOException {
+    /** At offset 3, for producer 7. */
+    private void appendAbortMarker() throws IOException {
         ByteBuffer marker = MarkerBatch.of(new TxnMarker(new ProducerIdAndEpoch(7, (short) 2), false, 5, 11), TIME_MS);
         RecordBatch.at(marker, 0).assign(3, 3);
         byte[] bytes = new byte[marker.remaining()];
         marker.get(bytes);
         Files.write(log, bytes, StandardOpenOption.APPEND);
+    }
+
+    private Path writeAbortIndex(long markerOffset) throws IOException {
+        SegmentFiles files = new SegmentFiles(partition, 0);
+        new AbortIndex(new DiskFiles(), files)
+                .append(List.of(new AbortIndex.Entry(new AbortedTxn(7, 1, markerOffset), 4)));
+        return files.aborts();
+    }
+
+    @Test
+    void shouldPrintAnAbortIndexUpToItsDamage() throws IOException {
+        Path aborts = writeAbortIndex(3);
+        String entries = "[{\"producerId\":7,\"firstOffset\":1,\"markerOffset\":3,\"stableOffset\":4}]\n";
+        assertThat(run("index", aborts, "-o", "json")).isZero();
+
+        Files.write(aborts, new byte[] {1}, StandardOpenOption.APPEND);
+
+        assertThat(run("index", aborts, "-o", "json")).isEqualTo(2);
+        assertThat(out.toString()).isEqualTo(entries + entries);
+        assertThat(err.toString()).contains("is damaged after these entries");
+    }
+
+    @Test
+    void shouldVerifyAnAbortIndexWithItsSegmentOrAlone() throws IOException {
+        appendAbortMarker();
+        assertThat(run("verify", writeAbortIndex(3))).isZero();
+        Path aborts = writeAbortIndex(2);
+        assertThat(run("verify", aborts)).isEqualTo(2);
+        assertThat(out.toString()).contains("there is no marker for its entry at offset 2");
+
+        Files.delete(log);
+        assertThat(run("verify", aborts)).isZero();
+        flip(aborts, 5);
+        assertThat(run("verify", aborts)).isEqualTo(2);
+        assertThat(out.toString()).contains("the abort index is damaged after 0 entries");
+    }
+
+    @Test
+    void shouldDumpAMarkerInsteadOfItsRecord() throws IOException {
+        appendAbortMarker();
 
         assertThat(run("dump", log, "--records")).isZero();
 

@@ -84,6 +84,7 @@ public final class LogVerifier {
             case LOG -> new PartitionCheck(run).logFile(path);
             case INDEX -> verifyIndex(path, SegmentFiles.INDEX_SUFFIX, run);
             case TIME_INDEX -> verifyIndex(path, SegmentFiles.TIME_INDEX_SUFFIX, run);
+            case ABORT_INDEX -> verifyIndex(path, SegmentFiles.ABORTS_SUFFIX, run);
             case EPOCHS -> verifyEpochs(path, run);
             case CHECKPOINT -> new LogDirectoryCheck(run).checkpointFile(path);
             case PARTITION -> new PartitionCheck(run).directory(path);
@@ -96,6 +97,11 @@ public final class LogVerifier {
     private void verifyIndex(Path index, String suffix, VerifyRun run) throws IOException {
         String name = OfflineTarget.nameOf(index);
         Path log = index.resolveSibling(name.substring(0, name.length() - suffix.length()) + SegmentFiles.LOG_SUFFIX);
+        if (suffix.equals(SegmentFiles.ABORTS_SUFFIX)
+                && OfflineTarget.baseOf(index).isEmpty()) {
+            throw new IOException(
+                    "an abort index is checked against the base offset in its name, and " + index + " has none");
+        }
         if (io.exists(log)) {
             new PartitionCheck(run).logFile(log);
             return;
@@ -103,8 +109,10 @@ public final class LogVerifier {
         run.cannotKnow("whether the entries point to batches: there is no " + log);
         if (suffix.equals(SegmentFiles.INDEX_SUFFIX)) {
             IndexCheck.alone(run, index);
-        } else {
+        } else if (suffix.equals(SegmentFiles.TIME_INDEX_SUFFIX)) {
             TimeIndexCheck.alone(run, index);
+        } else {
+            MarkerCheck.alone(run, index);
         }
     }
 

@@ -34,20 +34,24 @@ final class MarkerCheck implements CrossCheck {
         endSegment();
         Path file = files.aborts();
         index = file;
-        isIndexUsable = run.io().exists(file);
-        if (isIndexUsable) {
-            run.countFile();
-            AbortIndex.Content content = AbortIndex.read(
-                    run.io(),
-                    file,
-                    files.base(),
-                    entry -> listed.put(entry.txn().markerOffset(), entry.txn()));
-            if (content.damaged()) {
-                isIndexUsable = false;
-                run.found(Finding.ofFile(
-                        file, "the abort index is damaged after " + content.entries() + " entries", REBUILD));
-            }
+        isIndexUsable = run.io().exists(file) && read(file, files.base());
+    }
+
+    /** Checks an abort index whose segment is not there. */
+    static void alone(VerifyRun run, Path file) throws IOException {
+        new MarkerCheck(run).read(file, OfflineTarget.baseOf(file).orElseThrow());
+    }
+
+    /** Returns whether the file is undamaged. */
+    private boolean read(Path file, long base) throws IOException {
+        run.countFile();
+        AbortIndex.Content content = AbortIndex.read(
+                run.io(), file, base, entry -> listed.put(entry.txn().markerOffset(), entry.txn()));
+        if (content.damaged()) {
+            run.found(Finding.ofFile(
+                    file, "the abort index is damaged after " + content.entries() + " entries", REBUILD));
         }
+        return !content.damaged();
     }
 
     @Override

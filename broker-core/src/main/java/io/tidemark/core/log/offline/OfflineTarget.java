@@ -38,13 +38,18 @@ public final class OfflineTarget {
         /** A directory of partitions, one of {@code log.dirs}. */
         LOG_DIRECTORY,
         /** Anything else. */
-        OTHER
+        OTHER,
+        /** An index of aborted transactions. */
+        ABORT_INDEX
     }
 
     /** The base that the name of a segment's file says its offsets are relative to; empty if it is another name. */
     public static OptionalLong baseOf(Path file) {
-        for (String suffix :
-                List.of(SegmentFiles.LOG_SUFFIX, SegmentFiles.INDEX_SUFFIX, SegmentFiles.TIME_INDEX_SUFFIX)) {
+        for (String suffix : List.of(
+                SegmentFiles.LOG_SUFFIX,
+                SegmentFiles.INDEX_SUFFIX,
+                SegmentFiles.TIME_INDEX_SUFFIX,
+                SegmentFiles.ABORTS_SUFFIX)) {
             OptionalLong base = SegmentFiles.offsetIn(nameOf(file), suffix);
             if (base.isPresent()) {
                 return base;
@@ -103,6 +108,9 @@ public final class OfflineTarget {
         }
         if (name.endsWith(SegmentFiles.TIME_INDEX_SUFFIX)) {
             return Kind.TIME_INDEX;
+        }
+        if (name.endsWith(SegmentFiles.ABORTS_SUFFIX)) {
+            return Kind.ABORT_INDEX;
         }
         if (name.equals(LeaderEpochCheckpoint.FILE_NAME)) {
             return Kind.EPOCHS;
