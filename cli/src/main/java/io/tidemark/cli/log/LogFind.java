@@ -147,6 +147,9 @@ final class LogFind implements Callable<Integer> {
     }
 
     private static List<String> lines(FoundRecord found) {
+        if (found.batch().marker().isPresent()) {
+            return List.of(found.file().toString(), LogText.line(found.batch()));
+        }
         return List.of(
                 found.file().toString(),
                 LogText.line(found.batch()),

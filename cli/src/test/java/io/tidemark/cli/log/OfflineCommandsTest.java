@@ -147,6 +147,31 @@ final class OfflineCommandsTest {
     }
 
     @Test
+    void shouldFindAMarkerWithoutShowingItsRecord() throws IOException {
+        appendAbortMarker();
+
+        assertThat(run("find", log, "--offset", 3)).isZero();
+        assertThat(out.toString()).endsWith("coordinator epoch 5\n");
+        assertThat(run("find", log, "--offset", 3, "-o", "json")).isZero();
+        assertThat(out.toString()).contains("\"marker\":\"ABORT\"", "\"record\":null");
+    }
+
+    @Test
+    void shouldNameThePartitionOfAnOpenTransaction() throws IOException {
+        RecordBatchBuilder builder = new RecordBatchBuilder(Codec.NONE, 1_000, 1_000);
+        builder.tryAppend(TIME_MS, null, null, List.of());
+        ByteBuffer open = builder.buildTransactional(new ProducerStamp(7, (short) 0, 0));
+        RecordBatch.at(open, 0).assign(3, 3);
+        byte[] bytes = new byte[open.remaining()];
+        open.get(bytes);
+        Files.write(log, bytes, StandardOpenOption.APPEND);
+
+        assertThat(run("verify", data)).isZero();
+
+        assertThat(out.toString()).contains(partition + " has 1; the oldest is of producer 7 and begins at offset 3");
+    }
+
+    @Test
     void shouldDumpAMarkerInsteadOfItsRecord() throws IOException {
         appendAbortMarker();
 

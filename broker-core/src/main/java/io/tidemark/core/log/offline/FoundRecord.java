@@ -9,6 +9,6 @@ import java.util.Optional;
  *
  * @param file the segment
  * @param batch that holds it
- * @param record empty if the batch cannot be decoded, or if the record at its last offsets was compacted away
+ * @param record empty if the batch is a marker or cannot be decoded, or if the record at its last offsets was compacted away
  */
 public record FoundRecord(Path file, StoredBatch batch, Optional<LogRecord> record) {}

@@ -86,6 +86,9 @@ public final class LogFinder {
             damaged(log, batch, "the bytes of the batch do not match its CRC");
             return isAnswer ? Optional.of(new FoundRecord(log, batch, Optional.empty())) : Optional.empty();
         }
+        if (batch.marker().isPresent()) {
+            return Optional.of(new FoundRecord(log, batch, Optional.empty()));
+        }
         Optional<LogRecord> record = Optional.empty();
         try {
             record = first(reader.records(batch), sought);

@@ -24,6 +24,7 @@ final class MarkerCheck implements CrossCheck {
 
     private @Nullable Path index;
     private boolean isIndexUsable;
+    private @Nullable Path directory;
 
     MarkerCheck(VerifyRun run) {
         this.run = run;
@@ -61,6 +62,7 @@ final class MarkerCheck implements CrossCheck {
         } else if (batch.marker().isPresent()) {
             onMarker(batch.marker().get(), batch.baseOffset());
         } else if (batch.kind() == StoredBatch.Kind.TRANSACTIONAL) {
+            directory = OfflineTarget.directoryOf(logFile);
             openSince.putIfAbsent(batch.producer().producerId(), batch.baseOffset());
         } else if (batch.kind() == StoredBatch.Kind.CONTROL) {
             run.found(new Finding(
@@ -90,9 +92,10 @@ final class MarkerCheck implements CrossCheck {
         endSegment();
         openSince.entrySet().stream()
                 .min(Map.Entry.comparingByValue())
-                .ifPresent(oldest -> run.cannotKnow("whether the " + openSince.size()
-                        + " open transactions are hanging; the oldest is of producer " + oldest.getKey()
-                        + " and begins at offset " + oldest.getValue()));
+                .ifPresent(oldest -> run.cannotKnow(
+                        "whether open transactions are hanging: " + directory + " has " + openSince.size()
+                                + "; the oldest is of producer " + oldest.getKey()
+                                + " and begins at offset " + oldest.getValue()));
     }
 
     private void endSegment() {
