@@ -65,13 +65,7 @@ final class TxnList extends TxnSubcommand {
 
     @Override
     void run(Admin admin) {
-        for (String state : states) {
-            if (!States.NAMES.contains(state)) {
-                throw new CommandFailure(
-                        ExitCode.USAGE,
-                        "--state must be one of " + String.join(", ", States.NAMES) + ", not " + Document.quote(state));
-            }
-        }
+        states = states.stream().map(TxnList::stateNamed).toList();
         TransactionList list =
                 cluster.answer("cannot list transactions", admin.transactions().list());
         long nowMs = new SystemClock().wallMs();
@@ -95,6 +89,17 @@ final class TxnList extends TxnSubcommand {
             }
             out.note(why);
         });
+    }
+
+    /** Also takes the spellings of Kafka's tools and of the metrics: PrepareCommit, prepare_commit. */
+    private static String stateNamed(String given) {
+        return States.NAMES.stream()
+                .filter(name -> name.replace("-", "").equalsIgnoreCase(given.replaceAll("[-_]", "")))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.USAGE,
+                        "--state must be one of " + String.join(", ", States.NAMES) + ", not "
+                                + Document.quote(given)));
     }
 
     private boolean matches(TxnDescription transaction, long nowMs) {

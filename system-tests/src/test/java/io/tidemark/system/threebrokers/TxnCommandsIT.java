@@ -91,6 +91,8 @@ final class TxnCommandsIT extends CommandsIT {
             assertThat(ok("txn list --state open"))
                     .containsPattern("app\\\\u001b\\[2J +ongoing .* 2 min 0 s")
                     .doesNotContain("\033");
+            assertThat(ok("txn list --state Ongoing,PrepareCommit,prepare_abort -o name"))
+                    .contains("app");
             assertThat(ok("txn list --older-than 0s -o name")).contains("app");
             assertThat(ok("txn list --older-than 1h -o name")).isEmpty();
             assertThat(ok("txn list --state empty,complete-commit -o name")).doesNotContain("app");
