@@ -6,17 +6,15 @@ import io.tidemark.cli.support.ExitCode;
 import io.tidemark.cli.support.Listing;
 import io.tidemark.cli.support.Output;
 import io.tidemark.cli.support.ReportOption;
+import io.tidemark.core.log.offline.AbortIndexFile;
 import io.tidemark.core.log.offline.IndexEntry;
 import io.tidemark.core.log.offline.LogFiles;
 import io.tidemark.core.log.offline.OfflineTarget;
 import io.tidemark.core.log.offline.TimeIndexEntry;
-import io.tidemark.core.log.segment.AbortIndex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,12 +43,12 @@ final class LogIndex implements Callable<Integer> {
             .text("TIME", entry -> Instant.ofEpochMilli(entry.timestampMs()).toString())
             .number("LAST OFFSET", TimeIndexEntry::lastOffset);
 
-    private static final Listing<AbortIndex.Entry> ABORTS = Listing.<AbortIndex.Entry>of(
+    private static final Listing<AbortIndexFile.Entry> ABORTS = Listing.<AbortIndexFile.Entry>of(
                     LogIndex::json, entry -> Long.toString(entry.txn().markerOffset()))
             .number("PRODUCER", entry -> entry.txn().producerId())
             .number("FIRST OFFSET", entry -> entry.txn().firstOffset())
             .number("MARKER OFFSET", entry -> entry.txn().markerOffset())
-            .number("STABLE OFFSET", AbortIndex.Entry::stableOffset);
+            .number("STABLE OFFSET", AbortIndexFile.Entry::stableOffset);
 
     @Parameters(paramLabel = "FILE", description = "an .index, .timeindex or .aborts file")
     private Path file = Path.of(".");
@@ -83,10 +81,9 @@ final class LogIndex implements Callable<Integer> {
     }
 
     private int printAborts(Output out) throws IOException {
-        List<AbortIndex.Entry> entries = new ArrayList<>();
-        AbortIndex.Content content =
-                LogFiles.abortIndex(file, OfflineTarget.baseOf(file).orElseThrow(), entries::add);
-        out.list(ABORTS, entries);
+        AbortIndexFile content =
+                LogFiles.abortIndex(file, OfflineTarget.baseOf(file).orElseThrow());
+        out.list(ABORTS, content.entries());
         if (content.damaged()) {
             out.note(file + " is damaged after these entries; the broker's next start rebuilds it");
             return ExitCode.CHECK_FAILED;
@@ -94,7 +91,7 @@ final class LogIndex implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private static JsonObject json(AbortIndex.Entry entry) {
+    private static JsonObject json(AbortIndexFile.Entry entry) {
         JsonObject json = new JsonObject();
         json.addProperty("producerId", entry.txn().producerId());
         json.addProperty("firstOffset", entry.txn().firstOffset());

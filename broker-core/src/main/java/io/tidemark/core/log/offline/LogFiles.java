@@ -1,11 +1,9 @@
 package io.tidemark.core.log.offline;
 
 import io.tidemark.core.io.DiskFiles;
-import io.tidemark.core.log.segment.AbortIndex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Opens files of this machine's disk, for tools that know nothing of the file port. */
 public final class LogFiles {
@@ -26,10 +24,9 @@ public final class LogFiles {
         return TimeIndexFile.read(new DiskFiles(), timeIndexFile);
     }
 
-    /** Reads an {@code .aborts} file of the segment with this base; {@code each} gets the entries in front of any damage. */
-    public static AbortIndex.Content abortIndex(Path abortsFile, long base, Consumer<AbortIndex.Entry> each)
-            throws IOException {
-        return AbortIndex.read(new DiskFiles(), abortsFile, base, each);
+    /** The {@code .aborts} file of the segment with this base offset. */
+    public static AbortIndexFile abortIndex(Path abortsFile, long base) throws IOException {
+        return AbortIndexFile.read(new DiskFiles(), abortsFile, base);
     }
 
     /** What the path is; {@link java.nio.file.NoSuchFileException} if it is not there. */
