@@ -24,6 +24,11 @@ public final class LogFiles {
         return TimeIndexFile.read(new DiskFiles(), timeIndexFile);
     }
 
+    /** The {@code .aborts} file of the segment with this base offset. */
+    public static AbortIndexFile abortIndex(Path abortsFile, long base) throws IOException {
+        return AbortIndexFile.read(new DiskFiles(), abortsFile, base);
+    }
+
     /** What the path is; {@link java.nio.file.NoSuchFileException} if it is not there. */
     public static OfflineTarget.Kind kindOf(Path path) throws IOException {
         return OfflineTarget.kindOf(new DiskFiles(), path);

@@ -24,6 +24,7 @@ final class MarkerCheck implements CrossCheck {
 
     private @Nullable Path index;
     private boolean isIndexUsable;
+    private @Nullable Path directory;
 
     MarkerCheck(VerifyRun run) {
         this.run = run;
@@ -34,20 +35,24 @@ final class MarkerCheck implements CrossCheck {
         endSegment();
         Path file = files.aborts();
         index = file;
-        isIndexUsable = run.io().exists(file);
-        if (isIndexUsable) {
-            run.countFile();
-            AbortIndex.Content content = AbortIndex.read(
-                    run.io(),
-                    file,
-                    files.base(),
-                    entry -> listed.put(entry.txn().markerOffset(), entry.txn()));
-            if (content.damaged()) {
-                isIndexUsable = false;
-                run.found(Finding.ofFile(
-                        file, "the abort index is damaged after " + content.entries() + " entries", REBUILD));
-            }
+        isIndexUsable = run.io().exists(file) && read(file, files.base());
+    }
+
+    /** Checks an abort index whose segment is not there. */
+    static void alone(VerifyRun run, Path file) throws IOException {
+        new MarkerCheck(run).read(file, OfflineTarget.baseOf(file).orElseThrow());
+    }
+
+    /** Returns whether the file is undamaged. */
+    private boolean read(Path file, long base) throws IOException {
+        run.countFile();
+        AbortIndex.Content content = AbortIndex.read(
+                run.io(), file, base, entry -> listed.put(entry.txn().markerOffset(), entry.txn()));
+        if (content.damaged()) {
+            run.found(Finding.ofFile(
+                    file, "the abort index is damaged after " + content.entries() + " entries", REBUILD));
         }
+        return !content.damaged();
     }
 
     @Override
@@ -57,6 +62,7 @@ final class MarkerCheck implements CrossCheck {
         } else if (batch.marker().isPresent()) {
             onMarker(batch.marker().get(), batch.baseOffset());
         } else if (batch.kind() == StoredBatch.Kind.TRANSACTIONAL) {
+            directory = OfflineTarget.directoryOf(logFile);
             openSince.putIfAbsent(batch.producer().producerId(), batch.baseOffset());
         } else if (batch.kind() == StoredBatch.Kind.CONTROL) {
             run.found(new Finding(
@@ -86,9 +92,10 @@ final class MarkerCheck implements CrossCheck {
         endSegment();
         openSince.entrySet().stream()
                 .min(Map.Entry.comparingByValue())
-                .ifPresent(oldest -> run.cannotKnow("whether the " + openSince.size()
-                        + " open transactions are hanging; the oldest is of producer " + oldest.getKey()
-                        + " and begins at offset " + oldest.getValue()));
+                .ifPresent(oldest -> run.cannotKnow(
+                        "whether open transactions are hanging: " + directory + " has " + openSince.size()
+                                + "; the oldest is of producer " + oldest.getKey()
+                                + " and begins at offset " + oldest.getValue()));
     }
 
     private void endSegment() {
