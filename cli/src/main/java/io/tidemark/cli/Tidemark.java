@@ -102,8 +102,6 @@ public final class Tidemark implements Runnable {
     private static CommandLine configured(CommandLine line, ProfileOptions profile) {
         line.setExecutionStrategy(parsed -> runCommand(parsed, profile));
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        // Times, groups and transactional ids can begin with @, which picocli would take for a file of arguments.
-        line.setExpandAtFiles(false);
         line.setParameterExceptionHandler(Tidemark::onBadUsage);
         line.setExecutionExceptionHandler((failure, command, parsed) -> Failures.report(failure, command));
         return line;

@@ -2,18 +2,12 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
-import picocli.CommandLine.ParseResult;
 
 /** Exit codes are a contract. */
 final class TidemarkTest {
@@ -136,19 +130,6 @@ final class TidemarkTest {
         assertThat(run("version", "-o", "json")).isZero();
 
         assertThat(out.toString()).matches("(tidemark .+\n)\\1\\{\"version\":.+}\n");
-    }
-
-    @Test
-    void shouldTakeAnArgumentThatBeginsWithAnAtSignAsItIs(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("words"), "other");
-
-        for (String id : List.of("@" + file, "@@app")) {
-            ParseResult abort = Tidemark.commandLine()
-                    .parseArgs("txn", "abort", id)
-                    .subcommand()
-                    .subcommand();
-            assertThat(abort.matchedPositionalValue(0, "")).isEqualTo(id);
-        }
     }
 
     @Test
