@@ -64,14 +64,14 @@ final class HighWatermark {
         position = LogOffset.UNKNOWN_POSITION;
     }
 
-    /** The log was cut, or is about to be, to {@code logEnd}. */
+    /** The log is about to be truncated to {@code logEnd}. */
     void cutTo(long logEnd) {
         offset = Math.min(offset, logEnd);
     }
 
-    /** The log was emptied and starts again at {@code logStart}: start, end and high watermark are one (KAFKA-9491). */
-    void restartAt(long logStart) {
-        offset = logStart;
+    /** Moves it into the log's range. In a log that was emptied, start, end and high watermark are one (KAFKA-9491). */
+    void clampTo(long logStart, long logEnd) {
+        offset = Math.max(logStart, Math.min(offset, logEnd));
     }
 
     /** The last cut was below the high watermark. */

@@ -417,20 +417,23 @@ final class LocalReplicaState {
     }
 
     private void cut(long target) {
-        long before = highWatermark.offset();
-        highWatermark.cutTo(target);
-        publish();
-        LogEnd end = log.truncateTo(target);
-        highWatermark.cutTo(end.offset());
-        reportCut(before);
+        truncate(target, () -> log.truncateTo(target));
     }
 
     private void restart(long logStart) {
+        truncate(logStart, () -> log.truncateFullyAndStartAt(logStart));
+    }
+
+    private void truncate(long target, Runnable truncateLog) {
         long before = highWatermark.offset();
-        highWatermark.cutTo(logStart);
+        highWatermark.cutTo(target);
         publish();
-        log.truncateFullyAndStartAt(logStart);
-        highWatermark.restartAt(logStart);
+        try {
+            truncateLog.run();
+        } finally {
+            // The disk can fail before or after the log has changed its range.
+            highWatermark.clampTo(log.startOffset(), log.end().offset());
+        }
         reportCut(before);
     }
 

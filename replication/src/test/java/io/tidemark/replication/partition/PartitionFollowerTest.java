@@ -1,12 +1,14 @@
 package io.tidemark.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.core.config.FlushMode;
 import io.tidemark.core.config.TruncationMode;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogEnd;
+import io.tidemark.core.runtime.KafkaStorageException;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.Acks;
@@ -187,6 +189,18 @@ final class PartitionFollowerTest {
         assertThat(log.startOffset()).isEqualTo(20);
         assertThat(partition.view().highWatermark()).isEqualTo(20);
         assertThat(partition.belowHighWatermarkCuts()).isEqualTo(1);
+    }
+
+    // I17. Fails if: LocalReplicaState.truncate leaves the high watermark at its target when the log fails
+    @Test
+    void shouldKeepTheHighWatermarkInALogThatCannotBeTruncated() {
+        log.truncateFullyAndStartAt(100);
+        Partition partition = follower(100, 5);
+        log.breakDisk();
+
+        assertThatThrownBy(() -> partition.restartAsFollower(5, 20)).isInstanceOf(KafkaStorageException.class);
+
+        assertThat(partition.view().highWatermark()).isEqualTo(100);
     }
 
     @Test
