@@ -118,7 +118,11 @@ final class FetchSession {
         for (FetchEntry entry : changed) {
             Tracked before = tracked.get(entry.partition());
             Tracked now = new Tracked(entry);
-            if (before != null && before.entry.currentLeaderEpoch() == entry.currentLeaderEpoch()) {
+            // Only a higher offset proves that the follower used the last result; it ignores one whose entry has
+            // changed.
+            if (before != null
+                    && before.entry.currentLeaderEpoch() == entry.currentLeaderEpoch()
+                    && before.entry.fetchOffset() < entry.fetchOffset()) {
                 now.toldHighWatermark = before.toldHighWatermark;
                 now.toldLogStart = before.toldLogStart;
             }
