@@ -234,7 +234,7 @@ final class RollingUpgradeIT {
     private String failedStart(Path config) throws Exception {
         Path out = Files.createTempFile(directory, "refused", ".out");
         Process broker = new ProcessBuilder(
-                        Release.distribution().resolve("bin/tidemark-server").toString(), config.toString())
+                        Release.distribution().resolve("bin/tidemark-server").toString(), "--config", config.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();
