@@ -47,7 +47,9 @@ import org.jspecify.annotations.Nullable;
  *
  * partition's result                   | does
  * -------------------------------------+------------------------------------------------------------
- * diverging                            | Truncate, whatever else is said (KAFKA-14704)
+ * diverging below the leader's log     | Restart at the leader's log start
+ *   start, and own log ends there      |
+ * diverging otherwise                  | Truncate, whatever else is said (KAFKA-14704)
  * NONE                                 | Append
  * OFFSET_OUT_OF_RANGE, below the       | Restart at the leader's log start
  *   leader's log start, or own log empty |
@@ -380,6 +382,12 @@ final class FetcherState {
     }
 
     private FetcherStep decide(FetchEntry asked, ReplicaFetch.Result result, long nowNs) {
+        long logStart = result.logStartOffset();
+        if (result.diverging() != null
+                && result.diverging().endOffset() < logStart
+                && asked.fetchOffset() <= logStart) {
+            return new Restart(asked, logStart);
+        }
         if (result.diverging() != null) {
             return new Truncate(asked, result.diverging());
         }

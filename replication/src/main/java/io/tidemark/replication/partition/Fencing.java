@@ -4,6 +4,7 @@ import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.replication.fetch.FetchEntry;
 import io.tidemark.replication.partition.PartitionView.Role;
 import java.util.Optional;
 
@@ -58,5 +59,16 @@ final class Fencing {
         }
         return epochs.endOf(lastFetchedEpoch)
                 .filter(end -> end.epoch() < lastFetchedEpoch || end.endOffset() < fetchOffset);
+    }
+
+    /**
+     * Whether a follower's records end at this log's start, in an epoch that retention has removed from the history. Then
+     * {@link #divergence} finds nothing, although they may never have been committed.
+     */
+    static boolean isUnverifiable(LeaderEpochs epochs, long logStart, FetchEntry entry) {
+        return entry.fetchOffset() == logStart
+                && entry.followerLogStart() < logStart
+                && entry.lastFetchedEpoch() >= 0
+                && entry.lastFetchedEpoch() < epochs.epochAt(logStart);
     }
 }

@@ -160,6 +160,12 @@ final class LocalReplicaState {
         if (offset < log.startOffset() || offset > now.end().offset()) {
             return new FollowerCount.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, log.startOffset());
         }
+        // A member of the in-sync set has what was committed. Any other would keep the producer states of those
+        // records.
+        if (Fencing.isUnverifiable(log.epochs(), log.startOffset(), entry) && !role.waitsFor(from.brokerId())) {
+            // An end below the log start makes followers of every version start again there.
+            return new FollowerCount.Diverging(new EpochEnd(entry.lastFetchedEpoch(), offset - 1));
+        }
         Advance advance = entry.wantsRecords() ? role.onFetch(from, located(offset, now.end()), now) : unmoved();
         role.onLogStart(from, entry.followerLogStart());
         role.onFlushed(from, Math.min(entry.flushedOffset(), offset));
@@ -231,7 +237,7 @@ final class LocalReplicaState {
 
     FollowerStep restartIfOutOfRange(long leaderLogStart) {
         long end = log.end().offset();
-        if (end < leaderLogStart || end == log.startOffset()) {
+        if (end <= leaderLogStart || end == log.startOffset()) {
             restart(leaderLogStart);
         }
         return done();

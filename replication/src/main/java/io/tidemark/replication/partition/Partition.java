@@ -364,8 +364,8 @@ public final class Partition {
     }
 
     /**
-     * The leader answered OFFSET_OUT_OF_RANGE: drops everything and starts again at its log start, if this log ends below
-     * that, or is empty. A log with records of its own that reaches the leader's start keeps them and asks again.
+     * The leader cannot continue this log: drops everything and starts again at its log start, if this log ends at or
+     * below that, or is empty. A log with records beyond the leader's start keeps them and asks again.
      */
     public FollowerStep restartAsFollower(int leaderEpoch, long leaderLogStart) {
         return cutting(() -> lockedFollower(leaderEpoch, () -> replica.restartIfOutOfRange(leaderLogStart)));
