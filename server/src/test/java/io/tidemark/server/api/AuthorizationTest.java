@@ -113,7 +113,8 @@ final class AuthorizationTest {
                                 "GroupApi.newToken",
                                 "GroupApi.list",
                                 "TransactionApi.isEnabled",
-                                "TransactionApi.list")
+                                "TransactionApi.list",
+                                "TransactionApi.listAndReportHidden")
                         .contains(name));
     }
 
