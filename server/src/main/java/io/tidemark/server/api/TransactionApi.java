@@ -94,13 +94,11 @@ public final class TransactionApi {
                                 callback));
     }
 
-    /** Gives {@link TxnResponse.Listed}, with the ids that the caller may describe. */
-    public void list(Caller caller, Consumer<TxnResponse> callback) {
-        listAndReportHidden(caller, (response, hidesOpen) -> callback.accept(response));
-    }
-
-    /** Also gives whether an open transaction was left out; otherwise the caller would take it for a hanging one. */
-    public void listAndReportHidden(Caller caller, BiConsumer<TxnResponse, Boolean> callback) {
+    /**
+     * Gives {@link TxnResponse.Listed}, with the ids that the caller may describe, and whether an open transaction was left out.
+     * Otherwise the caller would take that one for hanging.
+     */
+    public void list(Caller caller, BiConsumer<TxnResponse, Boolean> callback) {
         service.coordinator().list(all -> {
             TxnResponse shown = visible(caller, all);
             callback.accept(shown, countOpen(shown) < countOpen(all));

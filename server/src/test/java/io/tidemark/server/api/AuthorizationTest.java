@@ -113,8 +113,7 @@ final class AuthorizationTest {
                                 "GroupApi.newToken",
                                 "GroupApi.list",
                                 "TransactionApi.isEnabled",
-                                "TransactionApi.list",
-                                "TransactionApi.listAndReportHidden")
+                                "TransactionApi.list")
                         .contains(name));
     }
 

@@ -178,7 +178,7 @@ final class TransactionApiTest {
         List<TxnResponse> responses = new ArrayList<>();
 
         next = new TxnResponse.Listed(List.of(description("id"), description("other")));
-        api.list(caller, responses::add);
+        api.list(caller, (response, hidesOpen) -> responses.add(response));
         next = new TxnResponse.Described(description("id", OPEN, SECRET));
         api.call(caller, new TxnRequest.Describe("id"), responses::add);
 
@@ -197,7 +197,7 @@ final class TransactionApiTest {
             TxnDescription other =
                     new TxnDescription("other", state, description("id").producer(), 1, 1, new TreeSet<>());
             next = new TxnResponse.Listed(List.of(description("id"), other));
-            api.listAndReportHidden(caller, (response, hidesOpen) -> reported.add(hidesOpen));
+            api.list(caller, (response, hidesOpen) -> reported.add(hidesOpen));
         }
 
         assertThat(reported).containsExactly(false, true, true);

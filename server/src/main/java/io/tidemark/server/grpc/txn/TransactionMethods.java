@@ -94,7 +94,7 @@ public final class TransactionMethods implements UnaryService.Methods {
         if (request instanceof FindTransactionCoordinatorRequest find) {
             return () -> api.find(caller, find.getTransactionalId(), respond);
         } else if (request instanceof ListTransactionsRequest) {
-            return () -> api.listAndReportHidden(caller, (response, hidesOpen) -> {
+            return () -> api.list(caller, (response, hidesOpen) -> {
                 if (response instanceof TxnResponse.Listed listed) {
                     succeed.accept(toWire(listed, hidesOpen));
                 } else {

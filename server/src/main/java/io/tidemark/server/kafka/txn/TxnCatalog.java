@@ -101,7 +101,7 @@ public final class TxnCatalog {
         List<String> unknown = request.stateFilters().stream()
                 .filter(name -> !STATES.contains(name))
                 .toList();
-        api.transactions().list(exchange.caller(), response -> {
+        api.transactions().list(exchange.caller(), (response, hidesOpen) -> {
             List<TxnDescription> all =
                     response instanceof TxnResponse.Listed listed ? listed.transactions() : List.of();
             var matching = all.stream()
