@@ -118,8 +118,7 @@ final class FetchSession {
         for (FetchEntry entry : changed) {
             Tracked before = tracked.get(entry.partition());
             Tracked now = new Tracked(entry);
-            // Only a higher offset proves that the follower used the last result; it ignores one whose entry has
-            // changed.
+            // A follower ignores a result whose entry has changed. Only a higher offset proves that it used the last.
             if (before != null
                     && before.entry.currentLeaderEpoch() == entry.currentLeaderEpoch()
                     && before.entry.fetchOffset() < entry.fetchOffset()) {

@@ -160,8 +160,7 @@ final class LocalReplicaState {
         if (offset < log.startOffset() || offset > now.end().offset()) {
             return new FollowerCount.Refused(ErrorCode.OFFSET_OUT_OF_RANGE, log.startOffset());
         }
-        // A member of the in-sync set has what was committed. Any other would keep the producer states of those
-        // records.
+        // An in-sync follower has what was committed. Another could keep producer states of uncommitted records.
         if (Fencing.isUnverifiable(log.epochs(), log.startOffset(), entry) && !role.waitsFor(from.brokerId())) {
             // An end below the log start makes followers of every version start again there.
             return new FollowerCount.Diverging(new EpochEnd(entry.lastFetchedEpoch(), offset - 1));

@@ -209,6 +209,18 @@ final class PartitionLeaderTest {
                 .isEqualTo(new FollowerCount.Refused(ErrorCode.STALE_BROKER_EPOCH, 0));
     }
 
+    // I2. Fails if: LocalReplicaState.count takes the absence of a divergence at the log start for agreement
+    @Test
+    void shouldSendAFollowerThatItCannotCheckBelowItsLogStart() {
+        log.truncateFullyAndStartAt(4);
+        Partition partition = partition(4);
+        partition.become(States.led(1, 5).at(1, 1, 2), nowNs);
+
+        assertThat(count(partition, THREE, 4, 2)).isEqualTo(new FollowerCount.Diverging(new EpochEnd(2, 3)));
+        assertThat(count(partition, TWO, 4, 2)).as("in sync").isInstanceOf(FollowerCount.Counted.class);
+        assertThat(count(partition, THREE, 4, -1)).as("emptied").isInstanceOf(FollowerCount.Counted.class);
+    }
+
     @Test
     void shouldRefuseAFollowerBelowItsLogStart() {
         log = MemoryLog.of(0, 0, 0, 0);
