@@ -168,6 +168,8 @@ final class KafkaTransactionsIT {
                     consumer.poll(Duration.ofMillis(20));
                     assertThat(consumer.assignment()).hasSize(PARTITIONS);
                 });
+                // Otherwise committed() can reuse the response to an offset fetch that the last poll has sent.
+                consumer.assignment().forEach(consumer::position);
                 member = consumer.groupMetadata();
 
                 // when
