@@ -8,15 +8,11 @@ import io.tidemark.client.net.ClientTransport;
 import io.tidemark.client.net.ClusterClient;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.RetryRules;
-import io.tidemark.client.net.TopicLookup;
 import io.tidemark.client.producer.BatchAccumulator.Appended;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicPartition;
-import io.tidemark.record.RecordBatchBuilder;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -49,9 +45,8 @@ public final class Producer implements AutoCloseable {
     private final Sender sender;
     private final Runnable releaseRuntime;
     private final BatchAccumulator accumulator;
-    private final Partitioner partitioner;
-    private final TopicLookup topics;
-    private final TopicQueue waiting = new TopicQueue();
+    private final RecordPlacer placer;
+    private final ParkedRecords parked;
     private final @Nullable Transactions transactions;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -59,9 +54,6 @@ public final class Producer implements AutoCloseable {
     private final Unanswered unanswered = new Unanswered();
     private final Runnable signal = this::onNoneLeft;
     private int flushesUnderWay;
-    /** The partition of the last record that was offered. */
-    private int lastChosen;
-
     private boolean closed;
 
     /**
@@ -80,8 +72,12 @@ public final class Producer implements AutoCloseable {
         this.accumulator = new BatchAccumulator(
                 config.codec(), config.limits(), config.times().linger().toNanos(), this::topicMaxBytes);
         this.sender = new Sender(config, cluster, new LockedBuffer(accumulator, lock, changed));
-        this.topics = new TopicLookup(cluster);
-        this.partitioner = new Partitioner(runtime.randomness());
+        this.placer = new RecordPlacer(
+                accumulator,
+                new Partitioner(runtime.randomness()),
+                cluster.clock(),
+                config.limits().bufferBytes());
+        this.parked = new ParkedRecords(cluster, accumulator, placer, lock, this::onResumed);
         this.transactions = config.transactional().isPresent()
                 ? new Transactions(config, cluster, sender, lock, new TransactionHost())
                 : null;
@@ -148,7 +144,7 @@ public final class Producer implements AutoCloseable {
     public Cancellable trySend(ProducerRecord record, SendCallback callback) {
         Delivery delivery = new Delivery(callback, signal, transactions);
         BatchAccumulator.Entry entry = entry(record, delivery);
-        TopicQueue.Waiting parked = null;
+        TopicQueue.Waiting waiting = null;
         Appended appended;
         boolean lookUp = false;
         lock.lock();
@@ -157,12 +153,10 @@ public final class Producer implements AutoCloseable {
             if (transactions != null) {
                 transactions.machine().requireOpen();
             }
-            appended = offerIfKnown(record, entry);
-            if (appended != null) {
-                delivery.joined(accumulator.last(new TopicPartition(record.topic(), lastChosen)));
-            } else {
-                parked = park(record, entry, delivery);
-                lookUp = waiting.add(parked);
+            appended = placeIfKnown(record, entry, delivery);
+            if (appended == null) {
+                lookUp = !parked.has(record.topic());
+                waiting = parked.park(record, entry, delivery);
             }
             accept(delivery);
         } finally {
@@ -172,9 +166,9 @@ public final class Producer implements AutoCloseable {
             sender.wake();
         }
         if (lookUp) {
-            lookUp(record.topic());
+            parked.lookUp(record.topic());
         }
-        TopicQueue.Waiting left = parked;
+        TopicQueue.Waiting left = waiting;
         return () -> abandon(delivery, left);
     }
 
@@ -186,10 +180,10 @@ public final class Producer implements AutoCloseable {
     }
 
     /** Null if the record has to wait for its topic's metadata. */
-    private @Nullable Appended offerIfKnown(ProducerRecord record, BatchAccumulator.Entry entry) {
-        int partitions = waiting.has(record.topic()) ? 0 : knownPartitions(record.topic());
+    private @Nullable Appended placeIfKnown(ProducerRecord record, BatchAccumulator.Entry entry, Delivery delivery) {
+        int partitions = parked.has(record.topic()) ? 0 : knownPartitions(record.topic());
         try {
-            return partitions == 0 ? null : requireRoom(offer(record, partitions, entry));
+            return partitions == 0 ? null : placer.place(record, partitions, entry, delivery);
         } catch (TidemarkException refusal) {
             if (mayBeOutdated(refusal, record.topic())) {
                 return null;
@@ -210,17 +204,18 @@ public final class Producer implements AutoCloseable {
         boolean first;
         lock.lock();
         try {
-            first = !closed && waiting.hold(topic);
+            first = !closed && parked.hold(topic);
         } finally {
             lock.unlock();
         }
         if (first) {
-            lookUp(topic);
+            parked.lookUp(topic);
         }
     }
 
-    private void lookUp(String topic) {
-        cluster.loop().execute(() -> topics.findCurrent(topic, found -> onFound(topic, found)));
+    private void onResumed() {
+        signalChange();
+        sender.pump();
     }
 
     private BatchAccumulator.Entry entry(ProducerRecord record, Delivery delivery) {
@@ -233,71 +228,17 @@ public final class Producer implements AutoCloseable {
                 delivery);
     }
 
-    private TopicQueue.Waiting park(ProducerRecord record, BatchAccumulator.Entry entry, Delivery delivery) {
-        long sizeBytes = RecordBatchBuilder.sizeBytesUpperBound(record.key(), record.value(), record.headers());
-        if (!accumulator.tryReserve(sizeBytes)) {
-            throw noRoom();
-        }
-        return new TopicQueue.Waiting(record, entry, delivery, sizeBytes);
-    }
-
-    /** What waited for the topic goes on, in its order, or fails. Its room is the batches' now: all of it, before the first. */
-    private void onFound(String topic, TopicLookup.Found found) {
-        List<Runnable> failures = new ArrayList<>();
-        lock.lock();
-        try {
-            boolean full = false;
-            List<TopicQueue.Waiting> all = waiting.take(topic);
-            all.forEach(each -> accumulator.unreserve(each.sizeBytes()));
-            for (TopicQueue.Waiting each : all) {
-                TidemarkException failure = full ? noRoom() : goOn(each, found);
-                if (failure != null) {
-                    full |= failure.error() == ErrorCode.THROTTLED;
-                    failures.add(() -> each.delivery().done(placeOf(each.record()), -1, failure));
-                }
-            }
-        } finally {
-            lock.unlock();
-        }
-        failures.forEach(Runnable::run);
-        signalChange();
-        sender.pump();
-    }
-
-    private @Nullable TidemarkException goOn(TopicQueue.Waiting parked, TopicLookup.Found found) {
-        if (found instanceof TopicLookup.Found.Missing missing) {
-            return new TidemarkException(missing.error(), missing.message());
-        }
-        try {
-            int partitions = ((TopicLookup.Found.Known) found).partitions();
-            requireRoom(offer(parked.record(), partitions, parked.entry()));
-            parked.delivery()
-                    .joined(accumulator.last(new TopicPartition(parked.record().topic(), lastChosen)));
-            return null;
-        } catch (TidemarkException e) {
-            return e;
-        }
-    }
-
-    private static TopicPartition placeOf(ProducerRecord record) {
-        Integer wanted = record.partition();
-        return new TopicPartition(record.topic(), wanted == null || wanted < 0 ? 0 : wanted);
-    }
-
-    private void abandon(Delivery delivery, TopicQueue.@Nullable Waiting parked) {
+    private void abandon(Delivery delivery, TopicQueue.@Nullable Waiting waiting) {
         if (!delivery.abandon()) {
             return;
         }
         TidemarkException why =
                 new TidemarkException(ErrorCode.REQUEST_TIMED_OUT, ErrorCode.Outcome.FAILED, "cancelled by the caller");
-        boolean unparked = false;
+        boolean unparked;
         PendingBatch dropped = null;
         lock.lock();
         try {
-            if (parked != null && waiting.remove(parked)) {
-                accumulator.unreserve(parked.sizeBytes());
-                unparked = true;
-            }
+            unparked = waiting != null && parked.remove(waiting);
             PendingBatch batch = delivery.batch();
             if (batch != null && batch.abandonOne() && accumulator.drop(batch)) {
                 dropped = batch;
@@ -306,8 +247,8 @@ public final class Producer implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        if (unparked && parked != null) {
-            delivery.done(placeOf(parked.record()), -1, why);
+        if (unparked && waiting != null) {
+            waiting.fail(why);
         }
         if (dropped != null) {
             dropped.fail(why);
@@ -340,60 +281,21 @@ public final class Producer implements AutoCloseable {
                 if (transactions != null) {
                     transactions.machine().requireOpen(transaction);
                 }
-                Appended appended = offer(record, partitions, entry);
+                Appended appended = placer.offer(record, partitions, entry);
                 if (appended != Appended.NO_ROOM) {
                     accept(delivery);
                     return appended;
                 }
-                await(deadlineNs, "the buffer of " + config.limits().bufferBytes() + " bytes is full");
+                await(deadlineNs, placer.bufferFull());
             }
         } finally {
             lock.unlock();
         }
     }
 
-    /** One try to put a record into a batch. */
-    private Appended offer(ProducerRecord record, int partitions, BatchAccumulator.Entry entry) {
-        int chosen = partitioner.choose(record, partitions);
-        boolean sticky = record.partition() == null && record.key() == null;
-        if (sticky && accumulator.appendToOpen(new TopicPartition(record.topic(), chosen), entry)) {
-            lastChosen = chosen;
-            return Appended.WAITING;
-        }
-        chosen = sticky ? (chosen + 1) % partitions : chosen;
-        lastChosen = chosen;
-        Appended appended = accumulator.append(
-                new TopicPartition(record.topic(), chosen),
-                entry,
-                cluster.clock().monotonicNs());
-        if (appended == Appended.TOO_LARGE) {
-            throw new TidemarkException(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "the record does not fit in a batch of " + accumulator.maxBatchBytes(record.topic()) + " bytes");
-        }
-        if (sticky && appended != Appended.NO_ROOM) {
-            partitioner.stickTo(record.topic(), chosen);
-            // Also if the record has joined a batch: it may have left a full one behind.
-            return Appended.WAKE_SENDER;
-        }
-        return appended;
-    }
-
     private int topicMaxBytes(String name) {
         Metadata.Topic topic = cluster.metadata().topics().get(name);
         return topic == null ? Integer.MAX_VALUE : topic.maxBatchBytes();
-    }
-
-    private Appended requireRoom(Appended appended) {
-        if (appended == Appended.NO_ROOM) {
-            throw noRoom();
-        }
-        return appended;
-    }
-
-    private TidemarkException noRoom() {
-        return new TidemarkException(
-                ErrorCode.THROTTLED, "the buffer of " + config.limits().bufferBytes() + " bytes is full");
     }
 
     /**
@@ -512,11 +414,11 @@ public final class Producer implements AutoCloseable {
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         cluster.loop().execute(() -> {
-            topics.close();
+            parked.close();
             if (transactions != null) {
                 transactions.close();
             }
-            failWaiting(new TidemarkException(
+            parked.failAll(new TidemarkException(
                     ErrorCode.REQUEST_TIMED_OUT, ErrorCode.Outcome.FAILED, "the producer was closed"));
             sender.close("the producer was closed");
             cluster.close();
@@ -531,18 +433,6 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    private void failWaiting(TidemarkException why) {
-        List<TopicQueue.Waiting> left;
-        lock.lock();
-        try {
-            left = waiting.takeAll();
-            left.forEach(each -> accumulator.unreserve(each.sizeBytes()));
-        } finally {
-            lock.unlock();
-        }
-        left.forEach(each -> each.delivery().done(placeOf(each.record()), -1, why));
-    }
-
     /** 0 while the topic is not known. */
     private int knownPartitions(String topic) {
         Metadata.Topic known = cluster.metadata().topics().get(topic);
@@ -553,7 +443,7 @@ public final class Producer implements AutoCloseable {
     private void awaitLookUp(String topic, long deadlineNs) {
         lock.lock();
         try {
-            while (waiting.has(topic) && !cluster.loop().inLoop()) {
+            while (parked.has(topic) && !cluster.loop().inLoop()) {
                 requireOpen();
                 await(deadlineNs, whyUnknown(topic));
             }
@@ -563,7 +453,7 @@ public final class Producer implements AutoCloseable {
     }
 
     private int partitionCount(String topic, long deadlineNs) {
-        if (waiting.holdsAny()) {
+        if (parked.holdsAny()) {
             awaitLookUp(topic, deadlineNs);
         }
         int known = knownPartitions(topic);
@@ -663,7 +553,7 @@ public final class Producer implements AutoCloseable {
 
         @Override
         public void failWaiting(TidemarkException why) {
-            Producer.this.failWaiting(why);
+            parked.failAll(why);
         }
     }
 }

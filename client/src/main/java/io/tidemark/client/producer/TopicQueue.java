@@ -1,5 +1,7 @@
 package io.tidemark.client.producer;
 
+import io.tidemark.client.TidemarkException;
+import io.tidemark.model.TopicPartition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,7 +20,13 @@ final class TopicQueue {
     /**
      * @param sizeBytes that it holds of the buffer
      */
-    record Waiting(ProducerRecord record, BatchAccumulator.Entry entry, Delivery delivery, long sizeBytes) {}
+    record Waiting(ProducerRecord record, BatchAccumulator.Entry entry, Delivery delivery, long sizeBytes) {
+        /** Reports the failure, with partition 0 if the record names none. */
+        void fail(TidemarkException why) {
+            Integer wanted = record.partition();
+            delivery.done(new TopicPartition(record.topic(), wanted == null || wanted < 0 ? 0 : wanted), -1, why);
+        }
+    }
 
     /** May be asked without the guard. */
     boolean holdsAny() {
@@ -35,13 +43,10 @@ final class TopicQueue {
         return byTopic.putIfAbsent(topic, new ArrayDeque<>()) == null;
     }
 
-    /** Whether it is the topic's first, so that the topic has to be looked for. */
-    boolean add(Waiting waiting) {
-        boolean first = !has(waiting.record().topic());
+    void add(Waiting waiting) {
         byTopic.computeIfAbsent(waiting.record().topic(), topic -> new ArrayDeque<>())
                 .add(waiting);
         holdsAny = true;
-        return first;
     }
 
     /** Takes out a record whose caller is gone. The topic stays known as one that is looked for. */
