@@ -10,6 +10,7 @@ import io.tidemark.model.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -37,8 +38,15 @@ final class CoordinatorCalls {
 
     private volatile boolean closed;
 
-    /** What all brokers have listed; {@link GroupList} describes the components. */
-    record Listed<T>(List<T> items, List<String> problems, boolean leadersChecked) {}
+    /**
+     * One broker's response to a list request.
+     *
+     * @param hidesSome whether the broker reports that it left out items that the caller may not describe
+     */
+    record BrokerList<T>(List<T> items, boolean hidesSome) {}
+
+    /** What all brokers have listed; {@link TransactionList} describes the components. */
+    record Listed<T>(List<T> items, List<String> problems, boolean leadersChecked, boolean hidesSome) {}
 
     CoordinatorCalls(
             ClusterClient cluster,
@@ -67,7 +75,8 @@ final class CoordinatorCalls {
     }
 
     /** Asks every broker, again until the list is complete or the time is over. The leaders of {@code topic} are the coordinators. */
-    <T> CompletableFuture<Listed<T>> list(String topic, AdminRequest<?, ?, List<T>> request, Function<T, String> id) {
+    <T> CompletableFuture<Listed<T>> list(
+            String topic, AdminRequest<?, ?, BrokerList<T>> request, Function<T, String> id) {
         long deadlineNs = cluster.clock().monotonicNs() + timeout.toNanos();
         return start(result -> list(
                 () -> describeTopic.apply(topic).thenCompose(before -> askBrokers(topic, request, id, before)),
@@ -97,16 +106,16 @@ final class CoordinatorCalls {
     }
 
     private <T> CompletableFuture<Listed<T>> askBrokers(
-            String topic, AdminRequest<?, ?, List<T>> request, Function<T, String> id, Metadata before) {
+            String topic, AdminRequest<?, ?, BrokerList<T>> request, Function<T, String> id, Metadata before) {
         Duration limit = timeout.dividedBy(MIN_LIST_ROUNDS);
-        SortedMap<Integer, CompletableFuture<Reply<List<T>>>> asked = new TreeMap<>();
+        SortedMap<Integer, CompletableFuture<Reply<BrokerList<T>>>> asked = new TreeMap<>();
         for (int broker : before.brokers().keySet()) {
             asked.put(broker, start(result -> calls.callBroker(broker, request, limit, result::complete)));
         }
         return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> describeTopic.apply(topic))
                 .thenApply(after -> {
-                    SortedMap<Integer, Reply<List<T>>> replies = new TreeMap<>();
+                    SortedMap<Integer, Reply<BrokerList<T>>> replies = new TreeMap<>();
                     asked.forEach((broker, reply) -> replies.put(broker, reply.join()));
                     return merge(replies, id, topic(before, topic), topic(after, topic));
                 });
@@ -117,22 +126,26 @@ final class CoordinatorCalls {
      * may be in none of them.
      */
     static <T> Listed<T> merge(
-            SortedMap<Integer, Reply<List<T>>> replies,
+            SortedMap<Integer, Reply<BrokerList<T>>> replies,
             Function<T, String> id,
             Metadata.Topic before,
             Metadata.Topic after) {
         SortedMap<String, T> items = new TreeMap<>();
         List<String> problems = new ArrayList<>();
-        replies.forEach((broker, reply) -> {
-            if (reply instanceof Reply.Failure<?> failure) {
+        boolean hidesSome = false;
+        for (Map.Entry<Integer, Reply<BrokerList<T>>> reply : replies.entrySet()) {
+            if (reply.getValue() instanceof Reply.Failure<?> failure) {
                 if (failure.error().isDenial() || failure.error() == ErrorCode.FORMAT_TOO_OLD) {
                     throw failure.exception();
                 }
-                problems.add("broker " + broker + ": " + failure.exception().getMessage());
+                problems.add(
+                        "broker " + reply.getKey() + ": " + failure.exception().getMessage());
             } else {
-                Objects.requireNonNull(reply.orNull()).forEach(each -> items.put(id.apply(each), each));
+                BrokerList<T> list = Objects.requireNonNull(reply.getValue().orNull());
+                list.items().forEach(each -> items.put(id.apply(each), each));
+                hidesSome |= list.hidesSome();
             }
-        });
+        }
         long unsettled = after.partitions().values().stream()
                 .filter(now -> !replies.containsKey(now.leader())
                         || before.partitions()
@@ -147,7 +160,8 @@ final class CoordinatorCalls {
         return new Listed<>(
                 List.copyOf(items.values()),
                 List.copyOf(problems),
-                !after.error().isDenial());
+                !after.error().isDenial(),
+                hidesSome);
     }
 
     private static Metadata.Topic topic(Metadata metadata, String name) {

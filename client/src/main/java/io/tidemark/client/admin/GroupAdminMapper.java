@@ -1,5 +1,6 @@
 package io.tidemark.client.admin;
 
+import io.tidemark.client.admin.CoordinatorCalls.BrokerList;
 import io.tidemark.client.group.GroupMapper;
 import io.tidemark.client.net.AdminRequest;
 import io.tidemark.model.ErrorCode;
@@ -26,14 +27,16 @@ import java.util.TreeSet;
 final class GroupAdminMapper {
     private GroupAdminMapper() {}
 
-    static AdminRequest<?, ?, List<GroupDescription.Summary>> list() {
+    static AdminRequest<?, ?, BrokerList<GroupDescription.Summary>> list() {
         return new AdminRequest<>(
                 GroupServiceGrpc.getListGroupsMethod(),
                 ListGroupsRequest.getDefaultInstance(),
-                response -> response.getGroupsList().stream()
-                        .map(each ->
-                                summary(each.getGroup(), each.getProtocol(), each.getProtocolType(), each.getState()))
-                        .toList());
+                response -> new BrokerList<>(
+                        response.getGroupsList().stream()
+                                .map(each -> summary(
+                                        each.getGroup(), each.getProtocol(), each.getProtocolType(), each.getState()))
+                                .toList(),
+                        false));
     }
 
     static AdminRequest<?, ?, GroupDescription> describe(String group) {

@@ -26,15 +26,9 @@ public final class TransactionAdmin {
 
     /** The ids that the caller may describe, from every broker. If some may still be missing at the timeout, the list says why. */
     public CompletableFuture<TransactionList> list() {
-        return calls.list(
-                        TopicNames.TRANSACTIONS,
-                        TransactionAdminMapper.list(),
-                        item -> item.map(TxnDescription::transactionalId).orElse(""))
-                .thenApply(list -> new TransactionList(
-                        list.items().stream().flatMap(Optional::stream).toList(),
-                        list.problems(),
-                        list.leadersChecked(),
-                        list.items().stream().anyMatch(Optional::isEmpty)));
+        return calls.list(TopicNames.TRANSACTIONS, TransactionAdminMapper.list(), TxnDescription::transactionalId)
+                .thenApply(list ->
+                        new TransactionList(list.items(), list.problems(), list.leadersChecked(), list.hidesSome()));
     }
 
     /** Empty if the coordinator does not know the id. */

@@ -1,5 +1,6 @@
 package io.tidemark.client.admin;
 
+import io.tidemark.client.admin.CoordinatorCalls.BrokerList;
 import io.tidemark.client.group.GroupMapper;
 import io.tidemark.client.group.TransactionMapper;
 import io.tidemark.client.net.AdminRequest;
@@ -16,7 +17,6 @@ import io.tidemark.wire.v1.ListTransactionsRequest;
 import io.tidemark.wire.v1.Transaction;
 import io.tidemark.wire.v1.TransactionServiceGrpc;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -24,17 +24,15 @@ import java.util.stream.Stream;
 final class TransactionAdminMapper {
     private TransactionAdminMapper() {}
 
-    /** An empty item stands for the open transactions that the caller may not describe. */
-    static AdminRequest<?, ?, List<Optional<TxnDescription>>> list() {
+    static AdminRequest<?, ?, BrokerList<TxnDescription>> list() {
         return new AdminRequest<>(
                 TransactionServiceGrpc.getListTransactionsMethod(),
                 ListTransactionsRequest.getDefaultInstance(),
-                response -> Stream.concat(
-                                response.getTransactionsList().stream().map(each -> Optional.of(fromWire(each))),
-                                response.getHidesOpenTransactions()
-                                        ? Stream.of(Optional.<TxnDescription>empty())
-                                        : Stream.empty())
-                        .toList());
+                response -> new BrokerList<>(
+                        response.getTransactionsList().stream()
+                                .map(TransactionAdminMapper::fromWire)
+                                .toList(),
+                        response.getHidesOpenTransactions()));
     }
 
     static AdminRequest<?, ?, TxnDescription> describe(String id) {

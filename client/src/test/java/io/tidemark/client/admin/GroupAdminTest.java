@@ -2,6 +2,7 @@ package io.tidemark.client.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.client.admin.CoordinatorCalls.BrokerList;
 import io.tidemark.client.net.Metadata;
 import io.tidemark.client.net.Reply;
 import io.tidemark.model.ErrorCode;
@@ -15,14 +16,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class GroupAdminTest {
-    private final SortedMap<Integer, Reply<List<GroupDescription.Summary>>> replies =
+    private final SortedMap<Integer, Reply<BrokerList<GroupDescription.Summary>>> replies =
             new TreeMap<>(Map.of(1, listed("b", "c"), 2, listed("a", "c")));
 
-    private static Reply<List<GroupDescription.Summary>> listed(String... ids) {
-        return Reply.of(Arrays.stream(ids)
-                .map(id -> new GroupDescription.Summary(
-                        id, GroupDescription.Protocol.CLASSIC, "", GroupDescription.State.EMPTY))
-                .toList());
+    private static Reply<BrokerList<GroupDescription.Summary>> listed(String... ids) {
+        return Reply.of(new BrokerList<>(
+                Arrays.stream(ids)
+                        .map(id -> new GroupDescription.Summary(
+                                id, GroupDescription.Protocol.CLASSIC, "", GroupDescription.State.EMPTY))
+                        .toList(),
+                false));
     }
 
     private static Metadata.Topic ledBy(int leader, int epoch) {
@@ -43,6 +46,14 @@ final class GroupAdminTest {
         assertThat(list.items()).extracting(GroupDescription.Summary::group).containsExactly("a", "b", "c");
         assertThat(list.problems()).isEmpty();
         assertThat(list.leadersChecked()).isTrue();
+        assertThat(list.hidesSome()).isFalse();
+    }
+
+    @Test
+    void shouldReportThatOneBrokerHidesItems() {
+        replies.put(0, Reply.of(new BrokerList<>(List.of(), true)));
+
+        assertThat(merge(ledBy(1, 4), ledBy(1, 4)).hidesSome()).isTrue();
     }
 
     @Test
