@@ -8,10 +8,13 @@ import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.replication.fetch.FetchSessions.Admission;
 import io.tidemark.replication.partition.Follower;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The session contract (KIP-227's, with one fetcher for each session). */
 final class FetchSessionsTest {
@@ -271,6 +274,22 @@ final class FetchSessionsTest {
         assertThat(session.isReady(1)).isTrue();
         session.takeMarked();
         assertThat(session.isReady(1)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"11, false", "10, true", "9, true"})
+    void shouldRepeatTheHighWatermarkUnlessTheFollowerHasAdvanced(long nextFetchOffset, boolean repeated) {
+        // given
+        FetchSession session = open(B, P0);
+        session.update(List.of(entry(P0, 10)), List.of());
+        session.told(new ReplicaFetch.Result(P0, ErrorCode.NONE, 8, 0, ByteBuffer.allocate(0), null));
+        assertThat(session.isNews(session.tracked(P0), 8, 0)).isFalse();
+
+        // when
+        session.update(List.of(entry(P0, nextFetchOffset)), List.of());
+
+        // then
+        assertThat(session.isNews(session.tracked(P0), 8, 0)).isEqualTo(repeated);
     }
 
     @Test
