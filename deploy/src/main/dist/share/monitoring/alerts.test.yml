@@ -158,6 +158,15 @@ tests:
       - {eval_time: 65m, expr: 'count(ALERTS{alertname="TidemarkTransactionOpenTooLong",alertstate="firing"})', exp_samples: []}
       - {eval_time: 66m, expr: 'count(ALERTS{alertname="TidemarkTransactionOpenTooLong",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: TidemarkTransactionHanging
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_replica_stable_offset_stalled_seconds{instance="b1"}', values: 0+60x15 0x43 0+60x30}
+    promql_expr_test:
+      - {eval_time: 16m, expr: 'count(ALERTS{alertname="TidemarkTransactionHanging",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 81m, expr: 'count(ALERTS{alertname="TidemarkTransactionHanging",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 82m, expr: 'count(ALERTS{alertname="TidemarkTransactionHanging",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkConsumerLag, while the coordinator moves
     interval: 1m
     input_series:

@@ -166,6 +166,14 @@ groups:
           summary: "A transaction has been open for {{ $value | humanizeDuration }}, and read_committed consumers wait for it."
           runbook_url: docs/runbooks.md#tidemarktransactionopentoolong
 
+      - alert: TidemarkTransactionHanging
+        expr: tidemark_replica_stable_offset_stalled_seconds > 1200
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "A transaction has blocked read_committed consumers of a partition on {{ $labels.instance }} for {{ $value | humanizeDuration }}."
+          runbook_url: docs/runbooks.md#tidemarktransactionhanging
+
   - name: tidemark-storage
     rules:
       - alert: TidemarkDiskFilling

@@ -181,6 +181,7 @@ final class Telemetry implements BrokerObserver {
         ReplicaManager replicas = broker.replication().replicas();
         return new BrokerMeters(
                 runtime.registry(),
+                runtime.clock(),
                 new BrokerMeters.Sources(
                         version(),
                         broker.readiness()::state,

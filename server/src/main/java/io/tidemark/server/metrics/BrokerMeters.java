@@ -5,9 +5,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tidemark.coordination.cluster.ClusterState;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.replication.partition.Partition;
+import io.tidemark.runtime.Clock;
 import io.tidemark.server.metadata.ClusterView;
 import io.tidemark.server.status.BrokerState;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,7 +23,10 @@ import java.util.function.ToLongFunction;
 public final class BrokerMeters {
     private final MeterRegistry registry;
     private final Sources sources;
+    private final Clock clock;
+    private final StableOffsetStalls stalls = new StableOffsetStalls();
     private volatile Census census;
+    private volatile Duration longestStall = Duration.ZERO;
     private volatile Optional<ClusterState> office = Optional.empty();
 
     /**
@@ -41,7 +46,8 @@ public final class BrokerMeters {
             List<Path> directories,
             ToLongFunction<Path> freeBytes) {}
 
-    public BrokerMeters(MeterRegistry registry, Sources sources) {
+    public BrokerMeters(MeterRegistry registry, Clock clock, Sources sources) {
+        this.clock = clock;
         this.registry = registry;
         this.sources = sources;
         this.census = Census.of(List.of(), ClusterView.EMPTY);
@@ -54,6 +60,7 @@ public final class BrokerMeters {
     /** Takes what the gauges show of partitions; to be called before each scrape. */
     public void refresh() {
         census = Census.of(sources.replicas().get(), sources.cluster().get());
+        longestStall = stalls.observe(census.heldBackStableOffsets, clock.monotonicNs());
         office = sources.controller().get();
     }
 
@@ -102,6 +109,11 @@ public final class BrokerMeters {
                 "tidemark.replica.stable.offset.lag.max",
                 "largest distance of a led partition's last stable offset behind its high watermark, in offsets",
                 c -> (double) c.maxStableOffsetLag);
+        Gauge.builder("tidemark.replica.stable.offset.stalled", () -> longestStall.toSeconds())
+                .description(
+                        "longest time for which one open transaction has held back a led partition's last stable offset")
+                .baseUnit("seconds")
+                .register(registry);
         counted("tidemark.log.corrupt.partitions", "replicas whose log is known to be corrupt", c -> c.corrupt);
     }
 

@@ -1,11 +1,13 @@
 package io.tidemark.server.metrics;
 
 import io.tidemark.model.PartitionState;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TopicState;
 import io.tidemark.replication.partition.Partition;
 import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.server.metadata.ClusterView;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,7 @@ final class Census {
     int atMinIsr;
     int corrupt;
     long maxStableOffsetLag;
+    final Map<TopicPartition, Long> heldBackStableOffsets = new HashMap<>();
     final Map<Path, Long> bytesByDirectory = new TreeMap<>();
 
     /** Over all partitions of the cluster. */
@@ -62,6 +65,9 @@ final class Census {
         PartitionView view = replica.view();
         long stableOffset = view.lastStableOffsetFrom(replica.log().startOffset());
         maxStableOffsetLag = Math.max(maxStableOffsetLag, view.highWatermark() - stableOffset);
+        if (stableOffset < view.highWatermark()) {
+            heldBackStableOffsets.put(replica.partition(), stableOffset);
+        }
         int inSync = state.isr().size();
         underReplicated += inSync < state.replicationFactor() ? 1 : 0;
         reassigning += state.movement().isUnderWay() ? 1 : 0;

@@ -33,6 +33,7 @@ import io.tidemark.server.status.States;
 import io.tidemark.sweep.SweptRun;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -53,8 +54,10 @@ final class BrokerMetersTest {
     private final AtomicInteger looks = new AtomicInteger();
     private List<Partition> replicas = new ArrayList<>();
     private Optional<ClusterState> office = Optional.empty();
+    private final ManualClock clock = new ManualClock();
     private final BrokerMeters meters = new BrokerMeters(
             registry,
+            clock,
             new BrokerMeters.Sources(
                     "1.2",
                     () -> BrokerState.RUNNING,
@@ -125,6 +128,19 @@ final class BrokerMetersTest {
         openTransaction(replicas.get(1), 2);
 
         assertThat(value("tidemark_replica_stable_offset_lag_max")).isEqualTo(3);
+    }
+
+    @Test
+    void shouldShowHowLongAStableOffsetHasStalled() {
+        told(States.partition(0, 1, 1, 1, 2), States.partition(1, 1, 1, 1, 2));
+        meters.refresh();
+        clock.advance(Duration.ofSeconds(100));
+        openTransaction(replicas.get(0), 3);
+        assertThat(value("tidemark_replica_stable_offset_stalled_seconds")).isZero();
+
+        clock.advance(Duration.ofSeconds(90));
+
+        assertThat(value("tidemark_replica_stable_offset_stalled_seconds")).isEqualTo(90);
     }
 
     private static void openTransaction(Partition leader, int records) {
