@@ -3,10 +3,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.data.Schema;
@@ -46,6 +50,7 @@ public final class Lines {
         private Map<String, String> partition;
         private String topic;
         private int position;
+        private WatchService changes;
 
         @Override
         public void start(Map<String, String> settings) {
@@ -53,11 +58,28 @@ public final class Lines {
             topic = settings.get("topic");
             Map<String, Object> stored = context.offsetStorageReader().offset(partition);
             position = stored == null ? 0 : ((Number) stored.get("position")).intValue();
+            try {
+                Path directory = Path.of(settings.get("file")).getParent();
+                changes = directory.getFileSystem().newWatchService();
+                directory.register(changes, StandardWatchEventKinds.ENTRY_MODIFY);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         @Override
         public List<SourceRecord> poll() throws InterruptedException {
-            Thread.sleep(100); // Connect polls again at once.
+            List<SourceRecord> records = newLines();
+            // Connect polls again at once, and can stop the task only between polls.
+            WatchKey change = records.isEmpty() ? changes.poll(1, TimeUnit.SECONDS) : null;
+            if (change != null) {
+                change.pollEvents();
+                change.reset();
+            }
+            return records;
+        }
+
+        private List<SourceRecord> newLines() {
             try {
                 String text = Files.readString(Path.of(partition.get("file")));
                 List<SourceRecord> records = new ArrayList<>();
@@ -72,8 +94,16 @@ public final class Lines {
             }
         }
 
+        @Override
+        public void stop() {
+            try {
+                changes.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
         @Override public String version() { return "1"; }
-        @Override public void stop() {}
     }
 
     /** Appends each line with one write, so that a kill leaves no partial line. */
