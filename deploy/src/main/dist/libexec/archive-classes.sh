@@ -24,7 +24,8 @@ exec 9<"$place"
 if command -v flock >/dev/null; then
   if [ "$kind" = server ]; then flock 9; else flock -n 9 || exit 0; fi
 fi
-if [ -r "$place/$name" ]; then exit 0; fi
+if is_intact "$place/$name"; then exit 0; fi
+rm -f "$place/$name"
 
 fresh=$place/$name.$$
 work=$(mktemp -d)
@@ -59,7 +60,9 @@ if ! make_archive </dev/null >/dev/null 2>&1; then
   echo "${0##*/}: $java could not create a class-data archive; Tidemark works without it, and starts more slowly" >&2
   exit 1
 fi
+cksum <"$fresh" >"$place/$name.sum"
+sync "$place/$name.sum"
 mv -f "$fresh" "$place/$name"
 # Those of earlier jars and other versions of Java; a few stay, for who changes between them.
-find "$place" -maxdepth 1 \( -name "$kind-*.jsa*" -o -name "$kind-*.aot*" \) -printf '%T@ %p\n' | sort -rn | tail -n +4 | cut -d ' ' -f 2- |
-  while IFS= read -r old; do rm -f "$old"; done
+find "$place" -maxdepth 1 \( -name "$kind-*.jsa*" -o -name "$kind-*.aot*" \) ! -name '*.sum' -printf '%T@ %p\n' |
+  sort -rn | tail -n +4 | cut -d ' ' -f 2- | while IFS= read -r old; do rm -f "$old" "$old.sum"; done

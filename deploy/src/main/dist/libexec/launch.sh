@@ -122,23 +122,41 @@ launch_cli_main() {
 
 # archive_name cli|server: prints the name of the class-data archive for these jars and this Java. After find_java.
 # From Java 25 on the servers have an ahead-of-time cache, which also holds linked classes and method profiles.
+# All builds give their jars the same time, so the JVM would take a changed jar of the same size for the old one: the contents
+# of our own count too.
 archive_name() {
   local key suffix=jsa
   if [ "$1" = server ] && [ "$version" -ge 25 ]; then suffix=aot; fi
   key=$({
     stat -L -c '%n %s %Y' "$java" "$TIDEMARK_HOME"/lib/*.jar || true
+    cksum "$TIDEMARK_HOME"/lib/tidemark-*.jar || true
     cat "$release" || true
   } 2>/dev/null | cksum)
   printf '%s-%s.%s\n' "$1" "${key%% *}" "$suffix"
+}
+
+# is_intact ARCHIVE: whether it has the checksum and the size that ARCHIVE.sum holds. A damaged archive crashes the JVM.
+is_intact() {
+  [ -r "$1" ] && [ -r "$1.sum" ] && [ "$(cksum <"$1")" = "$(<"$1.sum")" ]
+}
+
+# is_whole ARCHIVE: compares the size only, because reading the archive can take a command as long as the archive saves.
+is_whole() {
+  [ -r "$1" ] && [ -r "$1.sum" ] && [[ $(<"$1.sum") = *" $(stat -L -c %s "$1" 2>/dev/null)" ]]
 }
 
 # Sets archive_flags for a server process; empty unless archive-classes.sh --server has run. A JVM that cannot use the archive
 # starts without it.
 find_server_archive() {
   local archive
-  archive=$TIDEMARK_HOME/lib/$(archive_name server)
   archive_flags=()
-  [ "${TIDEMARK_ARCHIVE:-}" != off ] && [ -r "$archive" ] || return 0
+  [ "${TIDEMARK_ARCHIVE:-}" != off ] || return 0
+  archive=$TIDEMARK_HOME/lib/$(archive_name server)
+  [ -r "$archive" ] || return 0
+  if ! is_intact "$archive"; then
+    echo "${0##*/}: $archive is damaged and is not used: run libexec/archive-classes.sh --server" >&2
+    return 0
+  fi
   case $archive in
     *.aot) archive_flags=("-XX:AOTCache=$archive" '-Xlog:aot*=off') ;;
     *) archive_flags=("-XX:SharedArchiveFile=$archive" '-Xlog:cds*=off') ;;
@@ -155,11 +173,11 @@ find_archive() {
   [ "${TIDEMARK_ARCHIVE:-}" != off ] || return 0
   name=$(archive_name cli)
   place=$TIDEMARK_HOME/lib
-  if [ ! -r "$place/$name" ] && [ ! -w "$place" ]; then
+  if [ ! -w "$place" ] && ! is_whole "$place/$name"; then
     place=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/tidemark
     [ ! -e "$place" ] || [ -O "$place" ] || return 0
   fi
-  if [ -r "$place/$name" ]; then
+  if is_whole "$place/$name"; then
     archive_flag=-XX:SharedArchiveFile=$place/$name
   elif [ ! -e "$place/$name.failed" ]; then
     (nice -n 19 bash "$TIDEMARK_HOME/libexec/archive-classes.sh" "$place" </dev/null >/dev/null 2>&1 &)

@@ -1,0 +1,127 @@
+package io.tidemark.cli.start;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which class-data archive the distribution's scripts give to Java; here a script that prints its arguments. */
+final class ArchiveScriptsTest {
+    private static final Path SCRIPTS = Path.of("../deploy/src/main/dist");
+    private static final String JAVA = """
+            #!/usr/bin/env bash
+            echo "$@"
+            if [[ $* =~ -Xshare:dump|AOTMode=create && $* =~ (SharedArchiveFile|AOTCache)=([^ ]+) ]]; then
+              printf classes >"${BASH_REMATCH[2]}"
+            fi
+            """;
+
+    @TempDir
+    private Path home;
+
+    @BeforeEach
+    void install() throws IOException {
+        for (String directory : List.of("bin", "libexec", "lib", "jdk/bin")) {
+            Files.createDirectories(home.resolve(directory));
+        }
+        for (String script : List.of(
+                "bin/tidemark",
+                "bin/tidemark-server",
+                "libexec/launch.sh",
+                "libexec/jvm-flags.sh",
+                "libexec/archive-classes.sh")) {
+            Files.copy(SCRIPTS.resolve(script), home.resolve(script));
+        }
+        Path java = Files.writeString(home.resolve("jdk/bin/java"), JAVA);
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        useJava(17);
+        writeJar("first");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17, class", "17, clXsses", "25, class", "25, clXsses"})
+    void shouldStartAServerWithoutADamagedArchiveUntilItIsReplaced(int version, String damaged) throws Exception {
+        // given
+        useJava(version);
+        run("libexec/archive-classes.sh", "--server");
+        Path archive = archive();
+
+        // when
+        Files.writeString(archive, damaged);
+
+        // then
+        assertThat(run("bin/tidemark-server", "--help"))
+                .contains(archive + " is damaged")
+                .doesNotContain("=" + archive);
+        run("libexec/archive-classes.sh", "--server");
+        assertThat(archive).hasContent("classes");
+        assertThat(run("bin/tidemark-server", "--help")).contains("=" + archive);
+    }
+
+    @Test
+    void shouldStartACommandWithoutATruncatedArchive() throws Exception {
+        // given
+        run("libexec/archive-classes.sh", "");
+        Path archive = archive();
+        assertThat(run("bin/tidemark", "version")).contains("=" + archive);
+        // So that no process is left to replace it in the background.
+        Files.createFile(Path.of(archive + ".failed"));
+
+        // when
+        Files.writeString(archive, "class");
+
+        // then
+        assertThat(run("bin/tidemark", "version")).doesNotContain("SharedArchiveFile");
+    }
+
+    @Test
+    void shouldNotUseTheArchiveOfAnotherJarWithTheSameSizeAndTime() throws Exception {
+        // given
+        run("libexec/archive-classes.sh", "--server");
+        assertThat(run("bin/tidemark-server", "--help")).contains("=" + archive());
+
+        // when
+        writeJar("other");
+
+        // then
+        assertThat(run("bin/tidemark-server", "--help")).doesNotContain("SharedArchiveFile");
+    }
+
+    private void useJava(int version) throws IOException {
+        Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"" + version + "\"\n");
+    }
+
+    private void writeJar(String content) throws IOException {
+        Path jar = Files.writeString(home.resolve("lib/tidemark-server-1.jar"), content);
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
+    }
+
+    private Path archive() throws IOException {
+        try (Stream<Path> files = Files.list(home.toRealPath().resolve("lib"))) {
+            return files.filter(file -> file.toString().matches(".*\\.(jsa|aot)"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private String run(String script, String argument) throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder("bash", home.resolve(script).toString(), argument).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
+        builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+}
