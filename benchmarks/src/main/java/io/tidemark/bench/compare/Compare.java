@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -43,6 +44,7 @@ public final class Compare implements Callable<Integer> {
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     private static final List<String> SYSTEMS = List.of(Settings.KAFKA, Settings.TIDEMARK);
+    private static final Pattern HEAP = Pattern.compile("[1-9][0-9]*[kKmMgGtT]?");
     private static final int INTERRUPTED = 130;
 
     @Spec
@@ -133,6 +135,10 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--copy", hidden = true, required = true)
     private Path copy = Path.of(".");
 
+    /** Checks the options and measures nothing. */
+    @Option(names = "--check", hidden = true)
+    private boolean checksOnly;
+
     @Option(names = "--kafka-jars", hidden = true, required = true)
     private Path kafkaJars = Path.of(".");
 
@@ -167,6 +173,9 @@ public final class Compare implements Callable<Integer> {
 
     private int compare() throws IOException, InterruptedException {
         Settings settings = settings();
+        if (checksOnly) {
+            return 0;
+        }
         Instant began = Instant.ofEpochMilli(clock.wallMs());
         Path prefix = Files.createDirectories(settings.directory().resolve("results"))
                 .resolve("compare-" + FILE_TIME.format(began));
@@ -196,6 +205,11 @@ public final class Compare implements Callable<Integer> {
                 reps > 0 && zooKeepers > 0 && kills > 0 && workload.window().toSeconds() > 0,
                 "--reps, --window, --zookeepers and --kills must be at least 1");
         require(!workload.warmUpLimit().isNegative(), "--warm-up must not be negative");
+        require(quietPercent >= 0 && quietWaitSeconds >= 0, "--quiet-percent and --quiet-wait must not be negative");
+        require(
+                HEAP.matcher(brokerHeap).matches() && HEAP.matcher(clientHeap).matches(),
+                "--broker-heap and --client-heap take a size such as 512m or 1g");
+        require(!Files.exists(directory) || Files.isDirectory(directory), "--dir is not a directory: " + directory);
         require(!systems.isEmpty() && SYSTEMS.containsAll(systems), "--systems accepts only kafka and tidemark");
         require(Files.isExecutable(brokerJavaHome.resolve("bin/java")), "--broker-java-home has no bin/java");
         Settings settings = new Settings(
