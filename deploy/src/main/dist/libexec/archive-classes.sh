@@ -30,6 +30,8 @@ rm -f "$place/$name"
 fresh=$place/$name.$$
 work=$(mktemp -d)
 trap 'rm -rf "$fresh" "$work"' EXIT
+# Java ends by itself on Ctrl-C, which would pass for a failure.
+trap 'exit 130' INT
 
 # run MAIN_CLASS ARGUMENT JVM_FLAGS...: as the processes run that will use the archive.
 run() (

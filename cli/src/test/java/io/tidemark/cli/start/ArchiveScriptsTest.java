@@ -97,6 +97,19 @@ final class ArchiveScriptsTest {
         assertThat(run("bin/tidemark-server", "--help")).doesNotContain("SharedArchiveFile");
     }
 
+    @Test
+    void shouldNotRecordAnInterruptionAsAFailure() throws Exception {
+        // given a Java that ends by itself on Ctrl-C, which the script gets too
+        Files.writeString(home.resolve("jdk/bin/java"), "#!/usr/bin/env bash\nkill -INT $PPID\nexit 130\n");
+
+        // when
+        Process process = start("libexec/archive-classes.sh", "");
+
+        // then
+        assertThat(process.waitFor()).isEqualTo(130);
+        assertThat(home.resolve("lib")).isDirectoryNotContaining("glob:**.failed");
+    }
+
     private void useJava(int version) throws IOException {
         Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"" + version + "\"\n");
     }
@@ -115,13 +128,18 @@ final class ArchiveScriptsTest {
     }
 
     private String run(String script, String argument) throws IOException, InterruptedException {
-        ProcessBuilder builder =
-                new ProcessBuilder("bash", home.resolve(script).toString(), argument).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
-        builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
-        Process process = builder.start();
+        Process process = start(script, argument);
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         return output;
+    }
+
+    /** A build in the background ignores SIGINT, and so would the script. */
+    private Process start(String script, String argument) throws IOException {
+        String path = home.resolve(script).toString();
+        ProcessBuilder builder = new ProcessBuilder("env", "--default-signal=INT", "bash", path, argument);
+        builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
+        builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
+        return builder.redirectErrorStream(true).start();
     }
 }
