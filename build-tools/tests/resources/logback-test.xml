@@ -7,6 +7,7 @@
     </encoder>
   </appender>
   <logger name="io.tidemark" level="INFO"/>
+  <logger name="io.grpc.netty.shaded.io.grpc" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="OUT"/>
   </root>

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
  * The broker process: {@code tidemark-server --config FILE [--check-config | --accept-empty-log-dir]}.
@@ -92,6 +93,9 @@ public final class Main {
     private static void serve(BrokerConfig config, Path file, Platform platform)
             throws StartFailure, InterruptedException {
         StopSignal signal = StopSignal.install();
+        // gRPC uses the JDK's logging, which would write to standard error without a bound.
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
         Preload.run();
         NativeLibraries.load();
         Broker broker = Broker.start(config, Optional.of(file), platform, Runtime.getRuntime()::halt);

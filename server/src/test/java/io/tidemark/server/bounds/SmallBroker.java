@@ -87,8 +87,13 @@ final class SmallBroker implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** The lines of its log and of its standard error. */
+    List<String> output() throws IOException {
+        return Files.readAllLines(output);
+    }
+
     void assertUnharmed() throws IOException {
-        assertThat(Files.readAllLines(output).stream()
+        assertThat(output().stream()
                         .filter(line -> line.matches(".*(MemoryError|Too many open files|SEVERE| ERROR ).*")))
                 .isEmpty();
         assertThat(process.isAlive()).isTrue();

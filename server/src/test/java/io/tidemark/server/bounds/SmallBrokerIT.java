@@ -26,6 +26,7 @@ import io.tidemark.wire.v1.SubscribeResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,6 +122,22 @@ final class SmallBrokerIT {
     private static void awaitRefusal(List<? extends Call<?, ?>> calls, String resource) throws IOException {
         await().atMost(PATIENCE).until(() -> calls.stream().anyMatch(call -> call.wasRefusedAt(resource)));
         assertThat(broker.metric("tidemark_limit_hits_total", resource)).isPositive();
+    }
+
+    @Test
+    void shouldWriteGrpcsMessagesToItsLog() throws Exception {
+        // Repeated, because at most one such message a second is logged.
+        await().atMost(PATIENCE).until(() -> {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), broker.clientPort)) {
+                socket.getOutputStream().write("this is not the preface of HTTP/2".getBytes(StandardCharsets.UTF_8));
+                socket.getInputStream().readAllBytes();
+            }
+            return broker.output().stream().anyMatch(line -> line.endsWith("Transport failed"));
+        });
+
+        assertThat(broker.output())
+                .filteredOn(line -> line.endsWith("Transport failed"))
+                .allMatch(line -> line.matches("[\\d:.]+ INFO +\\[.*"), "the format of the broker's log");
     }
 
     @Test
