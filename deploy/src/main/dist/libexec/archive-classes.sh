@@ -25,6 +25,10 @@ if command -v flock >/dev/null; then
   if [ "$kind" = server ]; then flock 9; else flock -n 9 || exit 0; fi
 fi
 if is_intact "$place/$name"; then exit 0; fi
+if [ ! -w "$place" ]; then
+  echo "${0##*/}: cannot write to $place: run this as a user who can" >&2
+  exit 1
+fi
 rm -f "$place/$name"
 
 fresh=$place/$name.$$
