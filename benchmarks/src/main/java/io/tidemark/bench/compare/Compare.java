@@ -185,13 +185,11 @@ public final class Compare implements Callable<Integer> {
                 new CpuMeter.Machine(Runtime.getRuntime().availableProcessors(), ticksPerSecond),
                 new Settings.Quiet(quietPercent, quick ? 0 : quietWaitSeconds),
                 new Profiler(profilerLibrary, Path.of(prefix + "-profiles")));
-        Results results = new Results(prefix, describe(settings, began), settings.rows());
+        String heading = quick ? "--quick: these figures are not meaningful\n\n" : "";
+        Results results = new Results(prefix, describe(settings, began), settings.rows(), heading);
         System.err.println("compare: results in " + prefix + ".{txt,md,json}");
         new Comparison(settings, instruments, results).run();
         System.out.print(results.text());
-        if (quick) {
-            System.out.println("--quick: these figures are not meaningful");
-        }
         return results.hasFailure() ? 1 : 0;
     }
 

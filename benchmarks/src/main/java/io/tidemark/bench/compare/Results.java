@@ -15,10 +15,15 @@ final class Results {
     private final Path prefix;
     private final JsonObject machine;
     private final List<Row> rows;
+    private final String heading;
     private final List<Sample> samples = new ArrayList<>();
 
-    /** @param prefix of the files, to which their extensions are appended */
-    Results(Path prefix, JsonObject machine, List<Row> rows) {
+    /**
+     * @param prefix of the files, to which their extensions are appended
+     * @param heading precedes the tables
+     */
+    Results(Path prefix, JsonObject machine, List<Row> rows, String heading) {
+        this.heading = heading;
         this.prefix = prefix;
         this.machine = machine;
         this.rows = rows;
@@ -28,12 +33,12 @@ final class Results {
         samples.add(sample);
         System.err.println("compare: " + sample.id().key() + ": " + describe(sample));
         write(".txt", text());
-        write(".md", new Table(rows, samples).markdown());
+        write(".md", heading + new Table(rows, samples).markdown());
         write(".json", JsonReport.of(machine, Summary.of(rows, samples), samples));
     }
 
     String text() {
-        return new Table(rows, samples).text();
+        return heading + new Table(rows, samples).text();
     }
 
     boolean hasFailure() {

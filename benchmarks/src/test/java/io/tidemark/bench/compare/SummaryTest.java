@@ -124,8 +124,8 @@ final class SummaryTest {
 
     @Test
     void shouldWriteATableForEachPhaseAfterEverySample(@TempDir Path directory) throws IOException {
-        Results results =
-                new Results(directory.resolve("run"), new JsonObject(), rows("latency-p99", "failover-leader"));
+        Results results = new Results(
+                directory.resolve("run"), new JsonObject(), rows("latency-p99", "failover-leader"), "a caveat\n");
 
         results.add(new Sample(id("kafka", Job.WARM_UP, 0), Map.of(Metric.WARM_UP_SECONDS, 600.0), usage(0.5, 0)));
         results.add(new Sample(id("tidemark", Job.WARM_UP, 0), Map.of(Metric.WARM_UP_SECONDS, 90.0), usage(0.4, 0)));
@@ -134,6 +134,7 @@ final class SummaryTest {
 
         assertThat(Files.readAllLines(directory.resolve("run.md")))
                 .containsSubsequence(
+                        "a caveat",
                         "### Steady",
                         "| p99 at half load | ms | 100.00 (100.00-100.00) | 60.00 (60.00-60.00) | 0.60x (0.60-0.60)"
                                 + " | <= 0.5x | no | 5/5 | 1/26 |",
