@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
+        version = "built from this repository",
         usageHelpWidth = 120,
         description = "Measures Kafka and Tidemark in turn on this machine, with the same client and workload.",
         footer = {

@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "groups",
         mixinStandardHelpOptions = true,
+        version = "built from this repository",
         usageHelpWidth = 120,
         showDefaultValues = true,
         description =

@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "log-compare",
         mixinStandardHelpOptions = true,
+        version = "built from this repository",
         usageHelpWidth = 120,
         description = "Measures the logs of Kafka 3.9.1 and Tidemark in turn on this machine, with the same batches.",
         footer = {

@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "log-open",
         mixinStandardHelpOptions = true,
+        version = "built from this repository",
         usageHelpWidth = 120,
         description = {
             "Creates many logs of three segments each, and opens them in a fresh process: after a clean stop,",

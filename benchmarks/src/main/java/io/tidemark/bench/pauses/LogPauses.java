@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "log-pauses",
         mixinStandardHelpOptions = true,
+        version = "built from this repository",
         usageHelpWidth = 120,
         description = {
             "Appends to a log at a fixed rate: while it is otherwise idle, while its segments are deleted,",
