@@ -103,11 +103,31 @@ final class ArchiveScriptsTest {
         Files.writeString(home.resolve("jdk/bin/java"), "#!/usr/bin/env bash\nkill -INT $PPID\nexit 130\n");
 
         // when
-        Process process = start("libexec/archive-classes.sh", "");
+        Process process = command("libexec/archive-classes.sh", "").start();
 
         // then
         assertThat(process.waitFor()).isEqualTo(130);
         assertThat(home.resolve("lib")).isDirectoryNotContaining("glob:**.failed");
+    }
+
+    @Test
+    void shouldNameADirectoryThatItCannotWrite() throws Exception {
+        // given
+        Path lib = home.toRealPath().resolve("lib");
+        assertThat(lib.toFile().setReadOnly()).isTrue();
+        ProcessBuilder script = command("libexec/archive-classes.sh", "--server");
+        if (Files.isWritable(lib)) {
+            // Root ignores a file's mode until it gives up that capability.
+            script.command().addAll(0, List.of("setpriv", "--inh-caps=-dac_override", "--bounding-set=-dac_override"));
+        }
+
+        // when
+        Process process = script.start();
+
+        // then
+        assertThat(process.getInputStream())
+                .hasContent("archive-classes.sh: cannot write to " + lib + ": run this as a user who can\n");
+        assertThat(process.waitFor()).isEqualTo(1);
     }
 
     private void useJava(int version) throws IOException {
@@ -128,18 +148,18 @@ final class ArchiveScriptsTest {
     }
 
     private String run(String script, String argument) throws IOException, InterruptedException {
-        Process process = start(script, argument);
+        Process process = command(script, argument).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         return output;
     }
 
     /** A build in the background ignores SIGINT, and so would the script. */
-    private Process start(String script, String argument) throws IOException {
+    private ProcessBuilder command(String script, String argument) {
         String path = home.resolve(script).toString();
         ProcessBuilder builder = new ProcessBuilder("env", "--default-signal=INT", "bash", path, argument);
         builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
         builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
-        return builder.redirectErrorStream(true).start();
+        return builder.redirectErrorStream(true);
     }
 }
