@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves Fetch, without sessions. Every client is a consumer, whatever its replica id: followers use the peer listener. */
 final class KafkaFetch {
-    /** Delays a response that is empty because the broker is overloaded, so that the client does not spin. */
-    static final Duration THROTTLE_PAUSE = Duration.ofMillis(100);
+    /** Delays a response that is empty because the broker is overloaded or a partition does not exist, so that the client does not spin. */
+    static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private static final int OLDEST_VERSION = 4;
     private static final int FIRST_VERSION_WITH_IDS = 13;
@@ -163,13 +163,21 @@ final class KafkaFetch {
             ErrorCode outcome = parts.outcome(results, ConsumerFetch.Result::error);
             // Records are never held back: they occupy the memory that the broker is short of.
             boolean pause = outcome != ErrorCode.NONE
-                    && results.stream().anyMatch(result -> result.error() == ErrorCode.THROTTLED)
+                    && (results.isEmpty()
+                            ? !outcome.isDenial()
+                            : results.stream().anyMatch(this::wouldRecur))
                     && results.stream().noneMatch(result -> result.batches().hasRemaining());
             if (pause && !exchange.isStopping()) {
-                scheduler.schedule(THROTTLE_PAUSE, () -> respond(results, outcome, ReadLease.NONE));
+                scheduler.schedule(RETRY_PAUSE, () -> respond(results, outcome, ReadLease.NONE));
             } else {
                 respond(results, outcome, lease);
             }
+        }
+
+        /** Whether the client would ask again at once, and get the same. News of another leader must not be delayed. */
+        private boolean wouldRecur(ConsumerFetch.Result result) {
+            ErrorCode error = leaders.refine(result.partition(), result.error());
+            return error == ErrorCode.THROTTLED || error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
         }
 
         private void respond(List<ConsumerFetch.Result> results, ErrorCode outcome, ReadLease batches) {

@@ -92,7 +92,9 @@ final class KafkaFetchTest {
                 .isEqualTo(new ConsumerFetch.Entry(new TopicPartition("t", 1), -1, 4, -1, 50, DataRig.ID));
 
         rig.restrictTo();
-        assertThat(results(send(13, topics)))
+        RecordingExchange<Response> denied = send(13, topics);
+        passPause(denied);
+        assertThat(results(denied))
                 .extracting(result -> result.errorCode().code())
                 .containsExactly(100, 29, 29, 29);
         assertThat(passed).hasSize(1);
@@ -113,9 +115,7 @@ final class KafkaFetchTest {
                 new OffsetLookup.Found(which == OffsetLookup.Which.LATEST ? 42 : 40, 0);
 
         RecordingExchange<Response> exchange = send(12, topic("t", DataRig.ID, 0));
-        rig.scheduler.advance(KafkaFetch.THROTTLE_PAUSE.minusMillis(1));
-        assertThat(exchange.responses).isEmpty();
-        rig.scheduler.advance(Duration.ofMillis(1));
+        passPause(exchange);
 
         assertThat(results(exchange))
                 .containsExactly(new PartitionResult(0, KafkaError.NONE, 42, 40, -1, null, null, List.of(), -1, EMPTY));
@@ -125,6 +125,33 @@ final class KafkaFetchTest {
                 .as("no pause beside records")
                 .extracting(PartitionResult::records)
                 .containsExactly(EMPTY, RECORDS);
+    }
+
+    @Test
+    void shouldPauseForAPartitionThatDoesNotExistUnlessThereAreRecords() {
+        completeWith(index -> index == 99 ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE);
+
+        RecordingExchange<Response> exchange = send(13, topic("", DataRig.ID, 99));
+        passPause(exchange);
+
+        assertThat(results(exchange))
+                .extracting(PartitionResult::errorCode)
+                .containsExactly(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(results(send(13, topic("", DataRig.ID, 99, 1))))
+                .extracting(PartitionResult::records)
+                .containsExactly(EMPTY, RECORDS);
+    }
+
+    @Test
+    void shouldPauseForATopicThatDoesNotExist() {
+        completeWith(index -> ErrorCode.NONE);
+
+        RecordingExchange<Response> exchange = send(13, topic("", new TopicId(1, 2), 0));
+        passPause(exchange);
+
+        assertThat(results(exchange))
+                .extracting(PartitionResult::errorCode)
+                .containsExactly(KafkaError.UNKNOWN_TOPIC_ID);
     }
 
     @ParameterizedTest
@@ -222,6 +249,12 @@ final class KafkaFetchTest {
         assertThat(send(12, topic("t", DataRig.ID, 1)).lease)
                 .isSameAs(passed.get(0).lease())
                 .isNotSameAs(ReadLease.NONE);
+    }
+
+    private void passPause(RecordingExchange<Response> exchange) {
+        rig.scheduler.advance(KafkaFetch.RETRY_PAUSE.minusMillis(1));
+        assertThat(exchange.responses).isEmpty();
+        rig.scheduler.advance(Duration.ofMillis(1));
     }
 
     private void completeWith(IntFunction<ErrorCode> errors) {
