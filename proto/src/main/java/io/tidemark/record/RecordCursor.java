@@ -200,7 +200,8 @@ final class RecordCursor implements AutoCloseable {
         begun++;
         int size = input.readVarint();
         if (size < 0 || size > limits.maxRecordBytes()) {
-            throw new InvalidBatchException("length " + size + " is not from 0 to " + limits.maxRecordBytes());
+            throw new InvalidBatchException("length " + size + " is not from 0 to " + limits.maxRecordBytes()
+                    + " bytes, the limit for an uncompressed record");
         }
         endOfRecord = input.consumedBytes() + size;
         input.readByte();

@@ -55,7 +55,7 @@ final class DecompressionTest {
         assertThatExceptionOfType(InvalidBatchException.class)
                 .isThrownBy(
                         () -> RecordBatch.at(bytes, 0).records(TIGHT).iterator().next())
-                .withMessageContaining("is not from 0 to 4194304");
+                .withMessageContaining("is not from 0 to 4194304 bytes, the limit for an uncompressed record");
         assertThat(Allocations.ofThisThreadBytes() - before).isLessThan(MEBIBYTE);
     }
 

@@ -105,7 +105,8 @@ public final class TxnProduces {
                         ? new Failed(
                                 ErrorCode.MESSAGE_TOO_LARGE,
                                 "a transaction's first write to a partition may have at most "
-                                        + (maxBytes - PART_OVERHEAD_BYTES) + " bytes on this broker")
+                                        + (maxBytes - PART_OVERHEAD_BYTES)
+                                        + " bytes on this broker (txn_produce_bytes): send smaller batches, or raise its heap")
                         : new Failed(
                                 ErrorCode.THROTTLED,
                                 "the broker is at its limit of txn_produce_bytes (" + maxBytes + ")"));
