@@ -55,9 +55,10 @@ final class PendingOffsets {
             StoredGroup group, CommitInTransaction request, TopicPartition partition, Offset offset) {
         RecordKey key = RecordKey.pendingOffset(group.id, partition, request.producerId());
         SortedMap<RecordKey, PendingOffset> others = group.pending(partition);
+        // There is room once one of the others ends. Clients retry this code at the same coordinator.
         Refusal.unless(
                 others.size() < MAX_PRODUCERS || others.containsKey(key),
-                GroupError.POLICY_VIOLATION,
+                GroupError.COORDINATOR_LOAD_IN_PROGRESS,
                 MAX_PRODUCERS + " open transactions have an offset for one partition of the group");
         long order =
                 others.values().stream().mapToLong(PendingOffset::order).max().orElse(0) + 1;

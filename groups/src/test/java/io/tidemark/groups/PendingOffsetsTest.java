@@ -135,8 +135,13 @@ final class PendingOffsetsTest {
             assertThat(add(producer, 1, 9)).isEqualTo(GroupError.NONE);
         }
 
-        assertThat(add(99, 1, 9)).isEqualTo(GroupError.POLICY_VIOLATION);
+        assertThat(add(99, 1, 9)).isEqualTo(GroupError.COORDINATOR_LOAD_IN_PROGRESS);
         assertThat(add(0, 1, 10)).isEqualTo(GroupError.NONE);
+
+        end(0, 1, false);
+        assertThat(add(99, 1, 11)).isEqualTo(GroupError.NONE);
+        end(99, 1, true);
+        assertThat(shard.offsets(GROUP)).containsExactly(11L);
     }
 
     @Test
