@@ -167,6 +167,15 @@ tests:
       - {eval_time: 81m, expr: 'count(ALERTS{alertname="TidemarkTransactionHanging",alertstate="firing"})', exp_samples: []}
       - {eval_time: 82m, expr: 'count(ALERTS{alertname="TidemarkTransactionHanging",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
 
+  - name: TidemarkGroupOffsetHanging, once for all partitions of a topic
+    interval: 1m
+    input_series:
+      - {series: 'tidemark_group_pending_offset_age_seconds{instance="b1",group="g",topic="t",partition="0"}', values: 60+60x30}
+      - {series: 'tidemark_group_pending_offset_age_seconds{instance="b1",group="g",topic="t",partition="1"}', values: 60+60x30}
+    promql_expr_test:
+      - {eval_time: 20m, expr: 'count(ALERTS{alertname="TidemarkGroupOffsetHanging",alertstate="firing"})', exp_samples: []}
+      - {eval_time: 21m, expr: 'count(ALERTS{alertname="TidemarkGroupOffsetHanging",alertstate="firing"})', exp_samples: [{labels: '{}', value: 1}]}
+
   - name: TidemarkConsumerLag, while the coordinator moves
     interval: 1m
     input_series:

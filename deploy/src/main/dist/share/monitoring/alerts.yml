@@ -174,6 +174,14 @@ groups:
           summary: "A transaction has blocked read_committed consumers of a partition on {{ $labels.instance }} for {{ $value | humanizeDuration }}."
           runbook_url: docs/runbooks.md#tidemarktransactionhanging
 
+      - alert: TidemarkGroupOffsetHanging
+        expr: max by (group, topic) (tidemark_group_pending_offset_age_seconds) > 1200
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "An offset of group {{ $labels.group }} for {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for its transaction to end."
+          runbook_url: docs/runbooks.md#tidemarkgroupoffsethanging
+
   - name: tidemark-storage
     rules:
       - alert: TidemarkDiskFilling

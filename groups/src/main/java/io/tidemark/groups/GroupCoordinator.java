@@ -47,6 +47,14 @@ public interface GroupCoordinator {
     /** For monitoring: the groups of the loaded shards, by name. They may include writes that are not yet committed. */
     void survey(Consumer<SortedMap<String, Summary>> callback);
 
-    /** A group's state, its number of members, and its offsets for topics that exist. */
-    record Summary(GroupState state, int members, SortedMap<TopicPartition, Offset> offsets) {}
+    /**
+     * A group's state, its number of members, and its offsets for topics that exist.
+     *
+     * @param pending for each partition, the oldest offset whose transaction has not ended
+     */
+    record Summary(
+            GroupState state,
+            int members,
+            SortedMap<TopicPartition, Offset> offsets,
+            SortedMap<TopicPartition, Offset> pending) {}
 }

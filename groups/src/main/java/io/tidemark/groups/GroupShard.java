@@ -174,7 +174,12 @@ public final class GroupShard {
     public SortedMap<String, GroupCoordinator.Summary> summaries() {
         SortedMap<String, GroupCoordinator.Summary> all = new TreeMap<>();
         groups.forEach((id, group) -> all.put(
-                id, new GroupCoordinator.Summary(group.state(), group.memberCount(), offsets.current(group, null))));
+                id,
+                new GroupCoordinator.Summary(
+                        group.state(),
+                        group.memberCount(),
+                        offsets.current(group, null),
+                        PendingOffsets.oldestOf(group.stored))));
         return all;
     }
 

@@ -13,9 +13,12 @@ import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /** Offsets in transactions. Of two offsets for a partition the one that was written later wins, whichever takes effect first. */
 final class PendingOffsets {
@@ -63,6 +66,14 @@ final class PendingOffsets {
         long order =
                 others.values().stream().mapToLong(PendingOffset::order).max().orElse(0) + 1;
         return new GroupRecord(key, new PendingOffset(offset, request.number(), order));
+    }
+
+    /** The oldest pending offset of each partition. Those of deleted topics count, because they are unstable too. */
+    static SortedMap<TopicPartition, Offset> oldestOf(StoredGroup group) {
+        BinaryOperator<Offset> older = BinaryOperator.minBy(Comparator.comparingLong(Offset::commitTimeMs));
+        SortedMap<TopicPartition, Offset> oldest = new TreeMap<>();
+        group.pending().forEach((key, pending) -> oldest.merge(key.topicPartition(), pending.offset(), older));
+        return oldest;
     }
 
     /** Refuses the transaction's further offsets. */

@@ -160,6 +160,22 @@ final class PendingOffsetsTest {
     }
 
     @Test
+    void shouldShowTheOldestPendingOffsetUntilAnOperatorOverwritesIt() {
+        add(2, 1, 10);
+        shard.advance(1000);
+        add(1, 1, 20);
+        add(3, 1, 30);
+        shard.failOver();
+
+        assertThat(shard.shard.summaries().get(GROUP).pending().get(ORDERS_0).offset())
+                .isEqualTo(10);
+
+        shard.commit(GROUP, Identity.NONE, -1, 0, 5);
+        assertThat(shard.shard.summaries().get(GROUP).pending()).isEmpty();
+        assertThat(stable().offsets().get(ORDERS_0).offset()).isEqualTo(5);
+    }
+
+    @Test
     void shouldReadItsRecordsBack() {
         end(1, 1, true);
         add(1, 2, 9);

@@ -302,7 +302,7 @@ public final class ErrorGuide {
             entry(
                     ErrorCode.UNSTABLE_OFFSET_COMMIT,
                     "an open transaction has committed offsets for the partition",
-                    "Retry; if it persists, see tidemark txn list."),
+                    "Retry; if it persists, see tidemark txn list. If no transaction is open, tidemark group seek discards the hanging offset."),
             entry(
                     ErrorCode.FORMAT_TOO_OLD,
                     "the cluster's storage format does not have the feature",

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param rows the worst, in order: by age, then by records, then by unknown partitions
  * @param omitted rows beyond {@link #MAX_ROWS}
  */
-public record LagSample(long atMs, int groups, List<Row> rows, int omitted) {
-    public static final LagSample NONE = new LagSample(-1, 0, List.of(), 0);
+public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List<StalledOffset> stalled) {
+    public static final LagSample NONE = new LagSample(-1, 0, List.of(), 0, List.of());
 
     /** Bounds the series of each metric. */
     public static final int MAX_ROWS = 1_000;
@@ -62,7 +62,12 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted) {
         });
         rows.sort(WORST_FIRST);
         int kept = Math.min(rows.size(), MAX_ROWS);
-        return new LagSample(atMs, groups.size(), List.copyOf(rows.subList(0, kept)), rows.size() - kept);
+        return new LagSample(
+                atMs,
+                groups.size(),
+                List.copyOf(rows.subList(0, kept)),
+                rows.size() - kept,
+                StalledOffset.oldestOf(groups, atMs));
     }
 
     private static Row row(String group, Summary summary, String topic, List<Lag> partitions) {

@@ -3,7 +3,9 @@ package io.tidemark.server.metrics;
 import io.tidemark.server.lag.Lag;
 import io.tidemark.server.lag.LagSample;
 import io.tidemark.server.lag.LagSample.Row;
+import io.tidemark.server.lag.StalledOffset;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -40,7 +42,22 @@ public final class LagSeries {
         series.gauge("lag_unknown_partitions", "partitions whose lag is unknown", unknown);
         series.gauge("members", "members of the group", members);
         series.gauge("lag_omitted", "pairs of group and topic that have no series", Map.of("", sample.omitted()));
+        series.addStalled(sample.stalled());
         return series.text.toString();
+    }
+
+    private void addStalled(List<StalledOffset> stalled) {
+        Map<String, Number> offsets = new LinkedHashMap<>();
+        Map<String, Number> seconds = new LinkedHashMap<>();
+        for (StalledOffset each : stalled) {
+            String labels = "{group=\"" + escaped(each.group()) + "\",topic=\""
+                    + each.partition().topic() + "\",partition=\""
+                    + each.partition().partition() + "\"}";
+            offsets.put(labels, each.offset());
+            seconds.put(labels, each.ageMs() / 1000.0);
+        }
+        gauge("pending_offset", "offset that takes effect if its transaction commits", offsets);
+        gauge("pending_offset_age_seconds", "time for which an offset has waited for its transaction", seconds);
     }
 
     private void gauge(String suffix, String help, Map<String, Number> values) {

@@ -113,6 +113,34 @@ final class LagSamplerTest {
     }
 
     @Test
+    void shouldShowOnlyThePendingOffsetsThatHaveStalled() {
+        sampler.start(INTERVAL);
+        pending("a\"b", StalledOffset.MIN_AGE);
+        pending("recent", StalledOffset.MIN_AGE.minusMillis(1));
+
+        assertThat(nextSeries())
+                .filteredOn(line -> line.contains("pending"))
+                .containsExactly(
+                        "tidemark_group_pending_offset{group=\"a\\\"b\",topic=\"orders\",partition=\"3\"} 42",
+                        "tidemark_group_pending_offset_age_seconds{group=\"a\\\"b\",topic=\"orders\",partition=\"3\"} 60.0");
+    }
+
+    @Test
+    void shouldKeepTheOldestStalledOffsets() {
+        sampler.start(INTERVAL);
+        for (int i = 0; i <= LagSample.MAX_ROWS; i++) {
+            pending("g" + i, StalledOffset.MIN_AGE.plusMillis(i));
+        }
+
+        loops.advance(INTERVAL);
+
+        assertThat(sampler.latest().stalled())
+                .extracting(StalledOffset::group)
+                .hasSize(LagSample.MAX_ROWS)
+                .doesNotContain("g0");
+    }
+
+    @Test
     void shouldScheduleNothingIfTheIntervalIsZero() {
         sampler.start(Duration.ZERO);
 
@@ -133,7 +161,16 @@ final class LagSamplerTest {
             offsets.put(
                     new TopicPartition("orders", i), new Offset(END - lagByPartition[i], -1, "", 0, States.TOPIC_ID));
         }
-        groups.put(name, new Summary(GroupState.STABLE, 2, offsets));
+        groups.put(name, new Summary(GroupState.STABLE, 2, offsets, new TreeMap<>()));
+    }
+
+    /** A group without committed offsets, whose pending offset has this age at the next sample. */
+    private void pending(String name, Duration age) {
+        long writtenMs = clock.wallMs() + INTERVAL.minus(age).toMillis();
+        group(name);
+        groups.get(name)
+                .pending()
+                .put(new TopicPartition("orders", 3), new Offset(42, -1, "", writtenMs, States.TOPIC_ID));
     }
 
     /** A record was written every 100 ms. */

@@ -41,7 +41,8 @@ final class StatusPagesTest {
                         List.of(
                                 new LagSample.Row("<b>illing", GroupState.STABLE, 2, "orders", 40, 61_000, 0),
                                 new LagSample.Row("audit", GroupState.EMPTY, 0, "orders", Lag.UNKNOWN, Lag.UNKNOWN, 3)),
-                        7),
+                        7,
+                        List.of()),
                 office);
     }
 
