@@ -2,6 +2,7 @@ package io.tidemark.server.lag;
 
 import io.tidemark.groups.GroupCoordinator.Summary;
 import io.tidemark.groups.GroupState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,8 +47,12 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
             long ageMs,
             int unknownPartitions) {}
 
-    /** @param lags of every position of the groups */
-    public static LagSample of(long atMs, SortedMap<String, Summary> groups, Map<Position, Lag> lags) {
+    /**
+     * @param interval between samples. Younger pending offsets are left out, or series would come and go with every sample
+     * @param lags of every position of the groups
+     */
+    public static LagSample of(
+            long atMs, Duration interval, SortedMap<String, Summary> groups, Map<Position, Lag> lags) {
         List<Row> rows = new ArrayList<>();
         groups.forEach((group, summary) -> {
             Map<String, List<Lag>> byTopic = new TreeMap<>();
@@ -67,7 +72,7 @@ public record LagSample(long atMs, int groups, List<Row> rows, int omitted, List
                 groups.size(),
                 List.copyOf(rows.subList(0, kept)),
                 rows.size() - kept,
-                StalledOffset.oldestOf(groups, atMs));
+                StalledOffset.oldestOf(groups, atMs, interval));
     }
 
     private static Row row(String group, Summary summary, String topic, List<Lag> partitions) {

@@ -39,7 +39,7 @@ public final class LagSampler {
                 .flatMap(group -> Position.of(group.offsets()).stream())
                 .toList();
         lags.measure(positions, found -> {
-            latest = LagSample.of(clock.wallMs(), groups, found);
+            latest = LagSample.of(clock.wallMs(), interval, groups, found);
             start(interval);
         });
     }

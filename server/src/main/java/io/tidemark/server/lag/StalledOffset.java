@@ -13,15 +13,12 @@ import java.util.SortedMap;
  * last stable offset, so nothing else shows a transaction that hangs there.
  */
 public record StalledOffset(String group, TopicPartition partition, long offset, long ageMs) {
-    /** Ordinary transactions end sooner, and would create and drop series with every sample. */
-    static final Duration MIN_AGE = Duration.ofMinutes(1);
-
     /** At most {@link LagSample#MAX_ROWS}, oldest first. */
-    static List<StalledOffset> oldestOf(SortedMap<String, Summary> groups, long nowMs) {
+    static List<StalledOffset> oldestOf(SortedMap<String, Summary> groups, long nowMs, Duration minAge) {
         List<StalledOffset> stalled = new ArrayList<>();
         groups.forEach((group, summary) -> summary.pending().forEach((partition, pending) -> {
             long ageMs = nowMs - pending.commitTimeMs();
-            if (ageMs >= MIN_AGE.toMillis()) {
+            if (ageMs >= minAge.toMillis()) {
                 stalled.add(new StalledOffset(group, partition, pending.offset(), ageMs));
             }
         }));

@@ -115,21 +115,21 @@ final class LagSamplerTest {
     @Test
     void shouldShowOnlyThePendingOffsetsThatHaveStalled() {
         sampler.start(INTERVAL);
-        pending("a\"b", StalledOffset.MIN_AGE);
-        pending("recent", StalledOffset.MIN_AGE.minusMillis(1));
+        pending("a\"b", INTERVAL);
+        pending("recent", INTERVAL.minusMillis(1));
 
         assertThat(nextSeries())
                 .filteredOn(line -> line.contains("pending"))
                 .containsExactly(
                         "tidemark_group_pending_offset{group=\"a\\\"b\",topic=\"orders\",partition=\"3\"} 42",
-                        "tidemark_group_pending_offset_age_seconds{group=\"a\\\"b\",topic=\"orders\",partition=\"3\"} 60.0");
+                        "tidemark_group_pending_offset_age_seconds{group=\"a\\\"b\",topic=\"orders\",partition=\"3\"} 15.0");
     }
 
     @Test
     void shouldKeepTheOldestStalledOffsets() {
         sampler.start(INTERVAL);
         for (int i = 0; i <= LagSample.MAX_ROWS; i++) {
-            pending("g" + i, StalledOffset.MIN_AGE.plusMillis(i));
+            pending("g" + i, INTERVAL.plusMillis(i));
         }
 
         loops.advance(INTERVAL);

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.tidemark.certificates.TestAuthority;
+import io.tidemark.client.Tidemark;
+import io.tidemark.client.group.CommittedOffset;
+import io.tidemark.client.group.GroupMembership;
+import io.tidemark.client.typed.Serdes;
 import io.tidemark.core.config.BrokerConfig;
 import io.tidemark.core.config.ConfigOutcome;
 import io.tidemark.core.io.FileOperation;
+import io.tidemark.model.TopicPartition;
 import io.tidemark.server.boot.Broker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,10 +58,7 @@ final class MonitoringIT extends CommandsIT {
         ok("topic create written --replica-assignment 1:2");
         write("written", 0, 1);
         commit("readers", "written", 0);
-        String lag = patiently()
-                .until(
-                        () -> brokers.metrics(1) + brokers.metrics(2) + brokers.metrics(3),
-                        text -> text.contains("lag_seconds{group="));
+        String lag = groupMetricsDuringATransaction("readers", new TopicPartition("written", 0));
         // The collector's series begin with its first pause.
         System.gc();
         String page = patiently().until(() -> brokers.metrics(1), text -> text.contains("jvm_gc_pause"));
@@ -118,6 +120,25 @@ final class MonitoringIT extends CommandsIT {
         patiently().until(() -> sum("tidemark_controller_election_seconds_count") == 1);
         patiently().until(() -> sum("tidemark_reassignment_bytes_left") == 0);
         assertThat(sum("tidemark_zk_request_seconds_count")).isPositive();
+    }
+
+    /** Of all brokers, once they show the group's lag and the transaction's offset. */
+    private String groupMetricsDuringATransaction(String group, TopicPartition partition) {
+        try (var producer = Tidemark.builder()
+                .bootstrap(brokers.listenerOf(1).toString())
+                .set("transactional.id", group)
+                .producer(Serdes.string(), Serdes.string())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(
+                    Map.of(partition, CommittedOffset.of("", 1, -1)), GroupMembership.withoutMember(group));
+            String metrics = patiently()
+                    .until(
+                            () -> brokers.metrics(1) + brokers.metrics(2) + brokers.metrics(3),
+                            text -> text.contains("lag_seconds{group=") && text.contains("pending_offset{group="));
+            producer.abortTransaction();
+            return metrics;
+        }
     }
 
     private long sum(String series) throws IOException {
