@@ -33,6 +33,7 @@ public final class Main {
 
     /** The same on another platform: for the chaos harness. */
     public static void runOn(Platform platform, List<String> arguments) {
+        NettyPools.configure();
         int status = run(platform, arguments);
         if (status != ExitStatus.STOPPED) {
             Runtime.getRuntime().halt(status);
