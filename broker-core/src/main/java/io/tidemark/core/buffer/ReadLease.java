@@ -18,6 +18,7 @@ public final class ReadLease {
 
     private final @Nullable ReadBufferPool pool;
     private final List<ByteBuffer> blocks = new ArrayList<>();
+    private ReadBudget budget = ReadBudget.UNLIMITED;
 
     // Indexes in the last block.
     private int reservedAt;
@@ -49,6 +50,23 @@ public final class ReadLease {
         return lastBlock().slice(at, sizeBytes);
     }
 
+    /** Sets the budget that {@link #chargeOversized} asks. {@link #NONE} is shared, and so stays without one. */
+    public void limitBy(ReadBudget budget) {
+        if (pool != null) {
+            this.budget = budget;
+        }
+    }
+
+    /**
+     * To be called before memory is taken for a batch that exceeds the read's limit. The charge lasts until {@link #release}, and is not
+     * transferred.
+     *
+     * @throws ReadRefusedException if the budget has no room
+     */
+    public void chargeOversized(int sizeBytes) {
+        budget.charge(sizeBytes);
+    }
+
     /** Keeps the first bytes of what {@link #reserve} has just returned. */
     public void keep(int sizeBytes) {
         freeAt = reservedAt + sizeBytes;
@@ -66,8 +84,9 @@ public final class ReadLease {
         return next;
     }
 
-    /** Returns the memory to the pool. Idempotent. */
+    /** Returns the memory to the pool, and the charge to the budget. Idempotent. */
     public void release() {
+        budget.release();
         while (pool != null && !blocks.isEmpty()) {
             pool.giveBack(blocks.remove(blocks.size() - 1));
         }

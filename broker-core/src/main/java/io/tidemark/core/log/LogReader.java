@@ -152,6 +152,9 @@ final class LogReader {
         int sizeBytes = recent.position(end) - position;
         ByteBuffer batches = SegmentRead.empty();
         if (sizeBytes > 0) {
+            if (sizeBytes > request.maxBytes()) {
+                request.lease().chargeOversized(sizeBytes);
+            }
             ByteBuffer leased = request.lease().reserve(sizeBytes, position);
             batches = leased != null ? leased : ByteBuffer.allocate(sizeBytes);
             if (!active.readAt(position, batches)

@@ -1,10 +1,13 @@
 package io.tidemark.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.tidemark.core.buffer.ReadBudget;
 import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.buffer.ReadLease;
+import io.tidemark.core.buffer.ReadRefusedException;
 import io.tidemark.core.io.FileBytes;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
@@ -97,6 +100,31 @@ final class RecentReadsTest {
 
         assertThat(outline(read(0, 1 << 20, ReadRequest.TO_END, Minimum.ONE_BATCH)))
                 .containsExactly("0-0@0");
+    }
+
+    /** From a sealed segment, from the active one by its index, and from the recent batches. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_100, 1_600})
+    void shouldAskTheBudgetBeforeItReadsABatchBeyondTheLimit(int offset) {
+        append(1_700);
+        lease.limitBy(new ReadBudget() {
+            @Override
+            public void charge(int sizeBytes) {
+                throw new ReadRefusedException("no room for " + sizeBytes);
+            }
+
+            @Override
+            public void release() {}
+        });
+
+        assertThatThrownBy(() -> read(offset, BATCH_BYTES - 1, ReadRequest.TO_END, Minimum.ONE_BATCH))
+                .isInstanceOf(ReadRefusedException.class)
+                .hasMessage("no room for " + BATCH_BYTES);
+
+        assertThat(outline(read(offset, BATCH_BYTES - 1, ReadRequest.TO_END, Minimum.NONE)))
+                .isEmpty();
+        assertThat(outline(read(offset, BATCH_BYTES, ReadRequest.TO_END, Minimum.ONE_BATCH)))
+                .containsExactly(offset + "-" + offset + "@0");
     }
 
     /** From a sealed segment, from the active one by its index, and from the recent batches. */

@@ -1,6 +1,7 @@
 package io.tidemark.replication.fetch;
 
 import io.tidemark.core.buffer.ReadLease;
+import io.tidemark.core.buffer.ReadRefusedException;
 import io.tidemark.core.log.ReadRequest.Minimum;
 import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.core.purgatory.Purgatory;
@@ -192,6 +193,9 @@ final class ConsumerFetches {
                     pass.skipper,
                     pass.lease,
                     pass.isolation);
+        } catch (ReadRefusedException e) {
+            pass.mustTell = true;
+            return refused(entry, ErrorCode.THROTTLED, String.valueOf(e.getMessage()), -1, -1, -1);
         } catch (KafkaStorageException e) {
             replicas.storageFailures().onStorageFailure(e);
             pass.mustTell = true;
@@ -201,6 +205,11 @@ final class ConsumerFetches {
             return found(pass, entry, partition, before, data);
         }
         pass.mustTell = true;
+        return withoutData(entry, partition, before, outcome);
+    }
+
+    private static ConsumerFetch.Result withoutData(
+            ConsumerFetch.Entry entry, Partition partition, PartitionView before, ConsumerRead outcome) {
         if (outcome instanceof ConsumerRead.Diverging diverging) {
             return new ConsumerFetch.Result(
                     entry.partition(),

@@ -3,7 +3,10 @@ package io.tidemark.replication.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.tidemark.core.buffer.ReadBudget;
 import io.tidemark.core.buffer.ReadBufferPool;
+import io.tidemark.core.buffer.ReadLease;
+import io.tidemark.core.buffer.ReadRefusedException;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualEventLoops;
 import io.tidemark.core.testkit.ManualScheduler;
@@ -411,6 +414,31 @@ final class ConsumerFetchTest {
 
         assertThat(leased).containsExactly(256L);
         assertThat(pool.leasedBytes()).isZero();
+    }
+
+    @Test
+    void shouldThrottleOnlyThePartitionWhoseBatchTheBudgetRefuses() {
+        ReadLease lease = new ReadBufferPool(0).lease();
+        lease.limitBy(new ReadBudget() {
+            @Override
+            public void charge(int sizeBytes) {
+                throw new ReadRefusedException("no room");
+            }
+
+            @Override
+            public void release() {}
+        });
+        lead(P0, 1);
+        lead(P1, 1);
+        write(P0, 1);
+        write(P1, 1);
+        List<ConsumerFetch.Entry> entries = List.of(entry(P0, 0, BATCH_BYTES - 1), entry(P1, 0, BATCH_BYTES));
+
+        broker.fetchHandler().fetch(new ConsumerFetch.Request(500, 1_000, 1_000, entries, true, lease), answers::add);
+
+        assertThat(result(0).error()).isEqualTo(ErrorCode.THROTTLED);
+        assertThat(result(0).message()).isEqualTo("no room");
+        assertThat(offsets(1)).containsExactly(0L);
     }
 
     @ParameterizedTest

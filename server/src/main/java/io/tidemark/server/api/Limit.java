@@ -61,6 +61,11 @@ public final class Limit {
         return fits;
     }
 
+    /** Adds if the limit is not reached yet, so that one amount, and never two, may exceed it. */
+    public boolean addUnlessFull(long amount) {
+        return used.getAndUpdate(before -> before < max ? before + amount : before) < max;
+    }
+
     /**
      * Counts a refusal, and logs at most one in ten seconds.
      *

@@ -1,5 +1,7 @@
 package io.tidemark.server.api;
 
+import io.tidemark.core.buffer.ReadBudget;
+import io.tidemark.core.buffer.ReadRefusedException;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.fetch.ConsumerFetch;
 import io.tidemark.runtime.Cancellable;
@@ -9,7 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * Keeps fetch responses within the memory for unsent responses. They get smaller as it fills; when it is full, partitions with records are
- * THROTTLED. That is decided after the read, because a fetch may have waited for minutes.
+ * THROTTLED. That is decided after the read, because a fetch may have waited for minutes; for a batch beyond the fetch's limit, before it
+ * is read. The decision and the charge are one step, so at most one response exceeds the limit, however many threads read.
  */
 final class LimitedFetches implements FetchPort {
     /** A response takes at most this part of what is free. */
@@ -38,8 +41,23 @@ final class LimitedFetches implements FetchPort {
                         request.skipEmptyBatches(),
                         request.lease(),
                         request.isolation());
-        return port.fetch(
-                fitting, results -> answer.accept(responseBytes.isFull() ? withoutRecords(results) : results));
+        Charge charge = new Charge();
+        request.lease().limitBy(charge);
+        return port.fetch(fitting, results -> respond(results, charge, answer));
+    }
+
+    /** The charge lasts until the transport, which counts the response itself, has taken it. */
+    private void respond(
+            List<ConsumerFetch.Result> results, Charge charge, Consumer<List<ConsumerFetch.Result>> answer) {
+        long sizeBytes = 0;
+        for (ConsumerFetch.Result result : results) {
+            sizeBytes += result.batches().remaining();
+        }
+        try {
+            answer.accept(charge.tryRaiseTo(sizeBytes) ? results : withoutRecords(results));
+        } finally {
+            charge.release();
+        }
     }
 
     private List<ConsumerFetch.Result> withoutRecords(List<ConsumerFetch.Result> results) {
@@ -60,5 +78,35 @@ final class LimitedFetches implements FetchPort {
                 null,
                 -1,
                 -1);
+    }
+
+    /** What one fetch holds of the limit. Used by the thread that reads for it. */
+    private final class Charge implements ReadBudget {
+        private long bytes;
+
+        /** Once admitted, a fetch is not refused, or its own charge could refuse it for good. */
+        boolean tryRaiseTo(long sizeBytes) {
+            long growth = Math.max(0, sizeBytes - bytes);
+            if (bytes > 0) {
+                responseBytes.add(growth);
+            } else if (!responseBytes.addUnlessFull(growth)) {
+                return false;
+            }
+            bytes += growth;
+            return true;
+        }
+
+        @Override
+        public void charge(int sizeBytes) {
+            if (!tryRaiseTo(sizeBytes)) {
+                throw new ReadRefusedException(responseBytes.hit());
+            }
+        }
+
+        @Override
+        public void release() {
+            responseBytes.add(-bytes);
+            bytes = 0;
+        }
     }
 }

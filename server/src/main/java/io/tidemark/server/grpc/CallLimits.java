@@ -113,13 +113,17 @@ final class CallLimits implements ServerInterceptor {
         }
 
         private void sendLarge(A response, int sizeBytes) {
-            super.sendMessage(response);
-            unsentSinceNs = clock.monotonicNs();
-            sending.add(this);
+            // Before the copy into the transport's buffers, during which other threads decide about their responses.
             responseBytes.add(sizeBytes);
-            unsentBytes.addAndGet(sizeBytes);
-            // The event that would release it may have come already.
-            releaseIfSent();
+            try {
+                super.sendMessage(response);
+            } finally {
+                unsentSinceNs = clock.monotonicNs();
+                sending.add(this);
+                unsentBytes.addAndGet(sizeBytes);
+                // The event that would release it may have come already.
+                releaseIfSent();
+            }
         }
 
         @Override

@@ -20,6 +20,7 @@ import java.util.List;
 /** A broker in a process of its own, with little memory and few descriptors. It ends when it runs out of heap, as a real one does. */
 final class SmallBroker implements AutoCloseable {
     static final int DESCRIPTORS = 512;
+    static final long DIRECT_BYTES = 256 << 20;
 
     final int clientPort = freePort();
     final int httpPort = freePort();
@@ -42,8 +43,8 @@ final class SmallBroker implements AutoCloseable {
                         "peer.listeners=peer://127.0.0.1:0",
                         "http.listeners=http://127.0.0.1:" + httpPort,
                         "log.cleaner.backoff.ms=100"));
-        String flags =
-                "-Xmx512m -XX:MaxDirectMemorySize=256m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:+ExitOnOutOfMemoryError";
+        String flags = "-Xmx512m -XX:MaxDirectMemorySize=" + DIRECT_BYTES
+                + " -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:+ExitOnOutOfMemoryError";
         ProcessBuilder builder = new ProcessBuilder(
                 "sh",
                 "-c",
@@ -78,7 +79,15 @@ final class SmallBroker implements AutoCloseable {
 
     /** The value of one of the series of a limit. */
     long metric(String name, String resource) throws IOException {
-        String series = name + "{resource=\"" + resource + "\"} ";
+        return value(name + "{resource=\"" + resource + "\"} ");
+    }
+
+    /** What the process has allocated, whether it is in use or lies in a pool. */
+    long directBytes() throws IOException {
+        return value("jvm_buffer_memory_used_bytes{id=\"direct\"} ");
+    }
+
+    private long value(String series) throws IOException {
         return (long) page("/metrics")
                 .lines()
                 .filter(line -> line.startsWith(series))

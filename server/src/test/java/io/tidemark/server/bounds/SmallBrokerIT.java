@@ -52,7 +52,14 @@ final class SmallBrokerIT {
     private static SmallBroker broker;
     private static ManagedChannel bystander;
 
-    private final ManagedChannel client = connect().flowControlWindow(64 << 10).build();
+    private final List<ManagedChannel> clients = new ArrayList<>();
+    private final ManagedChannel client = newClient();
+
+    private ManagedChannel newClient() {
+        ManagedChannel channel = connect().flowControlWindow(64 << 10).build();
+        clients.add(channel);
+        return channel;
+    }
 
     private static NettyChannelBuilder connect() {
         return NettyChannelBuilder.forAddress("127.0.0.1", broker.clientPort)
@@ -78,11 +85,15 @@ final class SmallBrokerIT {
 
     @AfterEach
     void shouldStillServeAndHoldNothing() throws Exception {
-        client.shutdownNow();
+        clients.forEach(ManagedChannel::shutdownNow);
         broker.assertUnharmed();
         for (String resource : List.of("received_bytes", "response_bytes", "subscriber_bytes", "request_bytes")) {
             await(resource).atMost(PATIENCE).until(() -> broker.metric("tidemark_limit_used", resource) == 0);
         }
+        // The largest batch takes the other half while a subscriber's broker sends it to itself.
+        await("direct memory")
+                .atMost(PATIENCE)
+                .until(broker::directBytes, bytes -> bytes < SmallBroker.DIRECT_BYTES / 2);
         write("rolling", 1_000);
     }
 
@@ -282,14 +293,34 @@ final class SmallBrokerIT {
 
     @Test
     void shouldThrottleConsumersThatDoNotRead() throws Exception {
+        long hitsBefore = broker.metric("tidemark_limit_hits_total", "response_bytes");
+
         for (int i = 0; i < 30; i++) {
             new Call<>(client, FetchServiceGrpc.getFetchMethod()).send(Requests.fetch("large", 1, 0));
         }
 
-        await().atMost(PATIENCE).until(() -> broker.metric("tidemark_limit_hits_total", "response_bytes") >= 20);
+        await().atMost(PATIENCE)
+                .until(() -> broker.metric("tidemark_limit_hits_total", "response_bytes") - hitsBefore >= 20);
         assertThat(broker.metric("tidemark_limit_used", "response_bytes"))
                 .isLessThan(broker.metric("tidemark_limit", "response_bytes") + (16 << 20));
         write("rolling", 1_000);
+    }
+
+    @Test
+    void shouldThrottleAllButOneOfManyFetchesOfTheLargestBatch() throws Exception {
+        // With two batches the first is far from the log's end, so several threads read it at once.
+        createTopic("huge", LARGE_BATCHES);
+        write("huge", ProducedLimits.MAX_BATCH_BYTES - 100);
+        write("huge", ProducedLimits.MAX_BATCH_BYTES - 100);
+        long hitsBefore = broker.metric("tidemark_limit_hits_total", "response_bytes");
+        int fetches = 12;
+
+        for (int i = 0; i < fetches; i++) {
+            new Call<>(newClient(), FetchServiceGrpc.getFetchMethod()).send(Requests.fetch("huge", 1, 0));
+        }
+
+        await().atMost(PATIENCE)
+                .until(() -> broker.metric("tidemark_limit_hits_total", "response_bytes") - hitsBefore == fetches - 1);
     }
 
     @Test

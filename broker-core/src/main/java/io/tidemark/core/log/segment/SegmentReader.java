@@ -219,6 +219,9 @@ final class SegmentReader {
         if (tooLarge || header.lastOffset() >= request.boundOffset()) {
             return SegmentRead.nothingAt(position);
         }
+        if (header.sizeBytes() > request.maxBytes()) {
+            lease.chargeOversized(header.sizeBytes());
+        }
         if (header.sizeBytes() > request.checks().trustedBytes()) {
             requireCrc(position);
         }
