@@ -97,6 +97,12 @@ public record StoredTxn(
         return producer.equals(sender) && sender.epoch() < Short.MAX_VALUE;
     }
 
+    /** Whether that is the producer id, or was within the history. */
+    boolean hasUsed(long producerId) {
+        return producer.id() == producerId
+                || history.stream().anyMatch(each -> each.producer().id() == producerId);
+    }
+
     /** Whether the next grant needs a new producer id. */
     boolean isExhausted() {
         return producer.epoch() >= Short.MAX_VALUE - 1;

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param freeHeapBytes may be negative
  * @param isOfLongSeries whether the id is new, and the shard has many idle ones like it
+ * @param isInherited whether the id has the producer id with which the shard loaded it
  * @param newProducerId a fresh producer id that the request may use
  */
 record Transitions(
@@ -39,6 +40,7 @@ record Transitions(
         long wallMs,
         long freeHeapBytes,
         boolean isOfLongSeries,
+        boolean isInherited,
         OptionalLong newProducerId) {
     /** The most partitions that a transaction may have and still use the memory reserved for existing ids. */
     static final int SMALL_TRANSACTION = 1_000;
@@ -72,7 +74,7 @@ record Transitions(
         if (reaches(isOfLongSeries ? MemoryLevel.VERY_HIGH : MemoryLevel.RESERVE, 0)) {
             return lackOfMemory("a new transactional id");
         }
-        ProducerIdAndEpoch next = fresh();
+        ProducerIdAndEpoch next = fresh((short) 0);
         if (next == null) {
             return WAIT;
         }
@@ -98,7 +100,7 @@ record Transitions(
         if (txn.state() == TxnState.ONGOING) {
             return new Step(txn.aborted(sender == null ? Cause.FENCED : Cause.INTERRUPTED), null);
         }
-        ProducerIdAndEpoch next = successor(txn);
+        ProducerIdAndEpoch next = isInherited && !txn.isExhausted() ? renewed(txn) : successor(txn);
         return txn.isPrepared() || next == null
                 ? WAIT
                 : new Step(txn.initialized(next, sender, request.timeoutMs(), wallMs), new Granted(next));
@@ -191,9 +193,8 @@ record Transitions(
     }
 
     private static boolean isEarlier(ProducerIdAndEpoch sender, StoredTxn txn) {
-        return sender.id() == txn.producer().id()
-                ? sender.epoch() < txn.producer().epoch()
-                : txn.history().stream().anyMatch(each -> each.producer().id() == sender.id());
+        return sender.epoch() < txn.producer().epoch()
+                || (sender.id() != txn.producer().id() && txn.hasUsed(sender.id()));
     }
 
     /**
@@ -211,18 +212,26 @@ record Transitions(
                             ? "the transaction timed out, and was aborted"
                             : "the producer has been given a newer epoch");
         }
-        return sender.id() == txn.producer().id() || txn.outcomeOf(sender) != null
+        return txn.hasUsed(sender.id())
                 ? fenced()
                 : fail(INVALID_PRODUCER_ID_MAPPING, "the transactional id has another producer id");
     }
 
     /** The id's next producer id and epoch; null if that needs a new producer id and there is none. */
     private @Nullable ProducerIdAndEpoch successor(StoredTxn txn) {
-        return txn.isExhausted() ? fresh() : txn.raised();
+        return txn.isExhausted() ? fresh((short) 0) : txn.raised();
     }
 
-    private @Nullable ProducerIdAndEpoch fresh() {
-        return newProducerId.isEmpty() ? null : new ProducerIdAndEpoch(newProducerId.getAsLong(), (short) 0);
+    /**
+     * The next epoch, under a new producer id. The loaded log may have lost its last records in a power loss or an unclean election,
+     * so partitions may know later epochs of the old id. They would refuse the new producer's batches, or drop them as duplicates.
+     */
+    private @Nullable ProducerIdAndEpoch renewed(StoredTxn txn) {
+        return fresh(txn.raised().epoch());
+    }
+
+    private @Nullable ProducerIdAndEpoch fresh(short epoch) {
+        return newProducerId.isEmpty() ? null : new ProducerIdAndEpoch(newProducerId.getAsLong(), epoch);
     }
 
     private boolean reaches(MemoryLevel level, long growth) {

@@ -102,13 +102,15 @@ public final class TxnShard {
      * @param unmarked the partitions of a prepared transaction that may lack its marker
      * @param retryMs the backoff that followed the last attempt to write the marker; 0 until one has failed
      * @param idle null while a transaction is open
+     * @param isInherited whether its producer id was granted before the load
      */
     private record Entry(
             StoredTxn stored,
             long sinceMs,
             SortedSet<TopicPartition> unmarked,
             long retryMs,
-            IdleIds.@Nullable Id idle) {}
+            IdleIds.@Nullable Id idle,
+            boolean isInherited) {}
 
     /** An id has a timer for its state, and one for its first waiter. */
     private record Timer(String id, boolean isForWaiter) {}
@@ -136,7 +138,7 @@ public final class TxnShard {
             // For eviction, measure age from the log's newest record, so that a wall clock that is ahead makes no id
             // look older.
             long idleSinceMs = now.monotonicMs() - Math.max(0, Math.min(newestMs, now.wallMs()) - value.sinceMs());
-            apply(id, value, now.monotonicMs() - now.elapsedMs(value.sinceMs()), idleSinceMs);
+            apply(id, value, now.monotonicMs() - now.elapsedMs(value.sinceMs()), idleSinceMs, true);
             if (value.isPrepared() && environment.rules().keeps(SafetyRule.LOAD_RESUMES_MARKERS)) {
                 timers.set(new Timer(id, false), now.monotonicMs());
             }
@@ -314,6 +316,7 @@ public final class TxnShard {
                         now.wallMs(),
                         freeHeapBytes() + waiter.heapBytes(),
                         entry == null && idle.isOfLongSeries(id),
+                        entry != null && entry.isInherited(),
                         newProducerId)
                 .apply(request, entry == null ? null : entry.stored());
         memoryRefusals += step.lacksMemory() ? 1 : 0;
@@ -396,7 +399,14 @@ public final class TxnShard {
         rest.removeAll(done);
         long retryMs = Math.min(MAX_RETRY_MS, Math.max(FIRST_RETRY_MS, 2 * entry.retryMs()));
         entries.put(
-                id, new Entry(entry.stored(), entry.sinceMs(), Collections.unmodifiableSortedSet(rest), retryMs, null));
+                id,
+                new Entry(
+                        entry.stored(),
+                        entry.sinceMs(),
+                        Collections.unmodifiableSortedSet(rest),
+                        retryMs,
+                        null,
+                        entry.isInherited()));
         timers.set(new Timer(id, false), now.monotonicMs() + (rest.isEmpty() ? COMPLETE_DELAY_MS : retryMs));
         serve(id, OptionalLong.empty());
     }
@@ -445,7 +455,10 @@ public final class TxnShard {
         Entry old = entries.get(id);
         StoredTxn value = next;
         long sinceMs = now.monotonicMs();
+        boolean isInherited = false;
         if (old != null && next != null) {
+            isInherited = old.isInherited()
+                    && old.stored().producer().id() == next.producer().id();
             // An End or an Init cannot be refused for memory, so at the limit the history stops growing.
             if (freeHeapBytes() < 0
                     && next.history().size()
@@ -455,17 +468,17 @@ public final class TxnShard {
             sinceMs = old.stored().state().isOpen() && next.state().isOpen() ? old.sinceMs() : sinceMs;
         }
         record = new TxnRecord(id, value);
-        apply(id, value, sinceMs, sinceMs);
+        apply(id, value, sinceMs, sinceMs, isInherited);
     }
 
     /** The only place where stored state changes, both at run time and during a load. */
-    private void apply(String id, @Nullable StoredTxn value, long sinceMs, long idleSinceMs) {
+    private void apply(String id, @Nullable StoredTxn value, long sinceMs, long idleSinceMs, boolean isInherited) {
         IdleIds.Id idleId = value == null || value.state().isOpen()
                 ? null
                 : new IdleIds.Id(id, idleSinceMs, value.history().isEmpty());
         Entry old = value == null
                 ? entries.remove(id)
-                : entries.put(id, new Entry(value, sinceMs, value.partitions(), 0, idleId));
+                : entries.put(id, new Entry(value, sinceMs, value.partitions(), 0, idleId, isInherited));
         if (old != null && old.idle() != null) {
             idle.remove(old.idle());
         }

@@ -65,6 +65,42 @@ final class ProtocolTest {
         assertThat(broker.attempts).extracting(Attempt::partitions).containsExactly(partitions(0, 1), partitions(2));
     }
 
+    // Fails if: Transitions.init() raises the epoch of an inherited producer id
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotGrantAnEpochAgainThatTheLogHasLost(boolean isRecovering) {
+        long survivingEnd = broker.batches.lastKey();
+        assertThat(granted(broker.init(null))).isEqualTo(producer(100, 1));
+        broker.batches.tailMap(survivingEnd, false).clear();
+        broker.elect();
+
+        ProducerIdAndEpoch renewed = granted(broker.init(isRecovering ? first : null));
+
+        assertThat(renewed).isEqualTo(producer(101, 1));
+        assertThat(broker.add(renewed, V1, 0)).containsExactly(new Added(1));
+        assertThat(granted(broker.init(null))).as("once for each load").isEqualTo(producer(101, 3));
+    }
+
+    // Fails if: TxnShard.write() forgets that an id is inherited; a replaced producer id is taken for a stranger's
+    @Test
+    void shouldFenceTheProducerOfAnInheritedId() {
+        broker.elect();
+        broker.add(first, V2, 0);
+        ProducerIdAndEpoch second = granted(broker.end(first, V2, true));
+        broker.add(second, V2, 1);
+
+        assertThat(granted(broker.init(null))).isEqualTo(producer(101, 3));
+
+        assertThat(broker.markers())
+                .containsExactly(new TxnMarker(second, true, 2, 1), new TxnMarker(producer(100, 2), false, 2, 2));
+        assertThat(error(broker.add(second, V2, 1))).isEqualTo(PRODUCER_FENCED);
+        assertThat(error(broker.end(second, V2, true))).isEqualTo(PRODUCER_FENCED);
+        IntStream.range(0, StoredTxn.MAX_HISTORY).forEach(unused -> broker.init(null));
+        assertThat(error(broker.end(first, V2, true)))
+                .as("a commit that is no longer remembered has not failed")
+                .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+    }
+
     @Test
     void shouldVerifyOnlyThePartitionsOfTheOngoingTransaction() {
         Verify verify = new Verify(ID, first, partitions(0));
