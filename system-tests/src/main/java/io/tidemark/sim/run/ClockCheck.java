@@ -9,6 +9,9 @@ import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.Violation;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * What one wrong clock must not do (I26), judged by the world's clock after each event. The topic keeps its records for days, so no
@@ -23,6 +26,10 @@ final class ClockCheck {
             Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     private final SimCluster cluster;
+    private final SortedSet<TopicPartition> known = new TreeSet<>();
+
+    /** The highest epoch that a partition began with. An adoption leaves a gap, and a later restore raises all partitions above it. */
+    private int highestFirstEpoch;
 
     ClockCheck(SimCluster cluster) {
         this.cluster = cluster;
@@ -51,8 +58,16 @@ final class ClockCheck {
     }
 
     private void checkEpoch(long nowMs) {
+        known.retainAll(cluster.checks().partitions());
+        for (TopicPartition partition : cluster.checks().partitions()) {
+            if (known.add(partition)) {
+                PartitionState first = Objects.requireNonNull(cluster.checks().recorded(partition));
+                highestFirstEpoch = Math.max(highestFirstEpoch, first.leaderEpoch());
+            }
+        }
+        long floor = Math.max(highestFirstEpoch, (nowMs - FLOOR_ORIGIN_MS) / 1_000);
         PartitionState state = cluster.checks().recorded(SimCluster.PARTITION);
-        if (state != null && state.leaderEpoch() > (nowMs + MARGIN_MS - FLOOR_ORIGIN_MS) / 1_000) {
+        if (state != null && state.leaderEpoch() > floor + MARGIN_MS / 1_000) {
             throw new Violation("FloorsInTime", "I26: the leader epoch was raised to a future time: " + state);
         }
     }
