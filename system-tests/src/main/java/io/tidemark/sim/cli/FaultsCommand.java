@@ -1,8 +1,10 @@
 package io.tidemark.sim.cli;
 
+import io.tidemark.model.SafetyRules;
 import io.tidemark.runtime.SystemClock;
 import io.tidemark.sim.Trace;
 import io.tidemark.sim.plan.FaultMix;
+import io.tidemark.sim.plan.Mix;
 import io.tidemark.sim.run.RunReport;
 import io.tidemark.sim.run.SeedPool;
 import io.tidemark.sim.run.SeedResult;
@@ -12,6 +14,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -28,7 +31,8 @@ import picocli.CommandLine.TypeConversionException;
         description = {
             "Check that each planted fault is found by three seeds of the default mix.",
             "",
-            "Exits with 2 if a fault is not found within the run and time limits."
+            "Exits with 2 if a fault is not found within the run and time limits,",
+            "and with 1 if one of those seeds is violated without the fault too."
         })
 final class FaultsCommand implements Callable<Integer> {
     private static final int SEEDS_NEEDED = 3;
@@ -103,12 +107,29 @@ final class FaultsCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         header(out);
         boolean allFound = true;
+        boolean allClean = true;
         for (PlantedFault fault : asked) {
             Row row = search(fault);
             allFound &= row.isFound();
             print(row, out);
+            for (long seed : row.seeds()) {
+                allClean &= isCleanWithout(fault, seed, out);
+            }
+        }
+        if (!allClean) {
+            return SimMain.VIOLATED;
         }
         return allFound ? SimMain.CLEAN : SimMain.SHOWED_TOO_LITTLE;
+    }
+
+    /** A seed that is violated anyway says nothing about the planted fault, and has found a real one. */
+    private static boolean isCleanWithout(PlantedFault fault, long seed, PrintWriter out) {
+        Mix control = fault.mix().with(SafetyRules.ALL).with(Mix.ORDINARY.truncation());
+        Optional<String> violated =
+                new SimRun(FaultMix.draw(seed, control), Trace.OFF).run().violated();
+        violated.ifPresent(name -> out.println("VIOLATED " + name + " without a planted fault: replay " + seed
+                + " --transactions-one-in " + control.transactionsOneIn()));
+        return violated.isEmpty();
     }
 
     private Row search(PlantedFault fault) {
