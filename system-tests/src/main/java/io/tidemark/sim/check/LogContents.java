@@ -73,4 +73,9 @@ public final class LogContents {
         // One character for each byte, because the records of the offsets topic are binary.
         return new String(copy, StandardCharsets.ISO_8859_1);
     }
+
+    /** The inverse of {@link #text}. */
+    public static ByteBuffer bytes(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
 }

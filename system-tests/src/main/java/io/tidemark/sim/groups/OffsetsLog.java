@@ -10,12 +10,11 @@ import io.tidemark.replication.partition.PartitionView;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimProcess;
 import io.tidemark.sim.check.BatchMark;
+import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
 import io.tidemark.sim.check.ReplicaMirror;
 import io.tidemark.sim.check.RunChecks;
 import io.tidemark.sim.check.Violation;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -126,18 +125,15 @@ final class OffsetsLog {
         List<GroupRecord> records = new ArrayList<>();
         for (RecordMark mark : batch.records()) {
             String value = mark.value();
-            GroupRecord record =
-                    RecordCodec.decode(bytes(Objects.requireNonNull(mark.key())), value == null ? null : bytes(value));
+            GroupRecord record = RecordCodec.decode(
+                    LogContents.bytes(Objects.requireNonNull(mark.key())),
+                    value == null ? null : LogContents.bytes(value));
             if (record != null) {
                 records.add(record);
                 values.compute(record.key(), (key, old) -> record.value());
             }
         }
         return records;
-    }
-
-    private static ByteBuffer bytes(String text) {
-        return ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** Counts a move if the replicas differ from those at the last call. */

@@ -24,6 +24,7 @@ final class Ledger {
     private final SimWorld world;
     private final RunChecks cluster;
     private final List<TopicPartition> coordinatorPartitions;
+    private final CoordinatorLog coordinators;
     private final SortedMap<TxnCoverage, Long> counts = new TreeMap<>();
     private final List<Session> sessions = new ArrayList<>();
     private final SortedMap<String, Transaction> transactions = new TreeMap<>();
@@ -35,6 +36,7 @@ final class Ledger {
         this.world = world;
         this.cluster = cluster;
         this.coordinatorPartitions = coordinatorPartitions;
+        this.coordinators = new CoordinatorLog(cluster, coordinatorPartitions);
     }
 
     /** False once a disaster has taken a committed batch of the transaction topic: the coordinator may then decide twice. */
@@ -70,6 +72,13 @@ final class Ledger {
 
     Transaction named(String name) {
         return Objects.requireNonNull(transactions.get(name), name);
+    }
+
+    /** A record of the transaction is committed in the partition, and no marker follows it yet. One must be due (T6). */
+    void checkOpen(Transaction transaction, TopicPartition partition) {
+        if (isIntact() && !coordinators.hasOpen(transaction.session.id(), partition)) {
+            throw TxnRule.T6.violation(transaction + " is open in " + partition + ", but not at its coordinator");
+        }
     }
 
     List<Transaction> committed() {

@@ -90,9 +90,13 @@ final class TxnLog {
         if (!isIntact()) {
             return;
         }
+        int before = batches;
         for (BatchMark batch : cluster.committed(partition, batches)) {
             batches++;
             apply(batch, Objects.requireNonNull(batch.transaction()));
+        }
+        if (batches > before) {
+            open.values().forEach(entry -> ledger.checkOpen(transactionOf(entry), partition));
         }
         if (!open.isEmpty()) {
             cluster.mirrors().of(partition).forEach(this::checkStableOffset);
@@ -131,9 +135,13 @@ final class TxnLog {
                 if (marker.commit()) {
                     lastCommittedByKey.merge(entry.key(), entry.record.offset(), Math::max);
                 }
-                ledger.observe(ledger.named(Transaction.nameOf(entry.value())), evidence);
+                ledger.observe(transactionOf(entry), evidence);
             }
         }
+    }
+
+    private Transaction transactionOf(Entry entry) {
+        return ledger.named(Transaction.nameOf(entry.value()));
     }
 
     private void checkStableOffset(ReplicaMirror mirror) {
