@@ -11,8 +11,8 @@ public record TxnSettings(int maxTimeoutMs, long idExpirationMs, long maxHeapByt
     /** Of a transactional id, in characters. */
     public static final int MAX_ID_LENGTH = 1024;
 
-    /** Of one transaction. */
-    public static final int MAX_PARTITIONS = 10_000;
+    /** Of one transaction: room for two of the largest topics, and for groups' offsets. */
+    public static final int MAX_PARTITIONS = 25_000;
 
     public TxnSettings {
         if (maxTimeoutMs <= 0 || idExpirationMs <= 0 || maxHeapBytes <= 0) {
