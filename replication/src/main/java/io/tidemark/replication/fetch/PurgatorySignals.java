@@ -93,12 +93,10 @@ public final class PurgatorySignals implements Signals {
         fetches.sessions().brokersAre(registered);
     }
 
-    /** Followers learn of it with their next exchange; retention takes nothing that an in-sync one still needs. */
+    /** Followers are told at once, because a deletion of records waits for them. */
     @Override
     public void startMoved(TopicPartition partition) {
-        for (FetchSession session : fetches.sessions().holding(partition)) {
-            session.mark(partition);
-        }
+        wakeFollowers(partition);
         wakeConsumers(partition);
     }
 
@@ -116,6 +114,10 @@ public final class PurgatorySignals implements Signals {
             deletions.completeAll(partition, error);
         }
         wakeConsumers(partition);
+        wakeFollowers(partition);
+    }
+
+    private void wakeFollowers(TopicPartition partition) {
         for (FetchSession session : fetches.sessions().holding(partition)) {
             if (session.markUrgent(partition)) {
                 wake(session);

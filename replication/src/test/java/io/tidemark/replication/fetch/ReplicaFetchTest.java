@@ -104,6 +104,27 @@ final class ReplicaFetchTest {
         assertThat(last().results()).isEmpty();
     }
 
+    // Fails if: PurgatorySignals.startMoved only marks sessions, so that each deletion of records lasts a follower's
+    // wait
+    @Test
+    void shouldEndTheWaitWhenTheLogStartMoves() {
+        // given
+        lead(P0, 1, 2);
+        write(P0, 2);
+        open(entry(P0, 2));
+        next(500);
+        assertThat(answers).hasSize(1);
+
+        // when
+        broker.partition(P0).log().advanceStartOffset(1);
+        broker.signals().startMoved(P0);
+        loops.runAll();
+
+        // then
+        assertThat(answers).hasSize(2);
+        assertThat(result(P0).logStartOffset()).isEqualTo(1);
+    }
+
     /** S32: an append ends the wait; the high watermark's move does not. */
     @Test
     void shouldWaitForAppendsAndNotForTheHighWatermark() {
