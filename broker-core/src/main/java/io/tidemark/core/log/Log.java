@@ -117,6 +117,11 @@ public interface Log {
     /** Estimates the bytes between {@code offset} and the log end without disk I/O, to detect cold reads. */
     long bytesBehindEnd(long offset);
 
+    /** As {@link #positionOf} without disk I/O, which works only for the last batches that a leader appended; otherwise -1. */
+    default long recentPositionOf(long offset) {
+        return -1;
+    }
+
     /** The first known corrupt range; empty if there is none, or once it is truncated, deleted or rewritten. */
     Optional<LogDamage> damage();
 

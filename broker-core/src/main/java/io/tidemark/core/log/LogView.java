@@ -41,6 +41,15 @@ record LogView(Segments segments, LogEnd end, long startOffset, LeaderEpochHisto
         return end.position() - segment.startPosition() - (long) (passed * publishedBytes(segment));
     }
 
+    /** As {@link Log#recentPositionOf}. */
+    long recentPositionOf(long offset) {
+        if (offset >= end.offset()) {
+            return end.position();
+        }
+        int index = recent.indexOf(offset);
+        return index < 0 ? -1 : segments.active().startPosition() + recent.position(index);
+    }
+
     /** Whether there is no record to read. */
     boolean isEmpty() {
         return startOffset == end.offset();

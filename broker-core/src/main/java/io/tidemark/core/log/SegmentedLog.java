@@ -206,6 +206,11 @@ final class SegmentedLog implements Log {
     }
 
     @Override
+    public long recentPositionOf(long offset) {
+        return state.lastView().recentPositionOf(offset);
+    }
+
+    @Override
     public Optional<LogDamage> damage() {
         return state.health.first(state.lastView());
     }

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; never blocks.
  */
 final class Backlog {
-    /** The read would give an error or a divergence, which is sent at once. */
+    /** The read is not to wait: it would give an error or a divergence, or catch up on older batches. */
     static final long URGENT = Long.MAX_VALUE;
 
     private final ConsumerFetch.Entry entry;
 
-    /** Known once the consumer has been seen at the end. */
+    /** Known once the consumer has been seen at or near the end. */
     private volatile @Nullable Position position;
 
     /** Of the fetch offset. Positions are comparable within one leader epoch. */
@@ -33,8 +33,8 @@ final class Backlog {
     }
 
     /**
-     * The readable bytes from the fetch offset on, or {@link #URGENT}. Whether that is 0 is exact. The amount is an estimate for a consumer
-     * that has not been at the end at this offset, because finding its position could wait for a disk.
+     * The readable bytes from the fetch offset on, or {@link #URGENT}. A consumer whose position is not in memory is served at once:
+     * a lookup could wait for a disk, and an estimate that is too low would make it wait for every fetch of its backlog.
      */
     long bytes(Partition replica, Isolation isolation) {
         PartitionView view = replica.view();
@@ -68,9 +68,13 @@ final class Backlog {
             return 0;
         }
         Position known = position;
-        long bytes = known != null && known.leaderEpoch() == view.leaderEpoch()
-                ? view.endPosition(isolation) - known.bytes()
-                : log.bytesBehindEnd(entry.fetchOffset()) - log.bytesBehindEnd(endOffset);
-        return Math.max(1, bytes);
+        if (known == null || known.leaderEpoch() != view.leaderEpoch()) {
+            known = new Position(view.leaderEpoch(), log.recentPositionOf(entry.fetchOffset()));
+            if (known.bytes() < 0) {
+                return URGENT;
+            }
+            position = known;
+        }
+        return Math.max(1, view.endPosition(isolation) - known.bytes());
     }
 }

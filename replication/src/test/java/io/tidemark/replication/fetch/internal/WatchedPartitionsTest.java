@@ -110,7 +110,7 @@ final class WatchedPartitionsTest {
 
     @ParameterizedTest
     @CsvSource({"3, true", "4, false"})
-    void shouldEstimateTheBytesOfAConsumerThatIsBehind(int minBatches, boolean isEnough) {
+    void shouldCountTheBytesOfAConsumerThatIsBehind(int minBatches, boolean isEnough) {
         for (int i = 0; i < 4; i++) {
             write(0, "0123456789");
         }
@@ -119,6 +119,32 @@ final class WatchedPartitionsTest {
         await(minBatches * BATCH_BYTES);
 
         assertThat(ended).hasSize(isEnough ? 1 : 0);
+    }
+
+    // Fails if: Backlog estimates from the segment's average record size
+    @Test
+    void shouldNotWaitWithABacklogOfLargeRecordsBehindSmallOnes() {
+        for (int i = 0; i < 100; i++) {
+            write(0, "0123456789");
+        }
+        write(0, "x".repeat(5_000));
+        session.put(0, entry(0, 100));
+
+        await(5_000);
+
+        assertThat(ended).containsExactly(WAIT_MS);
+    }
+
+    @Test
+    void shouldNotWaitIfThePositionIsNoLongerInMemory() {
+        for (int i = 0; i < 300; i++) {
+            write(0, "0123456789");
+        }
+        session.put(0, entry(0, 1));
+
+        await(1_000 * BATCH_BYTES);
+
+        assertThat(ended).containsExactly(WAIT_MS);
     }
 
     @Test
