@@ -28,6 +28,7 @@ final class ChannelTransport implements Transport {
     private final IntConsumer onSent;
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private boolean flushDue;
+    private boolean hasInputEnded;
 
     ChannelTransport(Channel channel, IntConsumer onSent) {
         this.channel = channel;
@@ -97,9 +98,17 @@ final class ChannelTransport implements Transport {
         admitted.setBusy(busy);
     }
 
+    /** The client has closed its side, and all that it sent has been appended. */
+    void onInputEnded() {
+        hasInputEnded = true;
+    }
+
     @Override
     public void setReading(boolean reading) {
-        channel.config().setAutoRead(reading);
+        // Netty has removed the socket from epoll then, and would fail the connection with its unprocessed requests.
+        if (!hasInputEnded) {
+            channel.config().setAutoRead(reading);
+        }
     }
 
     @Override

@@ -91,6 +91,7 @@ final class KafkaChannelHandler extends ChannelInboundHandlerAdapter {
             } else if (event == STOP) {
                 connection.stop();
             } else {
+                transport.onInputEnded();
                 connection.onInputEnded();
             }
         }

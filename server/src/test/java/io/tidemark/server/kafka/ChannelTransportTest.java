@@ -63,6 +63,19 @@ final class ChannelTransportTest {
         assertThat(pool.leasedBytes()).isZero();
     }
 
+    // Fails if: setReading() goes to Netty after the end of the input, which loses the last acks=0 records of a slow
+    // partition
+    @Test
+    void shouldNotReadOnAfterTheInputHasEnded() {
+        ChannelTransport transport = new ChannelTransport(slowSocket, sent -> {});
+        transport.setReading(false);
+
+        transport.onInputEnded();
+        transport.setReading(true);
+
+        assertThat(slowSocket.config().isAutoRead()).isFalse();
+    }
+
     @Test
     void shouldCopySmallBatchesAndReleaseThemAtOnce() {
         write(lease.reserve(8, 0).putLong(0, 7));
