@@ -32,7 +32,7 @@ final class TopicSize {
         }
         String limit = "a topic with that name and replication factor can have " + smallPartitions(wanted)
                 + " partitions, not " + wanted.partitions()
-                + ", if its paths, with the chroot, must fit one ZooKeeper request; ";
+                + ", in one ZooKeeper request under this chroot; ";
         if (wanted.replicationFactor() > MAX_STAGED_REPLICATION_FACTOR) {
             return Optional.of(limit + "more need a replication factor of at most " + MAX_STAGED_REPLICATION_FACTOR);
         }
