@@ -1,5 +1,6 @@
 package io.tidemark.core.buffer;
 
+import io.tidemark.core.buffer.internal.FileRanges;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ public final class ReadLease {
     private final @Nullable ReadBufferPool pool;
     private final List<ReadBufferPool.Block> blocks = new ArrayList<>();
     private ReadBudget budget = ReadBudget.UNLIMITED;
+    private FileRanges ranges = FileRanges.REFUSED;
 
     // Indexes in the last block.
     private int reservedAt;
@@ -48,6 +50,18 @@ public final class ReadLease {
         }
         reservedAt = at;
         return lastBlock().slice(at, sizeBytes);
+    }
+
+    /** Says that the response's transport can send from files, so reads may return {@link #ranges} in place of bytes. Not for {@link #NONE}. */
+    public void acceptRanges() {
+        if (pool != null && ranges == FileRanges.REFUSED) {
+            ranges = new FileRanges();
+        }
+    }
+
+    /** They move and are released with the memory. For the modules of a broker. */
+    public FileRanges ranges() {
+        return ranges;
     }
 
     /** Sets the budget that {@link #chargeOversized} asks. {@link #NONE} is shared, and so stays without one. */
@@ -83,19 +97,21 @@ public final class ReadLease {
 
     /** Moves the memory to a new lease, which the caller must release. This one is then empty. */
     public ReadLease transfer() {
-        if (blocks.isEmpty()) {
+        if (blocks.isEmpty() && ranges.isEmpty()) {
             return NONE;
         }
         ReadLease next = new ReadLease(pool);
-        next.blocks.addAll(blocks);
-        next.freeAt = freeAt;
-        blocks.clear();
+        next.takeFrom(this);
         return next;
     }
 
     /** An empty lease of the same pool, without a budget. */
     public ReadLease sibling() {
-        return pool == null ? NONE : new ReadLease(pool);
+        ReadLease next = pool == null ? NONE : new ReadLease(pool);
+        if (ranges != FileRanges.REFUSED) {
+            next.acceptRanges();
+        }
+        return next;
     }
 
     /** Moves the memory of a {@link #sibling} to this lease. The other one is then empty. */
@@ -105,11 +121,16 @@ public final class ReadLease {
             freeAt = other.freeAt;
             other.blocks.clear();
         }
+        if (!other.ranges.isEmpty()) {
+            acceptRanges();
+            ranges.takeFrom(other.ranges);
+        }
     }
 
     /** Returns the memory to the pool, and the charge to the budget. Idempotent. */
     public void release() {
         budget.release();
+        ranges.release();
         while (pool != null && !blocks.isEmpty()) {
             pool.giveBack(blocks.remove(blocks.size() - 1));
         }

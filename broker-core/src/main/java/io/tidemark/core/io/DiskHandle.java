@@ -151,6 +151,11 @@ final class DiskHandle implements FileHandle {
     }
 
     @Override
+    public FileChannel channel() {
+        return channel;
+    }
+
+    @Override
     public long size() throws IOException {
         try {
             return channel.size();

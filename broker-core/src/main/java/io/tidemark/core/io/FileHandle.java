@@ -4,6 +4,8 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An open file. Reads may come from any thread at any time; writes and truncation from one thread at a time, and through
@@ -53,6 +55,11 @@ public interface FileHandle extends Closeable {
         ByteBuffer content = ByteBuffer.allocate((int) Math.min(size(), maxBytes));
         readFully(content, 0);
         return content.array();
+    }
+
+    /** The channel for transfers to a socket, which the caller must not close or write to. Null unless the file is the operating system's. */
+    default @Nullable FileChannel channel() {
+        return null;
     }
 
     /** Current size in bytes. */

@@ -44,7 +44,7 @@ final class DelayedDeletion {
             long sizeBytes = segment.sizeBytes();
             List<Path> renamed = segment.remove();
             if (!renamed.isEmpty()) {
-                doomed.add(new DoomedSegment(state, renamed, sizeBytes));
+                doomed.add(new DoomedSegment(state, renamed, sizeBytes, segment.ranges()));
             }
         }
         return doomed;

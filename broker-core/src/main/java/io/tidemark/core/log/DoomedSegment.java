@@ -3,6 +3,7 @@ package io.tidemark.core.log;
 import io.tidemark.core.io.FileHandle;
 import io.tidemark.core.io.Files;
 import io.tidemark.core.log.segment.SegmentFiles;
+import io.tidemark.core.log.segment.SegmentRanges;
 import io.tidemark.core.runtime.KafkaStorageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ final class DoomedSegment {
 
     private final LogState state;
     private final List<Path> files;
+    private final SegmentRanges ranges;
     private long leftBytes;
     private boolean gone;
 
@@ -27,7 +29,8 @@ final class DoomedSegment {
     private @Nullable FileHandle batches;
 
     /** @param files at least one; that of the batches first, if there is one */
-    DoomedSegment(LogState state, List<Path> files, long sizeBytes) {
+    DoomedSegment(LogState state, List<Path> files, long sizeBytes, SegmentRanges ranges) {
+        this.ranges = ranges;
         this.state = state;
         this.files = List.copyOf(files);
         this.leftBytes = sizeBytes;
@@ -42,16 +45,14 @@ final class DoomedSegment {
     }
 
     /**
-     * Cuts {@code stepBytes} off; unlinks the files instead if no more is left, or if they cannot be cut.
+     * Cuts {@code stepBytes} off, or more where sockets may hold the file's pages; unlinks the files instead if no more is left, or if they cannot be cut.
      *
      * @return bytes by which {@link #leftBytes()} fell
      * @throws KafkaStorageException if the directory could not be forced; the log is fenced
      */
     long free(long stepBytes) {
         long before = leftBytes;
-        if (leftBytes > stepBytes && cutTo(leftBytes - stepBytes)) {
-            leftBytes -= stepBytes;
-        } else {
+        if (leftBytes <= stepBytes || !cutTo(leftBytes - stepBytes)) {
             close();
             DelayedDeletion.unlink(state.space.io(), files);
             leftBytes = 0;
@@ -68,7 +69,10 @@ final class DoomedSegment {
             if (batches == null) {
                 return false;
             }
-            batches.truncate(sizeBytes);
+            // Asked only now that no reader is inside, who could still add a range.
+            long keptBytes = ranges.harmlessSize(sizeBytes);
+            batches.truncate(keptBytes);
+            leftBytes = keptBytes;
             return true;
         } catch (IOException e) {
             LOG.warn("cannot shrink {}; deleting it in one step", files.get(0), e);

@@ -1,5 +1,6 @@
 package io.tidemark.core.log;
 
+import io.tidemark.core.buffer.internal.FileRanges;
 import io.tidemark.core.log.ReadResult.Corrupt;
 import io.tidemark.core.log.ReadResult.Data;
 import io.tidemark.core.log.ReadResult.OutOfRange;
@@ -125,6 +126,10 @@ final class LogReader {
             return new Data(SegmentRead.empty(), end.position(), view.startOffset(), end);
         }
         try {
+            Data range = findRange(view, request);
+            if (range != null) {
+                return range;
+            }
             Data recent = readRecent(view, request);
             return recent != null ? recent : find(view, request, truncations);
         } catch (IOException e) {
@@ -134,9 +139,25 @@ final class LogReader {
 
     /** The index of the offset's batch among the recent ones; -1 if it is older, or needs the checks of {@link #find}. */
     private int recentIndex(LogView view, long offset) {
-        boolean isTrusted = offset >= state.firstFreshOffset()
+        return isTrusted(view, offset) ? view.recent().indexOf(offset) : -1;
+    }
+
+    private boolean isTrusted(LogView view, long offset) {
+        return offset >= state.firstFreshOffset()
                 && state.health.notBefore(view.segments().active(), offset) == null;
-        return isTrusted ? view.recent().indexOf(offset) : -1;
+    }
+
+    /** Null unless the batches can be sent from the active segment without being read. */
+    private @Nullable Data findRange(LogView view, ReadRequest request) throws IOException {
+        FileRanges ranges = request.lease().ranges();
+        Segment active = view.segments().active();
+        if (!ranges.isAllowed() || request.offset() < active.base() || !isTrusted(view, request.offset())) {
+            return null;
+        }
+        SegmentRead found = active.ranges().find(segmentRequest(view, active, request, null), ranges);
+        return found == null
+                ? null
+                : new Data(found.batches(), active.startPosition() + found.position(), view.startOffset(), view.end());
     }
 
     /** Null if the batches are not recent, or if the file does not have them as they were appended: {@link #find} finds out why. */
@@ -165,6 +186,7 @@ final class LogReader {
             if (leased != null) {
                 request.lease().keep(sizeBytes);
             }
+            batches = active.ranges().replace(batches, position, request.offset(), false, request.lease());
         }
         return new Data(batches, active.startPosition() + position, view.startOffset(), view.end());
     }
@@ -177,9 +199,10 @@ final class LogReader {
             if (ahead != null && isNext(ahead, request.offset())) {
                 return new Corrupt(ahead);
             }
+            SegmentRequest asked = segmentRequest(view, segment, request, ahead);
             SegmentRead found;
             try {
-                found = segment.read(segmentRequest(view, segment, request, ahead), request.lease());
+                found = segment.read(asked, request.lease());
             } catch (InvalidBatchException e) {
                 return diagnosed(view, segment, request.offset(), truncations, e);
             }
@@ -188,7 +211,10 @@ final class LogReader {
             }
             if (found.isHere()) {
                 long position = segment.startPosition() + found.position();
-                return new Data(found.batches(), position, view.startOffset(), end);
+                boolean isChecked = asked.checks().expected() != null;
+                ByteBuffer batches = segment.ranges()
+                        .replace(found.batches(), found.position(), request.offset(), isChecked, request.lease());
+                return new Data(batches, position, view.startOffset(), end);
             }
             if (ahead != null) {
                 return new Corrupt(ahead);

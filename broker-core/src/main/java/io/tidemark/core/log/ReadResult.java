@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 /** What a read found. */
 public sealed interface ReadResult {
     /**
-     * @param batches whole batches, possibly none; a copy that the caller owns, or one in the request's lease
+     * @param batches whole batches, possibly none; a copy that the caller owns, or one in the request's lease; or the stand-in of one
+     *     of the lease's ranges, if it allows them
      * @param position where the fetch offset lies ({@link Log#positionOf})
      * @param startOffset of the log
      * @param end the snapshot that bounded the read

@@ -6,8 +6,10 @@ import io.tidemark.core.io.ForwardingFiles;
 import io.tidemark.runtime.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Measures appends to segments and their forces; hands everything on as it is. Thread-safe. */
 public final class MeteredFiles extends ForwardingFiles {
@@ -57,6 +59,11 @@ public final class MeteredFiles extends ForwardingFiles {
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
             return handle.read(target, position);
+        }
+
+        @Override
+        public @Nullable FileChannel channel() {
+            return handle.channel();
         }
 
         @Override

@@ -104,6 +104,15 @@ public final class WireWriter {
         return this;
     }
 
+    /** Leaves a gap for batches that the transport sends from a file. The empty {@code standIn} itself becomes the piece at their place. */
+    public WireWriter recordsInFile(ByteBuffer standIn, int sizeBytes) {
+        length(sizeBytes);
+        endPiece();
+        addPiece(standIn);
+        size = Math.addExact(size, sizeBytes);
+        return this;
+    }
+
     public WireWriter int32s(List<Integer> values) {
         length(values.size());
         values.forEach(this::int32);

@@ -16,6 +16,7 @@ import io.tidemark.kafka.wire.messages.ProduceMessages;
 import io.tidemark.kafka.wire.messages.SaslAuthenticateMessages;
 import io.tidemark.kafka.wire.messages.SaslHandshakeMessages;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -145,6 +146,25 @@ final class CodecTest {
         assertThat(pieces).contains(hex("0a0c"));
         pieces.forEach(piece -> piece.position(piece.limit()));
         assertThat(batches.position()).isOne();
+    }
+
+    @Test
+    void shouldLeaveAGapForBatchesInAFile() {
+        ByteBuffer standIn = ByteBuffer.allocate(0);
+        ByteBuffer batches = hex("0a0b0c");
+
+        List<ByteBuffer> pieces = new ArrayList<>(fetchResponse(standIn, batches.remaining()));
+        pieces.replaceAll(piece -> piece == standIn ? batches.duplicate() : piece);
+
+        assertThat(Frames.join(pieces)).isEqualTo(Frames.join(fetchResponse(batches, 0)));
+    }
+
+    private static List<ByteBuffer> fetchResponse(ByteBuffer records, int fileBytes) {
+        var partition = new FetchMessages.PartitionResult(
+                0, KafkaError.NONE, 1, 1, 0, null, null, null, -1, records, fileBytes);
+        var topic = new FetchMessages.TopicResult("t", Absent.TOPIC_ID, List.of(partition));
+        return FetchMessages.API.writeResponse(
+                1, 12, new FetchMessages.Response(KafkaError.NONE, 0, List.of(topic), List.of()));
     }
 
     @Test

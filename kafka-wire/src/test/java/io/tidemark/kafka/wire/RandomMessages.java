@@ -45,10 +45,13 @@ final class RandomMessages {
     /** Fills every component, whether or not a version has it. */
     Object record(Class<?> type) throws ReflectiveOperationException {
         List<@Nullable Object> values = new ArrayList<>();
+        List<Class<?>> types = new ArrayList<>();
         for (RecordComponent component : type.getRecordComponents()) {
-            values.add(ours(component.getAnnotatedType()));
+            // Not a field of the protocol: it leaves a gap in the frame.
+            values.add(component.getName().equals("fileBytes") ? (Object) 0 : ours(component.getAnnotatedType()));
+            types.add(component.getType());
         }
-        return type.getConstructors()[0].newInstance(values.toArray());
+        return type.getConstructor(types.toArray(Class<?>[]::new)).newInstance(values.toArray());
     }
 
     private @Nullable Object ours(AnnotatedType type) throws ReflectiveOperationException {

@@ -119,6 +119,7 @@ public final class ConsumerFetch {
      * @param diverging set when the log was truncated below what the client has read
      * @param leader better known leader, or -1
      * @param aborted the aborted transactions that overlap {@code batches}, by first offset; only for a Kafka client with READ_COMMITTED
+     * @param rangeBytes the size of the lease's file range that {@code batches} stands for; 0 if the batches are in that buffer
      */
     public record Result(
             TopicPartition partition,
@@ -131,7 +132,36 @@ public final class ConsumerFetch {
             int leader,
             int leaderEpoch,
             long lastStableOffset,
-            List<AbortedTxn> aborted) {
+            List<AbortedTxn> aborted,
+            int rangeBytes) {
+        /** With the batches in memory. */
+        public Result(
+                TopicPartition partition,
+                ErrorCode error,
+                String message,
+                long highWatermark,
+                long logStartOffset,
+                ByteBuffer batches,
+                @Nullable EpochEnd diverging,
+                int leader,
+                int leaderEpoch,
+                long lastStableOffset,
+                List<AbortedTxn> aborted) {
+            this(
+                    partition,
+                    error,
+                    message,
+                    highWatermark,
+                    logStartOffset,
+                    batches,
+                    diverging,
+                    leader,
+                    leaderEpoch,
+                    lastStableOffset,
+                    aborted,
+                    0);
+        }
+
         /** Without transactions. */
         public Result(
                 TopicPartition partition,
@@ -155,6 +185,11 @@ public final class ConsumerFetch {
                     leaderEpoch,
                     highWatermark,
                     List.of());
+        }
+
+        /** Of the batches, in memory or in a file. */
+        public int sizeBytes() {
+            return batches.remaining() + rangeBytes;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.replication.fetch;
 
 import io.tidemark.core.buffer.ReadRefusedException;
+import io.tidemark.core.buffer.internal.FileRanges;
 import io.tidemark.core.log.ReadRequest.Minimum;
 import io.tidemark.core.purgatory.DelayedOperation;
 import io.tidemark.core.purgatory.Purgatory;
@@ -13,6 +14,7 @@ import io.tidemark.replication.TopicIdCheck;
 import io.tidemark.replication.internal.DiskIo;
 import io.tidemark.replication.internal.IoThreads;
 import io.tidemark.replication.internal.ReadPath;
+import io.tidemark.replication.internal.Transfers;
 import io.tidemark.replication.partition.ConsumerRead;
 import io.tidemark.replication.partition.ConsumerReads;
 import io.tidemark.replication.partition.EmptyBatchSkipper;
@@ -225,6 +227,7 @@ final class ConsumerFetches {
         PartitionView before = partition.view();
         int limitBytes =
                 isFull ? ConsumerReads.SKIP_READ : (int) Math.max(0, Math.min(entry.maxBytes(), pass.leftBytes));
+        allowRanges(pass, partition, path);
         ConsumerRead outcome = null;
         pass.time.start(path);
         try {
@@ -238,13 +241,23 @@ final class ConsumerFetches {
             pass.mustRespond = true;
             return refused(entry, ErrorCode.KAFKA_STORAGE_ERROR, "this broker's storage has failed", -1, -1, -1);
         } finally {
-            pass.time.stop(outcome instanceof ConsumerRead.Data read ? read.batches() : null);
+            pass.time.stop(outcome instanceof ConsumerRead.Data read ? read.readBytes() : 0);
         }
         if (outcome instanceof ConsumerRead.Data data) {
             return found(pass, entry, partition, before, data);
         }
         pass.mustRespond = true;
         return withoutData(entry, partition, before, outcome);
+    }
+
+    /** A range is sent on a network loop, so it must be in the page cache of a fast directory. Only Kafka's clients get batches as stored. */
+    private void allowRanges(Pass pass, Partition partition, @Nullable ReadPath path) {
+        FileRanges ranges = pass.reads.lease().ranges();
+        if (ranges != FileRanges.REFUSED) {
+            Transfers transfers = io.of(partition.log().logDirectory()).transfers();
+            boolean isAllowed = path != null && pass.reads.reader().showsMarkers() && transfers.areFast(path);
+            ranges.allow(isAllowed ? transfers : null, pass.reach == ReadScope.ALL);
+        }
     }
 
     private static ConsumerFetch.Result withoutData(
@@ -304,7 +317,8 @@ final class ConsumerFetches {
                 -1,
                 -1,
                 data.lastStableOffset(),
-                data.aborted());
+                data.aborted(),
+                pass.reads.lease().ranges().sizeOf(data.batches()));
     }
 
     private static ConsumerFetch.Result refused(

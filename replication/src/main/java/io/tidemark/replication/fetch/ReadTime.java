@@ -25,10 +25,13 @@ final class ReadTime {
 
     /** @param batches null if the read has failed */
     void stop(@Nullable ByteBuffer batches) {
+        stop(batches == null ? 0 : batches.remaining());
+    }
+
+    void stop(int sizeBytes) {
         if (stopwatch == null) {
             return;
         }
-        int sizeBytes = batches == null ? 0 : batches.remaining();
         long excessNs = Pace.waitedNs(stopwatch.stop(sizeBytes), sizeBytes) - ALLOWED_NS;
         lostNs += Pace.weightNs(Math.max(0, excessNs));
         if (spentBy == null && lostNs >= Pace.MAX_LOST_NS) {

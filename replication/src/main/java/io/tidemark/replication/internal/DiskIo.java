@@ -42,7 +42,7 @@ public final class DiskIo {
     private final WriteAges ages = new WriteAges();
 
     /** One log directory. Cold reads have a timer of their own: a healthy disk takes milliseconds for them. */
-    public record Directory(ReadPath reads, ReadPath coldReads, AppendQueue appends) {}
+    public record Directory(ReadPath reads, ReadPath coldReads, AppendQueue appends, Transfers transfers) {}
 
     private DiskIo(Map<Path, Directory> directories, Directory first, AppendBudget budget) {
         this.directories = directories;
@@ -71,7 +71,8 @@ public final class DiskIo {
                     new Directory(
                             new ReadPath(false, new DiskTimer(clock), consumers, followers),
                             new ReadPath(true, new DiskTimer(clock), cold, followers),
-                            new AppendQueue(new DiskTimer(clock), appends, budget.newShare())));
+                            new AppendQueue(new DiskTimer(clock), appends, budget.newShare()),
+                            new Transfers(new DiskTimer(clock))));
         }
         return new DiskIo(directories, directories.values().iterator().next(), budget);
     }
@@ -82,7 +83,8 @@ public final class DiskIo {
         Directory all = new Directory(
                 new ReadPath(false, new DiskTimer(clock::monotonicNs), readers, readers),
                 new ReadPath(true, new DiskTimer(clock::monotonicNs), readers, readers),
-                new AppendQueue(new DiskTimer(clock::monotonicNs), readers, none.newShare()));
+                new AppendQueue(new DiskTimer(clock::monotonicNs), readers, none.newShare()),
+                new Transfers(new DiskTimer(clock::monotonicNs)));
         return new DiskIo(new LinkedHashMap<>(), all, none);
     }
 

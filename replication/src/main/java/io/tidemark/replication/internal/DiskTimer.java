@@ -107,6 +107,17 @@ public final class DiskTimer {
         return (now.slow() && nowNs - now.holdUntilNs() < REPORTED_NS) || scan(nowNs);
     }
 
+    /** As {@link #isSlow}, for operations that are not made while they are slow: when the hold is over, the next one finds out. */
+    boolean isHeld() {
+        Pace now = pace();
+        long nowNs = nowNs();
+        return now.slow() ? nowNs - now.holdUntilNs() < 0 || scan(nowNs) : isSlow();
+    }
+
+    long nowNs() {
+        return clock.getAsLong();
+    }
+
     /** By the operations that have ended. */
     boolean wasSlow() {
         return pace().slow();

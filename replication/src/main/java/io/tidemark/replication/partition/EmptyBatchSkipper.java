@@ -53,6 +53,10 @@ public final class EmptyBatchSkipper {
                 return new Read(result, false);
             }
             ByteBuffer batches = data.batches();
+            if (request.lease().ranges().of(batches) != null) {
+                // The first batch of a range has a record for the consumer.
+                return new Read(data, false);
+            }
             if (!batches.hasRemaining()) {
                 // Unless a batch was too large, a gap reaches up to the limit.
                 boolean atEnd = request.minimum() == ReadRequest.Minimum.ONE_BATCH;

@@ -1,6 +1,8 @@
 package io.tidemark.replication.partition;
 
 import io.tidemark.core.buffer.ReadLease;
+import io.tidemark.core.buffer.internal.BatchSummary;
+import io.tidemark.core.buffer.internal.FileRange;
 import io.tidemark.core.log.LeaderEpochs.EpochEnd;
 import io.tidemark.core.log.Log;
 import io.tidemark.core.log.LogClosedException;
@@ -115,13 +117,14 @@ final class LogReads {
                     : outOfRange(request.offset(), view, log.end());
         }
         ByteBuffer batches = found.batches();
-        int readBytes = batches.remaining();
+        FileRange range = asked.lease().ranges().of(batches);
+        int readBytes = range == null ? batches.remaining() : range.sizeBytes();
         List<AbortedTxn> aborted = List.of();
         boolean isCommittedOnly = isolation == Isolation.READ_COMMITTED;
         boolean hidesMarkers = !asked.reader().showsMarkers();
-        if ((isCommittedOnly || hidesMarkers) && TransactionalBatches.anyIn(batches)) {
+        if ((isCommittedOnly || hidesMarkers) && hasTransactional(batches, range)) {
             if (isCommittedOnly) {
-                aborted = abortedIn(batches, request.offset());
+                aborted = abortedIn(range == null ? BatchSummary.of(batches) : range.batches(), request.offset());
                 if (!segments.equals(log.transactions().segmentsVersion()) || log.startOffset() > request.offset()) {
                     return null;
                 }
@@ -144,14 +147,18 @@ final class LogReads {
                 readBytes);
     }
 
+    private static boolean hasTransactional(ByteBuffer batches, @Nullable FileRange range) {
+        return range == null
+                ? TransactionalBatches.anyIn(batches)
+                : range.batches().hasTransactional();
+    }
+
     /**
      * A Kafka client drops a listed producer's batches until it sees an abort marker. So a transaction whose marker was skipped must not be
      * listed: the client would drop the committed one after it.
      */
-    private List<AbortedTxn> abortedIn(ByteBuffer batches, long fetchOffset) {
-        long from = Math.max(
-                fetchOffset, RecordBatch.at(batches, batches.position()).baseOffset());
-        return log.transactions().aborted(from, TransactionalBatches.nextOffset(batches));
+    private List<AbortedTxn> abortedIn(BatchSummary batches, long fetchOffset) {
+        return log.transactions().aborted(Math.max(fetchOffset, batches.baseOffset()), batches.nextOffset());
     }
 
     /** The record that a search below {@code latest} finds; {@code latest} if it finds none. */

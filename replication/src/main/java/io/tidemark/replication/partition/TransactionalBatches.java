@@ -27,17 +27,6 @@ final class TransactionalBatches {
         return false;
     }
 
-    /** The offset after the last batch. There must be at least one. */
-    static long nextOffset(ByteBuffer batches) {
-        int at = batches.position();
-        RecordBatch batch;
-        do {
-            batch = RecordBatch.at(batches, at);
-            at += batch.sizeBytes();
-        } while (at < batches.limit());
-        return batch.nextOffset();
-    }
-
     /**
      * Replaces markers and aborted batches by placeholders, in place: no batch is smaller than a placeholder. Offsets and leader epochs stay,
      * so the reader's position and its check for truncation move as they would over the stored batches.

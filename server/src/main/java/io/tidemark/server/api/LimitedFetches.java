@@ -100,7 +100,7 @@ final class LimitedFetches implements FetchPort {
         private void onResults(List<ConsumerFetch.Result> results, ReadLease lease, Charge charge) {
             long sizeBytes = 0;
             for (ConsumerFetch.Result result : results) {
-                sizeBytes += result.batches().remaining();
+                sizeBytes += result.sizeBytes();
             }
             try {
                 if (cancelled) {
@@ -135,7 +135,7 @@ final class LimitedFetches implements FetchPort {
         private void await(List<ConsumerFetch.Result> results, long neededBytes) {
             String message = responseBytes.refusal();
             List<ConsumerFetch.Result> withoutRecords = results.stream()
-                    .map(result -> result.batches().hasRemaining() ? throttled(result, message) : result)
+                    .map(result -> result.sizeBytes() > 0 ? throttled(result, message) : result)
                     .toList();
             if (ticket == 0) {
                 ticket = queue.nextTicket();

@@ -5,10 +5,12 @@ import io.tidemark.core.io.Files;
 import io.tidemark.core.io.ForwardingFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Records in an {@link Activity} which threads wait for which log directory. Thread-safe. */
 final class WatchedFiles extends ForwardingFiles {
@@ -151,6 +153,11 @@ final class WatchedFiles extends ForwardingFiles {
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
             return call(disk, () -> handle.read(target, position));
+        }
+
+        @Override
+        public @Nullable FileChannel channel() {
+            return handle.channel();
         }
 
         @Override

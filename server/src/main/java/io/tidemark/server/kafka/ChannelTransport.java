@@ -4,6 +4,8 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.tidemark.core.buffer.ReadLease;
 import io.tidemark.server.api.OpenConnections;
 import io.tidemark.server.grpc.Admission;
@@ -26,6 +28,8 @@ final class ChannelTransport implements Transport {
     private final Channel channel;
     private final OpenConnections.Connection admitted;
     private final IntConsumer onSent;
+    private final boolean sendsFiles;
+    private final RangeWrites ranges;
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private boolean flushDue;
     private boolean hasInputEnded;
@@ -34,6 +38,8 @@ final class ChannelTransport implements Transport {
         this.channel = channel;
         this.admitted = Admission.of(channel);
         this.onSent = onSent;
+        this.sendsFiles = channel instanceof SocketChannel && channel.pipeline().get(SslHandler.class) == null;
+        this.ranges = new RangeWrites(channel, onSent, rest -> sendCopy(List.of(rest)));
     }
 
     /** Takes over the buffer. */
@@ -64,6 +70,11 @@ final class ChannelTransport implements Transport {
     @Override
     public String host() {
         return channel.remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
+    }
+
+    @Override
+    public boolean sendsFiles() {
+        return sendsFiles;
     }
 
     @Override
@@ -114,20 +125,28 @@ final class ChannelTransport implements Transport {
     @Override
     public void write(List<ByteBuffer> frame, ReadLease lease) {
         LeasedWrites leased = new LeasedWrites(lease);
+        if (!lease.ranges().isEmpty() || !ranges.isIdle()) {
+            ranges.add(frame, lease.ranges(), pieces -> sendBuffers(pieces, leased), leased::done);
+            return;
+        }
         try {
-            int copiedFrom = 0;
-            for (int i = 0; i < frame.size(); i++) {
-                ByteBuffer piece = frame.get(i);
-                if (piece.isDirect() && piece.remaining() >= MIN_UNCOPIED_BYTES) {
-                    sendCopy(frame.subList(copiedFrom, i));
-                    leased.send(piece);
-                    copiedFrom = i + 1;
-                }
-            }
-            sendCopy(frame.subList(copiedFrom, frame.size()));
+            sendBuffers(frame, leased);
         } finally {
             leased.done();
         }
+    }
+
+    private void sendBuffers(List<ByteBuffer> pieces, LeasedWrites leased) {
+        int copiedFrom = 0;
+        for (int i = 0; i < pieces.size(); i++) {
+            ByteBuffer piece = pieces.get(i);
+            if (piece.isDirect() && piece.remaining() >= MIN_UNCOPIED_BYTES) {
+                sendCopy(pieces.subList(copiedFrom, i));
+                leased.send(piece);
+                copiedFrom = i + 1;
+            }
+        }
+        sendCopy(pieces.subList(copiedFrom, pieces.size()));
     }
 
     /** Releases a lease when the socket has taken, or the channel has dropped, all that was written from it. */

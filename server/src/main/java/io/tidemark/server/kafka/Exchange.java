@@ -24,6 +24,11 @@ public interface Exchange<R> {
     /** The client's IP address. */
     String clientHost();
 
+    /** Whether the lease of a response may hold file ranges. */
+    default boolean sendsFiles() {
+        return false;
+    }
+
     /** What the connection keeps between requests. Only for the handler's own call, which runs on the connection's loop. */
     ConnectionState connectionState();
 

@@ -155,6 +155,11 @@ final class KafkaConnection {
     }
 
     /** Thread-safe. */
+    boolean sendsFiles() {
+        return transport.sendsFiles();
+    }
+
+    /** Thread-safe. */
     boolean isOpen() {
         return open;
     }
@@ -193,7 +198,7 @@ final class KafkaConnection {
         Limit shared = limits.shared().responseBytes();
         try {
             List<ByteBuffer> frame = encoded.get();
-            long sizeBytes = sizeOf(frame);
+            long sizeBytes = slot.sizeOf(frame);
             // Fetches are exempt: they have been shrunk to the memory that is left.
             if (sizeBytes > KafkaLimits.ALWAYS_ALLOWED_BYTES && shared.isReserveFull() && !slot.isFetch()) {
                 throw new Violation(Reason.LIMIT, shared.hit());
@@ -202,6 +207,7 @@ final class KafkaConnection {
             loop.execute(() -> {
                 if (open) {
                     unsentBytes += sizeBytes;
+                    slot.frameBytes = sizeBytes;
                     run(() -> complete(slot, frame));
                 } else {
                     shared.add(-sizeBytes);
@@ -272,7 +278,7 @@ final class KafkaConnection {
             if (writtenBytes == 0) {
                 lastSentNs = nowNs();
             }
-            writtenBytes += sizeOf(frame);
+            writtenBytes += head.frameBytes;
             transport.write(frame, head.takeLease());
         }
     }
@@ -413,14 +419,6 @@ final class KafkaConnection {
     private void releaseUnsent(long bytes) {
         unsentBytes -= bytes;
         limits.shared().responseBytes().add(-bytes);
-    }
-
-    private static long sizeOf(List<ByteBuffer> frame) {
-        long sizeBytes = 0;
-        for (ByteBuffer piece : frame) {
-            sizeBytes += piece.remaining();
-        }
-        return sizeBytes;
     }
 
     private boolean hasPassed(long sinceNs, Duration time) {

@@ -43,6 +43,7 @@ final class Slot<R> implements Exchange<R> {
 
     // Confined to the loop, and kept by the connection.
     long requestBytes;
+    long frameBytes;
 
     @Nullable
     List<ByteBuffer> frame;
@@ -83,6 +84,11 @@ final class Slot<R> implements Exchange<R> {
     @Override
     public String clientHost() {
         return connection.clientHost();
+    }
+
+    @Override
+    public boolean sendsFiles() {
+        return connection.sendsFiles();
     }
 
     @Override
@@ -156,6 +162,15 @@ final class Slot<R> implements Exchange<R> {
     /** The handler has returned. */
     void handled() {
         meter.handled(startNs);
+    }
+
+    /** The size of the response, with its file ranges. */
+    synchronized long sizeOf(List<ByteBuffer> pieces) {
+        long sizeBytes = 0;
+        for (ByteBuffer piece : pieces) {
+            sizeBytes += piece.remaining() + lease.ranges().sizeOf(piece);
+        }
+        return sizeBytes;
     }
 
     /** The memory of the response's batches, which the caller must release. */

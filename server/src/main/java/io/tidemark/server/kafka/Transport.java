@@ -12,6 +12,11 @@ interface Transport {
     /** The client's IP address. Thread-safe. */
     String host();
 
+    /** Whether {@link #write} takes frames with file ranges. Thread-safe. */
+    default boolean sendsFiles() {
+        return false;
+    }
+
     /** A view of the bytes that are received and not consumed; valid until {@link #reserve} or {@link #consume}. */
     ByteBuffer received();
 
@@ -30,7 +35,7 @@ interface Transport {
 
     /**
      * Queues the bytes, and reports to {@link KafkaConnection#onSent} as the socket takes them. Releases the lease, which holds the frame's direct
-     * buffers, once it needs them no more.
+     * buffers and file ranges, once it needs them no more.
      */
     void write(List<ByteBuffer> frame, ReadLease lease);
 

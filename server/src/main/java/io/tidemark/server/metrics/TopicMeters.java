@@ -112,10 +112,8 @@ public final class TopicMeters {
     public FetchPort fetches(FetchPort port) {
         return (request, answer) -> port.fetch(request, results -> {
             for (ConsumerFetch.Result result : results) {
-                if (result.batches().hasRemaining()) {
-                    of(result.partition().topic())
-                            .bytesOut
-                            .increment(result.batches().remaining());
+                if (result.sizeBytes() > 0) {
+                    of(result.partition().topic()).bytesOut.increment(result.sizeBytes());
                 }
             }
             answer.accept(results);

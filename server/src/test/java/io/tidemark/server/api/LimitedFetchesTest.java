@@ -90,6 +90,23 @@ final class LimitedFetchesTest {
     }
 
     @Test
+    void shouldChargeAndThrottleFileRangesLikeBytes() {
+        List<ConsumerFetch.Result> range = List.of(new ConsumerFetch.Result(
+                PARTITION, ErrorCode.NONE, "", 1, 0, ByteBuffer.allocate(0), null, -1, -1, 1, List.of(), LARGE_BYTES));
+        Fetch first = new Fetch();
+        Fetch second = new Fetch();
+        first.whileSending = () -> assertThat(first.lease.takeCharge()).isEqualTo(LARGE_BYTES);
+
+        first.answer.accept(range);
+        second.answer.accept(range);
+        scheduler.advance(Duration.ofMillis(2 * WAIT_MS));
+
+        assertThat(first.outcomes).containsExactly(ErrorCode.NONE);
+        assertThat(second.outcomes).containsExactly(ErrorCode.THROTTLED);
+        limit.add(-LARGE_BYTES);
+    }
+
+    @Test
     void shouldDelayAFetchThatFinishesWhileAnotherResponseIsCopied() {
         Fetch first = new Fetch();
         Fetch second = new Fetch();

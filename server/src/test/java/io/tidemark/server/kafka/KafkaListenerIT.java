@@ -146,6 +146,18 @@ final class KafkaListenerIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void shouldSendFilesOnlyWithoutTls(boolean tls) throws Exception {
+        listen(KafkaSecurity.anonymous(tls ? Optional.of(() -> broker) : Optional.empty()));
+        Socket socket = tls ? connectWithTls(Optional.empty()) : connect();
+
+        socket.getOutputStream().write(fake(FETCH, 1));
+
+        until(() -> !fetches.isEmpty());
+        assertThat(fetches.get(0).sendsFiles()).isEqualTo(!tls);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void shouldRespondInOrderToPipelinedFramesOfAnySize(boolean tls) throws Exception {
         listen(KafkaSecurity.anonymous(tls ? Optional.of(() -> broker) : Optional.empty()));
         Socket socket = tls ? connectWithTls(Optional.empty()) : connect();

@@ -111,6 +111,31 @@ final class TopicMetersTest {
     }
 
     @Test
+    void shouldCountFileRanges() {
+        ConsumerFetch.Result range = new ConsumerFetch.Result(
+                new TopicPartition("orders", 0),
+                ErrorCode.NONE,
+                "",
+                0,
+                0,
+                ByteBuffer.allocate(0),
+                null,
+                -1,
+                -1,
+                0,
+                List.of(),
+                700);
+        FetchPort fetch = meters.fetches((request, answer) -> {
+            answer.accept(List.of(range));
+            return () -> {};
+        });
+
+        fetch.fetch(new ConsumerFetch.Request(0, 1, 1, List.of()), results -> {});
+
+        assertThat(count("bytes.out", "orders")).isEqualTo(700);
+    }
+
+    @Test
     void shouldCountWhatConsumersAndFollowersAreGiven() {
         // given
         TopicPartition partition = new TopicPartition("orders", 1);

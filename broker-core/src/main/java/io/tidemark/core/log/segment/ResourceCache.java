@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Bounds how many resources of one kind are open at once, over all logs of a broker: hosts cap descriptors and mappings. Who was not used since the last look goes first. Thread-safe.
  *
  * <p>Resources that somebody is inside of are closed when the last user leaves, so the bound may be passed by the number of
- * concurrent readers. The active segments' descriptors are pinned, and have a bound of their own.
+ * concurrent readers. The active segments' descriptors are pinned, and have a bound of their own. Files that only an unsent response keeps open
+ * take places of the cache.
  */
 public final class ResourceCache {
     private final int capacity;
@@ -18,6 +19,7 @@ public final class ResourceCache {
     private final AtomicInteger pinned = new AtomicInteger();
     private final Set<OnDemand<?>> open = new LinkedHashSet<>();
     private final AtomicInteger lingering = new AtomicInteger();
+    private final AtomicInteger ranges = new AtomicInteger();
 
     /**
      * @param capacity resources that stay open, at least 1
@@ -55,6 +57,15 @@ public final class ResourceCache {
         return pinned.get() < maxPinned;
     }
 
+    /** Counts a range of a file that a response keeps open; false if there are as many as the cache has places. */
+    boolean tryAddRange() {
+        return ranges.getAndUpdate(count -> Math.min(capacity, count + 1)) < capacity;
+    }
+
+    void removeRange() {
+        ranges.decrementAndGet();
+    }
+
     void countPinned(int change) {
         pinned.addAndGet(change);
     }
@@ -81,7 +92,7 @@ public final class ResourceCache {
         open.add(opened);
         List<OnDemand<?>> victims = new ArrayList<>();
         int chances = open.size();
-        while (open.size() > capacity) {
+        while (open.size() > Math.max(1, capacity - Math.min(lingering.get(), ranges.get()))) {
             OnDemand<?> oldest = open.iterator().next();
             open.remove(oldest);
             if (chances > 0 && (oldest == opened || oldest.wasUsed())) {

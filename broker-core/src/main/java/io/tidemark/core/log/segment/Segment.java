@@ -36,6 +36,7 @@ public final class Segment {
     private final AbortIndex aborts;
     private final OnDemand<FileHandle> log;
     private final SegmentTimes times;
+    private final SegmentRanges ranges;
     private volatile int sizeBytes;
     private volatile @Nullable FileHandle writer;
     private volatile List<BadStretch> bad = List.of();
@@ -51,6 +52,7 @@ public final class Segment {
         this.aborts = new AbortIndex(space.io(), files);
         this.times = new SegmentTimes(this, space.io());
         this.log = new OnDemand<>(space.descriptors(), () -> space.io().openForRead(files.log()));
+        this.ranges = new SegmentRanges(files, indexes, log, space.descriptors());
     }
 
     /**
@@ -198,6 +200,11 @@ public final class Segment {
         return times;
     }
 
+    /** The parts of its file that responses send without a copy. */
+    public SegmentRanges ranges() {
+        return ranges;
+    }
+
     /** Whether it has batches that could not be read, whose timestamps {@link #largestTimestampMs()} does not count. */
     public boolean hasUnreadTimestamps() {
         return indexes.hasUnreadTimes();
@@ -313,7 +320,11 @@ public final class Segment {
     public void truncateTo(long offset, int position) throws IOException {
         TimeIndex.Entry largest = indexes.truncateTo(offset);
         aborts.truncateTo(offset);
-        writer().truncate(position);
+        if (ranges.forgetFrom(position)) {
+            replaceByPrefix(position);
+        } else {
+            writer().truncate(position);
+        }
         sizeBytes = position;
         bad = bad.stream().filter(stretch -> stretch.position() < position).toList();
         if (position == 0) {
@@ -391,6 +402,7 @@ public final class Segment {
 
     /** Closes what is open and writes nothing more: the directory may be another log's by now. */
     public void release() {
+        ranges.revoke();
         writer = null;
         synchronized (this) {
             removed = true;
@@ -475,6 +487,15 @@ public final class Segment {
             handle.close();
             writer = new ReopeningHandle(space.io(), files.log());
         }
+    }
+
+    /** Only committed batches are sent as ranges, so this is rare: it follows an unclean election, or repairs damage. */
+    private void replaceByPrefix(int position) throws IOException {
+        Path copy = PrefixCopy.of(space.io(), files.log(), position);
+        log.unpin();
+        log.replace(() -> space.io().rename(copy, files.log()));
+        openWriter();
+        space.io().forceDirectory(space.directory());
     }
 
     private void pin(FileHandle handle) {

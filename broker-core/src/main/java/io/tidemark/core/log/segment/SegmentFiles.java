@@ -95,6 +95,10 @@ public final class SegmentFiles {
         return base;
     }
 
+    boolean isStaged() {
+        return !stage.isEmpty();
+    }
+
     public Path log() {
         return path(LOG_SUFFIX);
     }

@@ -57,6 +57,21 @@ final class OnDemandTest {
     }
 
     @Test
+    void shouldCountAFileThatOnlyARangeKeepsOpen() throws IOException {
+        OnDemand<Resource> deleted = onDemand();
+        Shared<Resource> range = deleted.acquire();
+        assertThat(cache.tryAddRange()).isTrue();
+        deleted.retire();
+
+        for (int i = 0; i < 4; i++) {
+            use(onDemand());
+        }
+
+        assertThat(range.resource().closed).isFalse();
+        assertThat(open()).isEqualTo(2);
+    }
+
+    @Test
     void shouldKeepNoMoreOpenThanTheCacheAllows() throws IOException {
         // given
         List<OnDemand<Resource>> resources = List.of(onDemand(), onDemand(), onDemand(), onDemand());

@@ -104,7 +104,11 @@ public final class FetchMessages {
         }
     }
 
-    /** The result of one read. {@code records} is not copied, and is empty beside an error: some clients fail on null (KAFKA-18646). */
+    /**
+     * The result of one read. {@code records} is not copied, and is empty beside an error: some clients fail on null (KAFKA-18646).
+     *
+     * @param fileBytes if not 0, {@code records} only stands for so many bytes, as in {@link WireWriter#recordsInFile}
+     */
     public record PartitionResult(
             int partitionIndex,
             KafkaError errorCode,
@@ -115,7 +119,38 @@ public final class FetchMessages {
             @Nullable LeaderIdAndEpoch currentLeader,
             @Nullable List<AbortedTransaction> abortedTransactions,
             int preferredReadReplica,
-            ByteBuffer records) {
+            ByteBuffer records,
+            int fileBytes) {
+        /** With the records in memory. */
+        public PartitionResult(
+                int partitionIndex,
+                KafkaError errorCode,
+                long highWatermark,
+                long lastStableOffset,
+                long logStartOffset,
+                @Nullable EpochEndOffset divergingEpoch,
+                @Nullable LeaderIdAndEpoch currentLeader,
+                @Nullable List<AbortedTransaction> abortedTransactions,
+                int preferredReadReplica,
+                ByteBuffer records) {
+            this(
+                    partitionIndex,
+                    errorCode,
+                    highWatermark,
+                    lastStableOffset,
+                    logStartOffset,
+                    divergingEpoch,
+                    currentLeader,
+                    abortedTransactions,
+                    preferredReadReplica,
+                    records,
+                    0);
+        }
+
+        public boolean hasRecords() {
+            return fileBytes > 0 || records.hasRemaining();
+        }
+
         private void write(WireWriter out) {
             out.int32(partitionIndex).error(errorCode).int64(highWatermark).int64(lastStableOffset);
             if (out.since(5)) {
@@ -125,7 +160,11 @@ public final class FetchMessages {
             if (out.since(11)) {
                 out.int32(preferredReadReplica);
             }
-            out.records(records);
+            if (fileBytes > 0) {
+                out.recordsInFile(records, fileBytes);
+            } else {
+                out.records(records);
+            }
             if (out.since(12) && divergingEpoch != null) {
                 out.tag(0, tag -> tag.struct(divergingEpoch, EpochEndOffset::write));
             }

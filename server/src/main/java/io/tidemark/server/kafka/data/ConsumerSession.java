@@ -140,7 +140,7 @@ final class ConsumerSession implements Cancellable {
                 if (partition.update(result)) {
                     kept.add(result);
                 }
-                if (result.records().hasRemaining()) {
+                if (result.hasRecords()) {
                     // Otherwise the first partitions could fill every response (KAFKA-12330).
                     partition.rank = nextRank++;
                 }

@@ -158,6 +158,9 @@ final class KafkaFetch {
                     add(topic, topic.topic(), null);
                 }
             }
+            if (exchange.sendsFiles()) {
+                lease.acceptRanges();
+            }
             int maxBytes = Math.max(0, request.maxBytes());
             exchange.cancelOnClose(api.fetch()
                     .fetch(
@@ -207,7 +210,7 @@ final class KafkaFetch {
                     && (results.isEmpty()
                             ? !outcome.isDenial()
                             : results.stream().anyMatch(this::wouldRecur))
-                    && results.stream().noneMatch(result -> result.batches().hasRemaining());
+                    && results.stream().noneMatch(result -> result.sizeBytes() > 0);
             if (pause && !exchange.isStopping()) {
                 scheduler.schedule(RETRY_PAUSE, () -> respond(results, outcome, ReadLease.NONE));
             } else {
@@ -250,7 +253,8 @@ final class KafkaFetch {
                     -1,
                     exchange.version() == OLDEST_VERSION && isEmptyEnd(result)
                             ? ByteBuffer.allocate(0)
-                            : result.batches());
+                            : result.batches(),
+                    result.rangeBytes());
         }
 
         /** By first offset, because kafkajs takes the list for sorted. */

@@ -44,7 +44,7 @@ final class SessionPartition {
     boolean update(PartitionResult result) {
         boolean failed = result.errorCode() != KafkaError.NONE;
         boolean isNews = failed
-                || result.records().hasRemaining()
+                || result.hasRecords()
                 || result.divergingEpoch() != null
                 || result.preferredReadReplica() >= 0
                 || result.highWatermark() != highWatermark

@@ -65,6 +65,11 @@ public final class RecordingExchange<R> implements Exchange<R> {
     }
 
     @Override
+    public boolean sendsFiles() {
+        return true;
+    }
+
+    @Override
     public ConnectionState connectionState() {
         return connection;
     }

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.core.buffer.internal.FileRanges;
 import io.tidemark.core.log.LeaderEpochs;
 import io.tidemark.kafka.wire.KafkaError;
 import io.tidemark.kafka.wire.messages.Absent;
@@ -304,6 +305,26 @@ final class SessionFetchesTest {
 
         assertThat(slow.fetch(slow.topic(0, 0)).sessionId()).isEqualTo(slow.id);
         assertThat(other.id).isPositive();
+    }
+
+    @Test
+    void shouldSendAPartitionWhoseOnlyNewsIsAFileRange() {
+        ByteBuffer standIn = ByteBuffer.allocate(0);
+        rig.fetches = (request, done) -> {
+            assertThat(request.lease().ranges()).isNotSameAs(FileRanges.REFUSED);
+            TopicPartition partition = request.entries().get(0).partition();
+            done.accept(List.of(new ConsumerFetch.Result(
+                    partition, ErrorCode.NONE, "", 20, 0, standIn, null, -1, -1, 20, List.of(), 700)));
+            return () -> {};
+        };
+        Client client = new Client(BY_NAME);
+        client.open(0);
+
+        FetchMessages.PartitionResult result =
+                client.fetch(client.topic(5, 0)).responses().get(0).partitions().get(0);
+
+        assertThat(result.records()).isSameAs(standIn);
+        assertThat(result.fileBytes()).isEqualTo(700);
     }
 
     /** KAFKA-9338. */
