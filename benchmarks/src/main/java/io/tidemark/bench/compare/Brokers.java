@@ -27,7 +27,13 @@ public final class Brokers {
         data = directory.resolve("cluster");
         tool = new Tool(Files.createDirectories(directory));
         contender = new ClusterPlan(
-                        setup.distribution(), setup.kafkaJars(), setup.heap(), List.of(), ClusterPlan.Tuning.NONE, null)
+                        setup.distribution(),
+                        setup.kafkaJars(),
+                        setup.heap(),
+                        List.of(),
+                        ClusterPlan.Tuning.NONE,
+                        List.of(),
+                        null)
                 .contender(system, data, tool, clock);
     }
 

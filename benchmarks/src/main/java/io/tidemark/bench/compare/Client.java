@@ -24,8 +24,8 @@ final class Client {
     private final Path log;
     private @Nullable Process process;
 
-    /** The process has the class path of this one, and exits with it. */
-    Client(String heap, Path log) {
+    /** The process exits with this one. */
+    Client(String heap, String classPath, Path log) {
         List<String> flags = List.of(
                 "-Xms" + heap,
                 "-Xmx" + heap,
@@ -33,8 +33,7 @@ final class Client {
                 "-Dorg.slf4j.simpleLogger.showDateTime=true",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
         this.log = log;
-        this.builder = new ProcessBuilder(JavaCommands.java(
-                        flags, System.getProperty("java.class.path"), Probe.class.getName(), List.of()))
+        this.builder = new ProcessBuilder(JavaCommands.java(flags, classPath, Probe.class.getName(), List.of()))
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     }
 

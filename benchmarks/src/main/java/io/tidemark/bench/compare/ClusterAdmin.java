@@ -17,10 +17,11 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TopicExistsException;
 
-/** Administers either system with Kafka's client. What fails or takes over 90 s throws {@link JobFailure}. */
+/** Administers either system with Kafka's client. What fails or takes over 3 minutes throws {@link JobFailure}. */
 record ClusterAdmin(Address address, Clock clock) {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
     /** Returns whether it is done; is repeated otherwise, and after a retriable error. */
@@ -34,9 +35,14 @@ record ClusterAdmin(Address address, Clock clock) {
                 admin -> admin.describeCluster().nodes().get().size() == Workload.REPLICAS);
     }
 
-    /** Returns when every partition's leader serves requests. */
     void create(String topic, int partitions, Map<String, String> configs) throws IOException, InterruptedException {
-        NewTopic creation = new NewTopic(topic, partitions, (short) Workload.REPLICAS).configs(configs);
+        create(topic, partitions, Workload.REPLICAS, configs);
+    }
+
+    /** Creates the topic unless it exists. Returns when every partition's leader serves requests. */
+    void create(String topic, int partitions, int replicas, Map<String, String> configs)
+            throws IOException, InterruptedException {
+        NewTopic creation = new NewTopic(topic, partitions, (short) replicas).configs(configs);
         Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
         for (int partition = 0; partition < partitions; partition++) {
             ends.put(new TopicPartition(topic, partition), OffsetSpec.latest());
@@ -94,6 +100,9 @@ record ClusterAdmin(Address address, Clock clock) {
         try {
             return step.run(admin);
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof TopicExistsException) {
+                return true;
+            }
             if (e.getCause() instanceof RetriableException) {
                 return false;
             }

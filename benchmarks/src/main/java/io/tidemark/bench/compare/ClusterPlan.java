@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param kafkaJars the directory with Kafka's broker and its libraries
  * @param heap of each broker, such as 1g
  * @param settings KEY=VALUE, for the brokers of both systems
+ * @param jvmFlags for the brokers of both systems
  * @param certificates the directory that {@code certs.sh} has filled, for mutual TLS; null for plaintext
  */
 record ClusterPlan(
@@ -21,6 +22,7 @@ record ClusterPlan(
         String heap,
         List<String> settings,
         Tuning tuning,
+        List<String> jvmFlags,
         @Nullable Path certificates) {
     /**
      * What applies to Tidemark alone.
@@ -34,7 +36,13 @@ record ClusterPlan(
     }
 
     ClusterPlan withCertificates(Path directory) {
-        return new ClusterPlan(distribution, kafkaJars, heap, settings, tuning, directory);
+        return new ClusterPlan(distribution, kafkaJars, heap, settings, tuning, jvmFlags, directory);
+    }
+
+    /** The brokers size themselves as on a machine with so many processors. */
+    ClusterPlan withProcessors(int count) {
+        List<String> flags = List.of("-XX:ActiveProcessorCount=" + count);
+        return new ClusterPlan(distribution, kafkaJars, heap, settings, tuning, flags, certificates);
     }
 
     /** @param directory of the cluster, which does not exist yet */
@@ -42,6 +50,6 @@ record ClusterPlan(
         ProcFs proc = new ProcFs(Path.of("/proc"));
         return system.equals(Settings.KAFKA)
                 ? new KafkaContender(directory, this, tool, proc, clock)
-                : new TidemarkContender(directory, this, tool, proc);
+                : new TidemarkContender(system, directory, this, tool, proc);
     }
 }

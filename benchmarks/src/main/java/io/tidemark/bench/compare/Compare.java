@@ -38,7 +38,9 @@ import picocli.CommandLine.Spec;
             "  benchmarks/compare --dir /tmp/compare --quick              smoke test (figures are not meaningful)",
             "  benchmarks/compare --dir /tmp/compare                      the tables of docs/performance.md",
             "  benchmarks/compare --dir /tmp/compare --short --systems tidemark --phases steady --rows cpu --profile",
-            "  benchmarks/compare --dir /tmp/compare --rows failover --kills 10 --zookeepers 3"
+            "  benchmarks/compare --dir /tmp/compare --rows failover --kills 10 --zookeepers 3",
+            "  benchmarks/compare --dir /tmp/compare --phases steady --baseline /opt/tidemark-older",
+            "  benchmarks/compare --dir /tmp/compare --phases threads --profile-locks"
         })
 public final class Compare implements Callable<Integer> {
     private static final DateTimeFormatter FILE_TIME =
@@ -46,6 +48,7 @@ public final class Compare implements Callable<Integer> {
 
     private static final List<String> SYSTEMS = List.of(Settings.KAFKA, Settings.TIDEMARK);
     private static final Pattern HEAP = Pattern.compile("[1-9][0-9]*[kKmMgGtT]?");
+    private static final Path OWN_JAVA = Path.of(System.getProperty("java.home"));
     private static final int INTERRUPTED = 130;
 
     @Spec
@@ -57,7 +60,10 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--rows", split = ",", description = "row names or prefixes; default: all (${ROWS})")
     private List<String> rows = List.of();
 
-    @Option(names = "--phases", split = ",", description = "of cold, steady, tls, failover; default: all")
+    @Option(
+            names = "--phases",
+            split = ",",
+            description = "of cold, steady, tls, failover, threads; default: all but threads")
     private List<Phase> phases = List.of();
 
     @Option(names = "--reps", description = "repetitions; default 3, and 1 with --short or --quick")
@@ -69,9 +75,7 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--quick", description = "smoke test: tiny sizes and one repetition")
     private boolean quick;
 
-    @Option(
-            names = "--short",
-            description = "ten minutes: short windows and warm-ups, and failover only if it is named")
+    @Option(names = "--short", description = "15 minutes: short windows and warm-ups, and failover only if it is named")
     private boolean brief;
 
     @Option(names = "--window", description = "seconds that each sample measures; default 6, and 3 with --short")
@@ -85,13 +89,26 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--profile", description = "run async-profiler on broker 1 during each window")
     private boolean profile;
 
+    @Option(
+            names = "--profile-locks",
+            description = "in the threads phase, profile the locks of broker 1 after each window")
+    private boolean profileLocks;
+
+    @Option(
+            names = "--threads-warm-up",
+            description = "seconds that each load of the threads phase runs before its window; default 15")
+    private @Nullable Integer threadsWarmUpSeconds;
+
+    @Option(names = "--baseline", description = "an older unpacked Tidemark, the third system of the steady phase")
+    private @Nullable Path baseline;
+
     @Option(names = "--distribution", description = "an unpacked Tidemark to measure; nothing is built")
     private @Nullable Path distribution;
 
     @Option(
             names = "--broker-java-home",
             description = "the Java of Tidemark's brokers; default: that of everything else")
-    private Path brokerJavaHome = Path.of(System.getProperty("java.home"));
+    private Path brokerJavaHome = OWN_JAVA;
 
     @Option(names = "--broker-opts", description = "further JVM flags of Tidemark's brokers, separated by spaces")
     private String brokerOptions = "";
@@ -129,12 +146,16 @@ public final class Compare implements Callable<Integer> {
             description = "ZooKeeper servers that Tidemark's brokers use; default 1, an ensemble has 3")
     private int zooKeepers;
 
-    @Option(names = "--kills", defaultValue = "1", description = "failovers of each kind; default 1")
-    private int kills;
+    @Option(names = "--kills", description = "failovers of each kind; default 5, and 1 with --short or --quick")
+    private @Nullable Integer kills;
 
     /** The script's copy of the distribution. */
     @Option(names = "--copy", hidden = true, required = true)
     private Path copy = Path.of(".");
+
+    /** The script's copy of the baseline. */
+    @Option(names = "--baseline-copy", hidden = true)
+    private @Nullable Path baselineCopy;
 
     /** Checks the options and measures nothing. */
     @Option(names = "--check", hidden = true)
@@ -185,7 +206,7 @@ public final class Compare implements Callable<Integer> {
                 new ProcFs(Path.of("/proc")),
                 new CpuMeter.Machine(Runtime.getRuntime().availableProcessors(), ticksPerSecond),
                 new Settings.Quiet(quietPercent, quick ? 0 : quietWaitSeconds),
-                new Profiler(profilerLibrary, Path.of(prefix + "-profiles")));
+                new Profiler(profilerLibrary, Path.of(prefix + "-profiles"), profile, profileLocks));
         String heading = quick ? "--quick: these figures are not meaningful\n\n" : "";
         Results results = new Results(prefix, describe(settings, began), settings.rows(), heading);
         System.err.println("compare: results in " + prefix + ".{txt,md,json}");
@@ -199,11 +220,16 @@ public final class Compare implements Callable<Integer> {
         Workload sizes = quick ? Workload.QUICK : brief ? Workload.SHORT : Workload.FULL;
         Workload workload = sizes.with(
                 windowSeconds == null ? sizes.window() : Duration.ofSeconds(windowSeconds),
-                warmUpSeconds == null ? sizes.warmUpLimit() : Duration.ofSeconds(warmUpSeconds));
+                warmUpSeconds == null ? sizes.warmUpLimit() : Duration.ofSeconds(warmUpSeconds),
+                threadsWarmUpSeconds == null ? sizes.threadsWarmUp() : Duration.ofSeconds(threadsWarmUpSeconds));
+        int killsEach = Objects.requireNonNullElse(kills, quick || brief ? 1 : 5);
         require(
-                reps > 0 && zooKeepers > 0 && kills > 0 && workload.window().toSeconds() > 0,
+                reps > 0 && zooKeepers > 0 && killsEach > 0 && workload.window().toSeconds() > 0,
                 "--reps, --window, --zookeepers and --kills must be at least 1");
-        require(!workload.warmUpLimit().isNegative(), "--warm-up must not be negative");
+        require(
+                !workload.warmUpLimit().isNegative()
+                        && !workload.threadsWarmUp().isNegative(),
+                "--warm-up and --threads-warm-up must not be negative");
         require(quietPercent >= 0 && quietWaitSeconds >= 0, "--quiet-percent and --quiet-wait must not be negative");
         require(
                 HEAP.matcher(brokerHeap).matches() && HEAP.matcher(clientHeap).matches(),
@@ -213,14 +239,15 @@ public final class Compare implements Callable<Integer> {
         require(Files.isExecutable(brokerJavaHome.resolve("bin/java")), "--broker-java-home has no bin/java");
         Settings settings = new Settings(
                 Files.createDirectories(directory).toRealPath(),
-                plan(),
+                plan(copy, brokerJavaHome, brokerOptions, brokerSettings),
+                baselineCopy == null ? null : plan(baselineCopy, OWN_JAVA, "", List.of()),
                 clientHeap,
                 workload,
                 selectedRows(),
                 reps,
                 systems.stream().distinct().toList(),
                 keep,
-                kills);
+                killsEach);
         require(
                 !Files.exists(settings.clusters()),
                 settings.clusters() + " is of an earlier run: make sure that its processes have exited, and remove it");
@@ -229,32 +256,39 @@ public final class Compare implements Callable<Integer> {
 
     private List<Row> selectedRows() {
         List<Phase> chosen = phases.isEmpty() ? List.of(Phase.values()) : phases;
-        if (brief && phases.isEmpty() && rows.isEmpty()) {
-            chosen = List.of(Phase.COLD, Phase.STEADY, Phase.TLS);
+        if (phases.isEmpty() && rows.isEmpty()) {
+            chosen = brief
+                    ? List.of(Phase.COLD, Phase.STEADY, Phase.TLS)
+                    : List.of(Phase.COLD, Phase.STEADY, Phase.TLS, Phase.FAILOVER);
         }
         try {
             List<Row> selected = Row.select(rows.isEmpty() ? Row.keys() : rows, chosen);
             require(!selected.isEmpty(), "none of these --rows belongs to these --phases");
+            require(baseline == null || has(selected, Phase.STEADY), "--baseline needs a row of the steady phase");
+            require(!profileLocks || has(selected, Phase.THREADS), "--profile-locks needs a row of the threads phase");
             return selected;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), "--rows: " + e.getMessage());
         }
     }
 
-    private ClusterPlan plan() throws IOException {
-        // The script makes the copy's bin/tidemark-server read these, so that they reach neither ZooKeeper nor the
-        // command line.
+    private static boolean has(List<Row> selected, Phase phase) {
+        return selected.stream().anyMatch(row -> row.phase() == phase);
+    }
+
+    private ClusterPlan plan(Path tidemark, Path javaHome, String flags, List<String> config) throws IOException {
         Map<String, String> environment = Map.of(
-                "BROKER_JAVA_HOME",
-                brokerJavaHome.toAbsolutePath().toString(),
-                "BROKER_OPTS",
-                (profile ? Profiler.JVM_FLAGS + " " : "") + brokerOptions);
+                TidemarkContender.JAVA_VARIABLE,
+                javaHome.toAbsolutePath().toString(),
+                TidemarkContender.FLAGS_VARIABLE,
+                (profile ? Profiler.JVM_FLAGS + " " : "") + flags);
         return new ClusterPlan(
-                copy.toRealPath(),
+                tidemark.toRealPath(),
                 kafkaJars.toRealPath(),
                 brokerHeap,
-                List.of("log.segment.delete.delay.ms=200"),
-                new ClusterPlan.Tuning(zooKeepers, environment, brokerSettings),
+                List.of("log.segment.delete.delay.ms=200", "group.initial.rebalance.delay.ms=0"),
+                new ClusterPlan.Tuning(zooKeepers, environment, config),
+                List.of(),
                 null);
     }
 
@@ -272,6 +306,7 @@ public final class Compare implements Callable<Integer> {
         json.addProperty("java", System.getProperty("java.vm.version"));
         json.addProperty("kafka", kafkaJars.getFileName().toString());
         json.addProperty("distribution", Objects.toString(distribution, "built"));
+        json.addProperty("baseline", Objects.toString(baseline, null));
         json.addProperty("brokerJavaHome", brokerJavaHome.toString());
         json.addProperty("brokerOpts", brokerOptions);
         json.addProperty("brokerConfig", String.join(" ", brokerSettings));
@@ -280,6 +315,8 @@ public final class Compare implements Callable<Integer> {
         json.addProperty("sizes", quick ? "quick" : brief ? "short" : "full");
         json.addProperty("profiled", profile);
         json.addProperty("repetitions", settings.repetitions());
+        json.addProperty("kills", settings.kills());
+        json.addProperty("windowSeconds", settings.workload().window().toSeconds());
         json.addProperty("zookeepers", zooKeepers);
         JsonArray order = new JsonArray();
         settings.systems().forEach(order::add);

@@ -6,11 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The phases: which clusters run, and in which order their jobs do. The systems swap places in each repetition. */
@@ -25,9 +26,9 @@ final class Comparison {
     private final Tool tool;
     private final Path logs;
     private final Map<String, Client> clients = new HashMap<>();
-    private final Map<String, JobRunner> running = new HashMap<>();
-    /** By system: its latest throughput in {@link Job#FULL_LOAD}. */
-    private final Map<String, Double> fullLoads = new HashMap<>();
+    private final Map<String, JobRunner> running = new TreeMap<>();
+    /** By job and system: the latest records per second. */
+    private final Map<Job, Map<String, Double>> rates = new EnumMap<>(Job.class);
     /** Also read by the shutdown hook. */
     private final List<Contender> started = new CopyOnWriteArrayList<>();
 
@@ -51,6 +52,7 @@ final class Comparison {
                     case STEADY -> warm(phase, jobs, workload.warmUpLimit());
                     case TLS -> warm(phase, jobs, workload.briefWarmUp());
                     case FAILOVER -> failover(jobs);
+                    case THREADS -> threads(jobs);
                 }
             }
             // The steady phase goes on with the last cold clusters.
@@ -64,7 +66,7 @@ final class Comparison {
     }
 
     private void cold(List<Job> jobs) throws IOException, InterruptedException {
-        for (String system : order(1)) {
+        for (String system : settings.systems(Phase.COLD, 1)) {
             // A cluster that is not measured warms the client up, and gives the first repetition its half load.
             JobRunner runner = start(Phase.COLD, system);
             warmUp(Phase.COLD, runner, jobs, workload.briefWarmUp());
@@ -75,8 +77,8 @@ final class Comparison {
         }
         for (int repetition = 1; repetition <= settings.repetitions(); repetition++) {
             stopAll();
-            int halfLoad = halfLoad();
-            for (String system : order(repetition)) {
+            int halfLoad = halfLoad(Job.LATENCY);
+            for (String system : settings.systems(Phase.COLD, repetition)) {
                 JobRunner runner = start(Phase.COLD, system);
                 for (Job job : jobs) {
                     attempt(
@@ -91,13 +93,34 @@ final class Comparison {
     }
 
     private void warm(Phase phase, List<Job> jobs, Duration limit) throws IOException, InterruptedException {
-        for (String system : order(1)) {
-            JobRunner runner = running.get(system);
-            results.add(warmUp(phase, runner == null ? start(phase, system) : runner, jobs, limit));
+        // All start before any warms up, so that one that cannot start costs no time.
+        for (String system : settings.systems(phase, 1)) {
+            if (!running.containsKey(system)) {
+                start(phase, system);
+            }
         }
-        // A thousand partitions change the cluster, so they come after all repetitions of the other jobs.
-        alternate(phase, jobs.stream().filter(job -> job != Job.PARTITIONS).toList(), settings.repetitions());
-        alternate(phase, jobs.stream().filter(job -> job == Job.PARTITIONS).toList(), settings.repetitions());
+        for (String system : settings.systems(phase, 1)) {
+            results.add(warmUp(phase, Objects.requireNonNull(running.get(system)), jobs, limit));
+        }
+        alternate(phase, jobs.stream().filter(job -> !job.changesCluster()).toList(), settings.repetitions());
+        List<Job> late = jobs.stream().filter(Job::changesCluster).toList();
+        for (int i = 0; i < late.size(); i++) {
+            prepareFor(late.subList(i, late.size()));
+            alternate(phase, List.of(late.get(i)), settings.repetitions());
+        }
+    }
+
+    /** Stops the clusters that run none of the remaining jobs, and clears the others for the first of them. */
+    private void prepareFor(List<Job> remaining) throws IOException, InterruptedException {
+        for (JobRunner runner : List.copyOf(running.values())) {
+            String system = runner.contender().name();
+            if (remaining.stream().noneMatch(job -> job.runsOn(system))) {
+                stop(system);
+            } else if (remaining.get(0) != Job.FAN_OUT) {
+                // That one goes on with the topic of its full load.
+                runner.deleteLargeTopics();
+            }
+        }
     }
 
     private void alternate(Phase phase, List<Job> jobs, int repetitions) throws IOException, InterruptedException {
@@ -113,18 +136,36 @@ final class Comparison {
         if (job == Job.FLOOR) {
             results.add(floor(new Sample.Id(phase, Floor.NAME, job, repetition)));
         }
-        for (String system : order(repetition)) {
+        for (String system : settings.systems(phase, repetition)) {
             JobRunner runner = running.get(system);
             if (runner != null) {
-                attempt(runner, new Run(new Sample.Id(phase, system, job, repetition), workload, halfLoad(), true));
+                attempt(runner, new Run(new Sample.Id(phase, system, job, repetition), workload, halfLoad(job), true));
             }
         }
     }
 
+    /** Both clusters are up, so that Kafka's kills fill the time that must pass between two kills of a Tidemark broker. */
     private void failover(List<Job> jobs) throws IOException, InterruptedException {
-        for (String system : order(1)) {
+        for (String system : settings.systems(Phase.FAILOVER, 1)) {
             start(Phase.FAILOVER, system);
-            alternate(Phase.FAILOVER, jobs, settings.kills());
+        }
+        alternate(Phase.FAILOVER, jobs, settings.kills());
+    }
+
+    /** One cluster at a time, and one window of each load: shares vary little. */
+    private void threads(List<Job> jobs) throws IOException, InterruptedException {
+        for (String system : settings.systems(Phase.THREADS, 1)) {
+            ClusterPlan plan = settings.plan().withProcessors(ThreadsRunner.PROCESSORS);
+            for (Job job : jobs) {
+                JobRunner runner = running.get(system);
+                if (job == Job.THREADS_TLS) {
+                    stop(system);
+                    runner = start(Phase.THREADS, system, plan.withCertificates(certificates()));
+                } else if (runner == null) {
+                    runner = start(Phase.THREADS, system, plan);
+                }
+                attempt(runner, new Run(new Sample.Id(Phase.THREADS, system, job, 1), workload, 0, true));
+            }
             stop(system);
         }
     }
@@ -147,7 +188,11 @@ final class Comparison {
                         Sample.Id id = new Sample.Id(phase, system, job, 0);
                         attempt(
                                 runner,
-                                new Run(id, workload.forWarmUp(), (int) Math.max(1, runner.fullLoad() / 2), false));
+                                new Run(
+                                        id,
+                                        workload.forWarmUp(),
+                                        (int) Math.max(1, runner.rate(Job.FULL_LOAD) / 2),
+                                        false));
                         seconds = instruments.secondsSince(startNs);
                     }
                 }
@@ -162,7 +207,7 @@ final class Comparison {
 
     /** A failure is a sample too, even while warming up. */
     private void attempt(JobRunner runner, Run run) throws IOException, InterruptedException {
-        if (!runner.supports(run.job())) {
+        if (!run.job().runsOn(run.id().system())) {
             return;
         }
         tool.requireOpen();
@@ -175,7 +220,7 @@ final class Comparison {
             tool.requireOpen();
             results.add(Sample.failed(run.id(), failure));
         }
-        fullLoads.put(run.id().system(), runner.fullLoad());
+        rates.computeIfAbsent(run.job(), job -> new HashMap<>()).put(run.id().system(), runner.rate(run.job()));
     }
 
     private Sample floor(Sample.Id id) throws InterruptedException {
@@ -190,34 +235,38 @@ final class Comparison {
         }
     }
 
-    /** Records per second: half of what the slower system last reached. */
-    private int halfLoad() {
-        return (int) (fullLoads.values().stream().min(Double::compare).orElse(0.0) / 2);
-    }
-
-    private List<String> order(int repetition) {
-        List<String> order = new ArrayList<>(settings.systems());
-        if (repetition % 2 == 0) {
-            Collections.reverse(order);
-        }
-        return order;
+    /** Records per second: half of what the slowest system last reached in the job's full load. */
+    private int halfLoad(Job job) {
+        return (int) (rates.getOrDefault(job.fullLoad(), Map.of()).values().stream()
+                        .min(Double::compare)
+                        .orElse(0.0)
+                / 2);
     }
 
     private JobRunner start(Phase phase, String system) throws IOException, InterruptedException {
+        ClusterPlan plan = settings.plan(system);
+        return start(phase, system, phase == Phase.TLS ? plan.withCertificates(certificates()) : plan);
+    }
+
+    private JobRunner start(Phase phase, String system, ClusterPlan plan) throws IOException, InterruptedException {
         System.err.printf("compare: %s: starting %s%n", phase.key(), system);
         Path directory = settings.clusters().resolve(system + "-" + (started.size() + 1));
-        ClusterPlan plan = settings.plan();
-        if (phase == Phase.TLS) {
-            plan = plan.withCertificates(certificates());
-        }
         Contender contender = plan.contender(system, directory, tool, instruments.clock());
         started.add(contender);
         contender.start();
-        Client client = clients.computeIfAbsent(
-                system, name -> new Client(settings.clientHeap(), logs.resolve("client-" + name + ".log")));
-        JobRunner runner = new JobRunner(contender, client, tool, instruments);
+        JobRunner runner = new JobRunner(contender, client(phase, system), tool, instruments);
         running.put(system, runner);
         return runner;
+    }
+
+    private Client client(Phase phase, String system) {
+        boolean isLarge = phase == Phase.THREADS;
+        return clients.computeIfAbsent(
+                isLarge ? phase.key() : system,
+                name -> new Client(
+                        isLarge ? ThreadsRunner.CLIENT_HEAP : settings.clientHeap(),
+                        settings.classPath(system, System.getProperty("java.class.path")),
+                        logs.resolve("client-" + name + ".log")));
     }
 
     private Path certificates() throws IOException, InterruptedException {
@@ -237,7 +286,7 @@ final class Comparison {
     }
 
     private void stopAll() throws IOException {
-        for (String system : settings.systems()) {
+        for (String system : List.copyOf(running.keySet())) {
             stop(system);
         }
     }

@@ -4,13 +4,14 @@ import io.tidemark.bench.probe.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 
 /** A system to compare: a cluster of three brokers in a directory of its own. */
 interface Contender {
-    /** As it stands in the report: {@code kafka} or {@code tidemark}. */
+    /** As it stands in the report: {@code kafka}, {@code tidemark} or {@code baseline}. */
     String name();
 
     /** Starts a new cluster; returns when all brokers are live. */
@@ -36,4 +37,11 @@ interface Contender {
 
     /** Process ids of what the brokers need beside themselves: Tidemark's ZooKeeper. */
     Collection<Long> coordinationPids();
+
+    /** Process ids of the whole cluster. */
+    default Collection<Long> pids() {
+        Collection<Long> pids = new ArrayList<>(brokerPids().values());
+        pids.addAll(coordinationPids());
+        return pids;
+    }
 }

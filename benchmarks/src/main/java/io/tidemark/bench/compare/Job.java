@@ -1,6 +1,7 @@
 package io.tidemark.bench.compare;
 
 import io.tidemark.bench.probe.Produce.Shape;
+import java.util.List;
 import java.util.Locale;
 
 /** What gives a sample. Jobs run in this order. Those named {@code GRPC} use Tidemark's own client, the others Kafka's. */
@@ -20,12 +21,19 @@ enum Job {
     LATENCY,
     GRPC_LATENCY,
     MEMORY,
+    FAN_OUT_FULL,
+    FAN_OUT,
     PARTITIONS,
+    SPARSE,
     FAILOVER_LEADER,
     FAILOVER_CONTROLLER,
-    FAILOVER_FOLLOWER;
+    FAILOVER_FOLLOWER,
+    THREADS_CONSUME,
+    THREADS_PRODUCE,
+    THREADS_TRANSACTIONS,
+    THREADS_TLS;
 
-    /** The job whose throughput is halved for those that measure latency. */
+    /** The job whose throughput is halved for the latency of one producer. */
     static final Job FULL_LOAD = PRODUCE_1K_16K;
 
     String key() {
@@ -37,12 +45,30 @@ enum Job {
     }
 
     boolean isAtHalfLoad() {
-        return this == LATENCY || this == GRPC_LATENCY;
+        return this == LATENCY || this == GRPC_LATENCY || this == FAN_OUT;
     }
 
-    /** Whether {@link #FULL_LOAD} must run before it: for its rate, or to warm the brokers up in its place. */
-    boolean needsFullLoad() {
-        return isAtHalfLoad() || this == PARTITIONS;
+    /** The job whose throughput is halved for this one, if it is at half load. */
+    Job fullLoad() {
+        return this == FAN_OUT ? FAN_OUT_FULL : FULL_LOAD;
+    }
+
+    /** What must run before it: for its rate, or to warm the brokers up in its place. */
+    List<Job> prerequisites() {
+        return isAtHalfLoad() || changesCluster() ? List.of(FULL_LOAD, fullLoad()) : List.of();
+    }
+
+    /** Whether it adds many partitions. Such jobs run after all repetitions of the others, one job after the other. */
+    boolean changesCluster() {
+        return compareTo(FAN_OUT_FULL) >= 0 && compareTo(SPARSE) <= 0;
+    }
+
+    boolean runsOn(String system) {
+        return switch (this) {
+            case FLOOR -> false;
+            case FAN_OUT_FULL, FAN_OUT, SPARSE -> !system.equals(Settings.BASELINE);
+            default -> !usesGrpc() || !system.equals(Settings.KAFKA);
+        };
     }
 
     /** Whether it is a load that leaves the cluster as it was. */
@@ -55,7 +81,8 @@ enum Job {
         return switch (this) {
             case PRODUCE_100B_16K, GRPC_100B_16K -> new Shape(100, 16 << 10, false);
             case PRODUCE_100B_256K -> new Shape(100, 256 << 10, false);
-            case PRODUCE_1K_256K, FLOOR, CONSUME_HOT, GRPC_CONSUME, CONSUME_SEALED -> new Shape(1024, 256 << 10, false);
+            case PRODUCE_1K_256K, FLOOR, CONSUME_HOT, GRPC_CONSUME, CONSUME_SEALED, THREADS_CONSUME ->
+                new Shape(1024, 256 << 10, false);
             default -> new Shape(1024, 16 << 10, this == ZSTD);
         };
     }

@@ -2,12 +2,12 @@ package io.tidemark.bench.compare;
 
 import io.tidemark.bench.probe.Address;
 import io.tidemark.bench.probe.Consume;
+import io.tidemark.bench.probe.EndToEnd;
 import io.tidemark.bench.probe.Kill;
 import io.tidemark.bench.probe.Produce;
 import io.tidemark.bench.probe.Window;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -17,13 +17,25 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Runs jobs on one running cluster. A topic that is written in a window is deleted afterwards, except the large one. */
+/** Runs jobs on one running cluster. A topic that is written in a window is deleted afterwards, except those of many partitions. */
 final class JobRunner {
     /** Each connects to all three brokers. */
     private static final int MANY_PRODUCERS = 34;
 
     /** A consumer reads this share of a partition. The rest is longer than a sealed segment, and than a prefetch. */
     private static final double READ_SHARE = 0.8;
+
+    private static final String MANY_TOPIC = "many";
+    private static final String FAN_OUT_TOPIC = "fan-out";
+
+    /** Each has a partition of its own. */
+    private static final int FAN_OUT_PRODUCERS = 64;
+
+    private static final int FAN_OUT_GROUPS = 8;
+    private static final int SPARSE_WRITTEN_PARTITIONS = 10;
+
+    /** So few that each record is a produce and a fetch of its own, in both systems. */
+    private static final int SPARSE_PER_SECOND = 100;
 
     private static final int FOLLOWER_WATCH_SECONDS = 8;
 
@@ -34,9 +46,9 @@ final class JobRunner {
     private final ClusterAdmin admin;
     private final Set<String> keptTopics = new HashSet<>();
     private final Map<Integer, Long> sparedUntilMs = new TreeMap<>();
+    private final Map<Job, Double> rates = new EnumMap<>(Job.class);
     private final long startedNs;
     private int topics;
-    private double fullLoad;
 
     /**
      * One run of a job.
@@ -63,18 +75,13 @@ final class JobRunner {
         return contender;
     }
 
-    /** Records per second in the latest run of {@link Job#FULL_LOAD}; 0 before the first. */
-    double fullLoad() {
-        return fullLoad;
-    }
-
-    /** Whether the job can run on this system. */
-    boolean supports(Job job) {
-        return job != Job.FLOOR && (!job.usesGrpc() || contender.name().equals(Settings.TIDEMARK));
+    /** Records per second in the latest run of the job; 0 before the first. */
+    double rate(Job job) {
+        return rates.getOrDefault(job, 0.0);
     }
 
     CpuMeter meter() throws IOException {
-        return instruments.meter(clusterPids(), client.pid());
+        return instruments.meter(contender.pids(), client.pid());
     }
 
     /** @throws JobFailure if it gives no sample */
@@ -87,6 +94,10 @@ final class JobRunner {
                         "sealed",
                         Map.of("segment.bytes", "" + run.workload().sealedSegmentBytes()));
             case PARTITIONS -> produceToMany(run);
+            case FAN_OUT_FULL, FAN_OUT -> fanOut(run);
+            case SPARSE -> sparse(run);
+            case THREADS_CONSUME, THREADS_PRODUCE, THREADS_TRANSACTIONS, THREADS_TLS ->
+                new ThreadsRunner(contender, client, tool, instruments, admin).run(run.id(), run.workload());
             case MEMORY -> memory(run);
             case FAILOVER_LEADER -> failover(run, "LEADER");
             case FAILOVER_CONTROLLER -> failover(run, "LEADER_AND_CONTROLLER");
@@ -95,11 +106,26 @@ final class JobRunner {
         };
     }
 
-    private Sample produce(Run run) throws IOException, InterruptedException {
-        int perSecond = run.job().isAtHalfLoad() ? run.perSecond() : 0;
-        if (run.job().isAtHalfLoad() && perSecond == 0) {
-            throw new JobFailure("half load is unknown, because " + Job.FULL_LOAD.key() + " failed");
+    /** Deletes the topics of many partitions, so that the next job does not pay for their replication. */
+    void deleteLargeTopics() throws IOException, InterruptedException {
+        for (String topic : List.of(FAN_OUT_TOPIC, MANY_TOPIC)) {
+            if (keptTopics.remove(topic)) {
+                delete(topic);
+            }
         }
+    }
+
+    /** 0 for full speed. */
+    private static int perSecond(Run run) {
+        if (run.job().isAtHalfLoad() && run.perSecond() == 0) {
+            throw new JobFailure(
+                    "half load is unknown, because " + run.job().fullLoad().key() + " failed");
+        }
+        return run.job().isAtHalfLoad() ? run.perSecond() : 0;
+    }
+
+    private Sample produce(Run run) throws IOException, InterruptedException {
+        int perSecond = perSecond(run);
         String topic = newTopic(Workload.PARTITIONS);
         try {
             return measure(run, "produce", new Produce(topic, 0, 1, run.job().shape(), perSecond, Long.MAX_VALUE));
@@ -110,13 +136,51 @@ final class JobRunner {
 
     private Sample produceToMany(Run run) throws IOException, InterruptedException {
         int partitions = run.workload().manyPartitions();
-        Produce load = new Produce("many", partitions, MANY_PRODUCERS, run.job().shape(), 0, Long.MAX_VALUE);
+        Produce load =
+                new Produce(MANY_TOPIC, partitions, MANY_PRODUCERS, run.job().shape(), 0, Long.MAX_VALUE);
         if (keptTopics.add(load.topic())) {
             admin.create(load.topic(), partitions, Map.of());
             // The first batch of a partition costs more, and the warm-up had no such load.
             measure(new Run(run.id(), run.workload(), 0, false), "produce", load);
         }
         return measure(run, "produce", load);
+    }
+
+    private Sample fanOut(Run run) throws IOException, InterruptedException {
+        Produce.Shape shape = run.job().shape();
+        int partitions = FAN_OUT_PRODUCERS;
+        var load = new EndToEnd.Load(
+                FAN_OUT_TOPIC,
+                partitions,
+                partitions,
+                shape.recordsPerBatch(),
+                FAN_OUT_PRODUCERS,
+                FAN_OUT_GROUPS,
+                shape,
+                perSecond(run));
+        if (keptTopics.add(load.topic())) {
+            admin.create(load.topic(), partitions, Map.of());
+        }
+        return measure(run, "end-to-end", load);
+    }
+
+    /** With one replica, so that the figure is of the consumer's fetches and not of the followers'. */
+    private Sample sparse(Run run) throws IOException, InterruptedException {
+        int partitions = run.workload().sparsePartitions();
+        var load = new EndToEnd.Load(
+                "sparse",
+                partitions,
+                SPARSE_WRITTEN_PARTITIONS,
+                1,
+                1,
+                0,
+                run.job().shape(),
+                SPARSE_PER_SECOND);
+        if (keptTopics.add(load.topic())) {
+            admin.create(load.topic(), partitions, 1, Map.of("min.insync.replicas", "1"));
+            measure(new Run(run.id(), run.workload().forFirstRun(), 0, false), "end-to-end", load);
+        }
+        return measure(run, "end-to-end", load);
     }
 
     private Sample consume(Run run, String topic, Map<String, String> configs)
@@ -143,7 +207,7 @@ final class JobRunner {
         }
         // Waiting would let cold brokers finish compiling.
         if (run.counts() && run.id().phase() != Phase.COLD) {
-            instruments.awaitQuiet(clusterPids(), client.pid());
+            instruments.awaitQuiet(contender.pids(), client.pid());
         }
         client.call(command, contender.address(run.job().usesGrpc()), load);
         instruments.sleep(run.workload().settle());
@@ -163,9 +227,7 @@ final class JobRunner {
         if (result.records() == 0 && run.counts()) {
             throw new JobFailure("no record was acknowledged or received within the window");
         }
-        if (run.job() == Job.FULL_LOAD) {
-            fullLoad = result.records() / result.seconds();
-        }
+        rates.put(run.job(), result.records() / result.seconds());
         Map<Metric, Double> values = Metric.of(run.job(), result, usage);
         values.put(Metric.AGE_SECONDS, ageSeconds);
         return new Sample(run.id(), values, usage);
@@ -176,11 +238,11 @@ final class JobRunner {
         String topic = newTopic(Workload.REPLICAS);
         Kill kill =
                 new Kill(topic, kind, Workload.REPLICAS, FOLLOWER_WATCH_SECONDS, contender.brokerPids(), sparedUntilMs);
-        Address address = contender.address(contender.name().equals(Settings.TIDEMARK));
+        Address address = contender.address(!contender.name().equals(Settings.KAFKA));
         Kill.Result result;
         Usage usage;
         try {
-            instruments.awaitQuiet(clusterPids(), client.pid());
+            instruments.awaitQuiet(contender.pids(), client.pid());
             CpuMeter meter = meter();
             result = client.call(Kill.Result.class, meter::sample, "kill", address, kill);
             usage = meter.usage();
@@ -228,12 +290,6 @@ final class JobRunner {
                 .filter(OptionalDouble::isPresent)
                 .mapToDouble(OptionalDouble::getAsDouble)
                 .max();
-    }
-
-    private Collection<Long> clusterPids() {
-        Collection<Long> pids = new ArrayList<>(contender.brokerPids().values());
-        pids.addAll(contender.coordinationPids());
-        return pids;
     }
 
     private String newTopic(int partitions) throws IOException, InterruptedException {

@@ -45,6 +45,8 @@ final class JsonReport {
         json.add(system.equals(Settings.TIDEMARK) ? "reference" : system, tree(summary.reference()));
         json.add("tidemark", tree(summary.tidemark()));
         json.add("ratio", tree(summary.ratio()));
+        json.add("baseline", tree(summary.baseline()));
+        json.add("baselineRatio", tree(summary.baselineRatio()));
         json.add("met", tree(summary.isMet()));
         return json;
     }
@@ -68,6 +70,7 @@ final class JsonReport {
         json.add("values", values);
         json.add("clusterSeconds", GSON.toJsonTree(sample.usage().cluster()));
         json.add("threadSeconds", GSON.toJsonTree(sample.usage().threads()));
+        json.add("threadShares", tree(Optional.ofNullable(sample.threads())));
         return json;
     }
 }

@@ -96,14 +96,15 @@ final class KafkaContender implements Contender {
     }
 
     private void launch(int id) throws IOException {
-        List<String> flags = List.of(
+        List<String> flags = new ArrayList<>(List.of(
                 "-Xms" + plan.heap(),
                 "-Xmx" + plan.heap(),
                 "-XX:+UseG1GC",
                 "-XX:MaxGCPauseMillis=20",
                 "-XX:InitiatingHeapOccupancyPercent=35",
                 "-XX:+ExplicitGCInvokesConcurrent",
-                "-Djava.awt.headless=true");
+                "-Djava.awt.headless=true"));
+        flags.addAll(plan.jvmFlags());
         List<String> command = kafka(flags, "kafka.Kafka", config(id).toString());
         Detached broker = Detached.start(command, node(id), config(id).toString());
         brokers.put(id, broker);

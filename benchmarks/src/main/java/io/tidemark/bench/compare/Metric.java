@@ -15,6 +15,11 @@ enum Metric {
     MAX_MS("maxMs", "ms", 2),
     BROKER_CPU_SECONDS_PER_GB("brokerCpuSecondsPerGb", "s/GB", 2),
     CLIENT_CPU_SECONDS_PER_GB("clientCpuSecondsPerGb", "s/GB", 2),
+    BROKER_CPU_MS_PER_SECOND("brokerCpuMsPerSecond", "ms/s", 0),
+    BUSIEST_THREAD_PERCENT("busiestThreadPercent", "%", 1),
+    DATA_PATH_CPU_SECONDS_PER_GB("dataPathCpuSecondsPerGb", "s/GB", 2),
+    DATA_PATH_CPU_MS_PER_TRANSACTION("dataPathCpuMsPerTransaction", "ms/transaction", 2),
+    TRANSACTIONS_PER_SECOND("transactionsPerSecond", "transactions/s", 0),
     AGE_SECONDS("clusterAgeSeconds", "s", 0),
     WARM_UP_SECONDS("warmUpSeconds", "s", 0),
     MEASURED_MS("measuredMs", "ms", 0),
@@ -42,6 +47,9 @@ enum Metric {
         values.put(MEBIBYTES_PER_SECOND, bytesPerSecond / (1 << 20));
         values.put(BROKER_CPU_SECONDS_PER_GB, usage.cluster().total() / gigabytes);
         values.put(CLIENT_CPU_SECONDS_PER_GB, usage.clientSeconds() / gigabytes);
+        if (job == Job.SPARSE) {
+            values.put(BROKER_CPU_MS_PER_SECOND, 1000 * usage.cluster().total() / usage.wallSeconds());
+        }
         if (job.isAtHalfLoad()) {
             values.put(P50_MS, result.p50Ms());
             values.put(P99_MS, result.p99Ms());
@@ -51,8 +59,27 @@ enum Metric {
         return values;
     }
 
+    /** The figures of a window of {@link Phase#THREADS}. */
+    static Map<Metric, Double> of(Job job, Window.Result result, ThreadShares shares) {
+        Map<Metric, Double> values = new EnumMap<>(Metric.class);
+        values.put(BUSIEST_THREAD_PERCENT, shares.busiest().percent());
+        if (job == Job.THREADS_TRANSACTIONS) {
+            values.put(TRANSACTIONS_PER_SECOND, result.records() / result.seconds());
+            values.put(DATA_PATH_CPU_MS_PER_TRANSACTION, 1000 * shares.dataPathSeconds() / result.records());
+        } else {
+            double bytes = (double) result.records() * job.shape().recordBytes();
+            values.put(MEBIBYTES_PER_SECOND, bytes / (1 << 20) / result.seconds());
+            values.put(DATA_PATH_CPU_SECONDS_PER_GB, shares.dataPathSeconds() / (bytes / 1e9));
+        }
+        return values;
+    }
+
     String key() {
         return key;
+    }
+
+    boolean isMoreBetter() {
+        return this == RECORDS_PER_SECOND || this == MEBIBYTES_PER_SECOND || this == TRANSACTIONS_PER_SECOND;
     }
 
     String unit() {

@@ -7,7 +7,8 @@ enum Phase {
     COLD("Cold: the first minute of fresh brokers"),
     STEADY("Steady"),
     TLS("Mutual TLS, on clusters of their own"),
-    FAILOVER("Failover, on clusters of their own");
+    FAILOVER("Failover, on clusters of their own"),
+    THREADS("Threads: brokers that count 32 processors, 64 connections to each, 96 partitions");
 
     final String title;
 

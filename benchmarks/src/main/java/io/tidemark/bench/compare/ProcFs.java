@@ -27,6 +27,11 @@ final class ProcFs {
         static final Ticks NONE = new Ticks("", 0, 0);
     }
 
+    /** How long a thread has run. Ticks are too coarse for the shares of a hundred threads. */
+    record RunTime(String name, long ns) {
+        static final RunTime NONE = new RunTime("", 0);
+    }
+
     ProcFs(Path root) {
         this.root = root;
     }
@@ -61,6 +66,24 @@ final class ProcFs {
             return threads;
         } catch (IOException | UncheckedIOException gone) {
             return Map.of();
+        }
+    }
+
+    /** The threads of a process by their ids, as the scheduler counts them; none if it is gone. */
+    Map<Long, RunTime> runTimes(long pid) {
+        Map<Long, RunTime> times = new HashMap<>();
+        threads(pid)
+                .forEach((id, ticks) -> runNs(root.resolve(pid + "/task/" + id))
+                        .ifPresent(ns -> times.put(id, new RunTime(ticks.name(), ns))));
+        return times;
+    }
+
+    private static Optional<Long> runNs(Path task) {
+        try {
+            return Optional.of(
+                    Long.valueOf(Files.readString(task.resolve("schedstat")).split(" ", -1)[0]));
+        } catch (IOException gone) {
+            return Optional.empty();
         }
     }
 

@@ -10,12 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param values empty if it failed
  * @param usage of the processors within its window
+ * @param threads in {@link Phase#THREADS}
  * @param failure why there are no values
  */
 record Sample(
         Id id,
         Map<Metric, Double> values,
         Usage usage,
+        @Nullable ThreadShares threads,
         @Nullable String failure) {
     /** @param repetition from 1 */
     record Id(Phase phase, String system, Job job, int repetition) {
@@ -31,10 +33,10 @@ record Sample(
     }
 
     Sample(Id id, Map<Metric, Double> values, Usage usage) {
-        this(id, values, usage, null);
+        this(id, values, usage, null, null);
     }
 
     static Sample failed(Id id, JobFailure why) {
-        return new Sample(id, Map.of(), Usage.NONE, String.valueOf(why.getMessage()));
+        return new Sample(id, Map.of(), Usage.NONE, null, String.valueOf(why.getMessage()));
     }
 }

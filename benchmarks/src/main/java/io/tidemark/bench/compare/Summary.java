@@ -10,8 +10,15 @@ import java.util.TreeMap;
  * What the samples say about a row. Pure.
  *
  * @param ratio ours to the reference: of the medians, with the spread of the repetitions, each against its own partner
+ * @param baselineRatio the same to the baseline
  */
-record Summary(Row row, Optional<Figures> reference, Optional<Figures> tidemark, Optional<Spread> ratio) {
+record Summary(
+        Row row,
+        Optional<Figures> reference,
+        Optional<Figures> tidemark,
+        Optional<Spread> ratio,
+        Optional<Figures> baseline,
+        Optional<Spread> baselineRatio) {
     /**
      * Figures of several repetitions.
      *
@@ -37,8 +44,14 @@ record Summary(Row row, Optional<Figures> reference, Optional<Figures> tidemark,
     private static Summary of(Row row, List<Sample> samples) {
         List<Sample> theirs = select(row.phase(), row.reference(), samples);
         List<Sample> ours = select(row.phase(), new Row.Series(Settings.TIDEMARK, row.job()), samples);
+        List<Sample> older = select(row.phase(), new Row.Series(Settings.BASELINE, row.job()), samples);
         return new Summary(
-                row, figures(row, theirs), figures(row, ours), ratio(values(row, ours), values(row, theirs)));
+                row,
+                figures(row, theirs),
+                figures(row, ours),
+                ratio(values(row, ours), values(row, theirs)),
+                figures(row, older),
+                ratio(values(row, ours), values(row, older)));
     }
 
     /** Repetition 0 is the warm-up. */
@@ -103,11 +116,11 @@ record Summary(Row row, Optional<Figures> reference, Optional<Figures> tidemark,
 
     /** Whether the target is met; empty where that cannot be said. */
     Optional<Boolean> isMet() {
-        Target target = row.target();
-        if (tidemark.isEmpty() || (ratio.isEmpty() && target.kind() != Target.Kind.VALUE_AT_MOST)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                target.isMet(tidemark.get().median(), ratio.map(Spread::median).orElse(Double.NaN)));
+        Optional<Double> figure = switch (row.target().kind()) {
+            case RATIO_AT_LEAST, RATIO_AT_MOST -> ratio.map(Spread::median);
+            case BASELINE_AT_LEAST, BASELINE_AT_MOST -> baselineRatio.map(Spread::median);
+            case VALUE_AT_MOST -> tidemark.map(Figures::median);
+        };
+        return figure.map(row.target()::isMet);
     }
 }

@@ -2,26 +2,17 @@ package io.tidemark.bench.compare;
 
 import io.tidemark.bench.compare.Summary.Figures;
 import io.tidemark.bench.report.Columns;
+import io.tidemark.bench.report.Spread;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** One table for each phase, with notes: columns for a terminal, or Markdown. Pure. */
 final class Table {
-    private static final List<String> HEADER = List.of(
-            "row",
-            "unit",
-            "Kafka median (min-max)",
-            "Tidemark median (min-max)",
-            "ratio (min-max)",
-            "target",
-            "met",
-            "compilers % K/T",
-            "other load % K/T");
     private static final String NOTHING = "-";
 
     private final List<Row> rows;
@@ -32,21 +23,41 @@ final class Table {
         this.samples = samples;
     }
 
-    private static List<String> cells(Summary summary) {
+    private static List<String> header(boolean withBaseline) {
+        List<String> header = new ArrayList<>(
+                List.of("row", "unit", "Kafka median (min-max)", "Tidemark median (min-max)", "ratio (min-max)"));
+        if (withBaseline) {
+            header.addAll(List.of("baseline median (min-max)", "ratio to baseline (min-max)"));
+        }
+        String systems = withBaseline ? "K/T/B" : "K/T";
+        header.addAll(List.of("target", "met", "compilers % " + systems, "other load % " + systems));
+        return header;
+    }
+
+    private static List<String> cells(Summary summary, boolean withBaseline) {
         Metric metric = summary.row().metric();
-        return List.of(
+        List<Optional<Figures>> systems = new ArrayList<>(List.of(summary.reference(), summary.tidemark()));
+        List<String> cells = new ArrayList<>(List.of(
                 summary.row().title(),
                 metric.unit(),
                 figures(summary.reference(), metric),
                 figures(summary.tidemark(), metric),
-                summary.ratio()
-                        .map(ratio -> String.format(
-                                Locale.ROOT, "%.2fx (%.2f-%.2f)", ratio.median(), ratio.min(), ratio.max()))
-                        .orElse(NOTHING),
+                ratio(summary.ratio())));
+        if (withBaseline) {
+            systems.add(summary.baseline());
+            cells.addAll(List.of(figures(summary.baseline(), metric), ratio(summary.baselineRatio())));
+        }
+        cells.addAll(List.of(
                 summary.row().target().text(metric),
                 summary.isMet().map(met -> met ? "yes" : "no").orElse(NOTHING),
-                percents(summary, Figures::maxCompilerPercent),
-                percents(summary, Figures::maxOtherPercent));
+                percents(systems, Figures::maxCompilerPercent),
+                percents(systems, Figures::maxOtherPercent)));
+        return cells;
+    }
+
+    private static String ratio(Optional<Spread> ratio) {
+        return ratio.map(each -> String.format(Locale.ROOT, "%.2fx (%.2f-%.2f)", each.median(), each.min(), each.max()))
+                .orElse(NOTHING);
     }
 
     private static String figures(Optional<Figures> figures, Metric metric) {
@@ -56,8 +67,8 @@ final class Table {
                 .orElse(NOTHING);
     }
 
-    private static String percents(Summary summary, ToDoubleFunction<Figures> percent) {
-        return Stream.of(summary.reference(), summary.tidemark())
+    private static String percents(List<Optional<Figures>> systems, ToDoubleFunction<Figures> percent) {
+        return systems.stream()
                 .map(figures -> figures.map(each -> Long.toString(Math.round(percent.applyAsDouble(each))))
                         .orElse(NOTHING))
                 .collect(Collectors.joining("/"));
@@ -75,39 +86,19 @@ final class Table {
         StringBuilder text = new StringBuilder();
         for (Phase phase : rows.stream().map(Row::phase).distinct().toList()) {
             List<Row> own = rows.stream().filter(row -> row.phase() == phase).toList();
+            List<Summary> summaries = Summary.of(own, samples);
+            boolean withBaseline =
+                    summaries.stream().anyMatch(each -> each.baseline().isPresent());
             Columns columns = new Columns(
-                    HEADER, Summary.of(own, samples).stream().map(Table::cells).toList());
+                    header(withBaseline),
+                    summaries.stream().map(each -> cells(each, withBaseline)).toList());
             text.append(heading + phase.title + "\n\n" + format.apply(columns) + "\n");
             String notes = samples.stream()
                     .filter(sample -> sample.id().phase() == phase)
-                    .flatMap(Table::note)
+                    .flatMap(Notes::of)
                     .collect(Collectors.joining());
             text.append(notes.isEmpty() ? "" : notes + "\n");
         }
         return text.toString();
-    }
-
-    private static Stream<String> note(Sample sample) {
-        Sample.Id id = sample.id();
-        if (sample.failure() != null) {
-            return Stream.of("- " + id.key() + " failed: " + sample.failure() + "\n");
-        }
-        if (id.job() == Job.WARM_UP) {
-            return Stream.of(String.format(
-                    Locale.ROOT,
-                    "- %s was %s after %.0f s of warm-up: compiler threads at %.1f %%.\n",
-                    id.system(),
-                    sample.usage().isSteady() ? "steady" : "NOT steady",
-                    sample.values().get(Metric.WARM_UP_SECONDS),
-                    sample.usage().compilerPercent()));
-        }
-        return id.job() == Job.LATENCY
-                ? Stream.of(String.format(
-                        Locale.ROOT,
-                        "- Half load, repetition %d: %s acknowledged %,.0f records/s.\n",
-                        id.repetition(),
-                        id.system(),
-                        sample.values().get(Metric.RECORDS_PER_SECOND)))
-                : Stream.empty();
     }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,6 +21,12 @@ import java.util.TreeMap;
 final class TidemarkContender implements Contender {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
 
+    /** The script makes its copy of {@code bin/tidemark-server} read these, so that they reach the brokers alone. */
+    static final String JAVA_VARIABLE = "BROKER_JAVA_HOME";
+
+    static final String FLAGS_VARIABLE = "BROKER_OPTS";
+
+    private final String name;
     private final Path directory;
     private final ClusterPlan plan;
     private final Tool tool;
@@ -32,7 +39,8 @@ final class TidemarkContender implements Contender {
     private volatile List<Long> coordination = List.of();
 
     /** @param directory of the cluster, which does not exist yet */
-    TidemarkContender(Path directory, ClusterPlan plan, Tool tool, ProcFs proc) {
+    TidemarkContender(String name, Path directory, ClusterPlan plan, Tool tool, ProcFs proc) {
+        this.name = name;
         this.directory = directory;
         this.plan = plan;
         this.zooKeepers = plan.tuning().zooKeepers();
@@ -43,7 +51,7 @@ final class TidemarkContender implements Contender {
 
     @Override
     public String name() {
-        return Settings.TIDEMARK;
+        return name;
     }
 
     @Override
@@ -157,7 +165,9 @@ final class TidemarkContender implements Contender {
     private List<String> cli(String... words) {
         List<String> command = new ArrayList<>();
         command.add("env");
-        plan.tuning().environment().forEach((name, value) -> command.add(name + "=" + value));
+        Map<String, String> environment = new TreeMap<>(plan.tuning().environment());
+        plan.jvmFlags().forEach(flag -> environment.merge(FLAGS_VARIABLE, flag, (some, more) -> some + " " + more));
+        environment.forEach((variable, value) -> command.add(variable + "=" + value));
         command.add(plan.distribution().resolve("bin/tidemark").toString());
         command.addAll(List.of(words));
         return command;

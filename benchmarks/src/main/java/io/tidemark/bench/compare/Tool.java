@@ -32,7 +32,7 @@ final class Tool {
      * @throws JobFailure if it ends with another status than 0, or not within {@code limit}: then it is killed
      */
     void run(String name, List<String> command, Duration limit) throws IOException, InterruptedException {
-        Path out = logs.resolve(name + ".out");
+        Path out = output(name);
         Path err = logs.resolve(name + ".err");
         requireOpen();
         Process process = new ProcessBuilder(command)
@@ -52,6 +52,11 @@ final class Tool {
         if (process.exitValue() != 0) {
             throw new JobFailure(name + " exited with status " + process.exitValue() + lastLines(err));
         }
+    }
+
+    /** Holds the standard output of the latest command of that name. */
+    Path output(String name) {
+        return logs.resolve(name + ".out");
     }
 
     /** From now on runs nothing, and kills what runs. Thread-safe; for the end of the process. */

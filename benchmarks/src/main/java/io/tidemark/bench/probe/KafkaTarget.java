@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Either system through Kafka's client. */
+/** Either system through Kafka's client. Any thread may open producers and consumers. */
 final class KafkaTarget implements ProbeTarget {
     private final Address address;
     private final Admin admin;
@@ -60,13 +60,23 @@ final class KafkaTarget implements ProbeTarget {
 
     @Override
     public RecordSource read(String topic, int partitions) {
+        return read(topic, IntStream.range(0, partitions).boxed().toList());
+    }
+
+    RecordSource read(String topic, List<Integer> partitions) {
         var consumer =
                 new KafkaConsumer<>(address.kafkaConfig(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        consumer.assign(IntStream.range(0, partitions)
-                .mapToObj(each -> new TopicPartition(topic, each))
-                .toList());
+        consumer.assign(
+                partitions.stream().map(each -> new TopicPartition(topic, each)).toList());
         consumer.assignment().forEach(each -> consumer.seek(each, 0));
         return new Source(consumer, topic);
+    }
+
+    /** A transactional producer with the client's default settings. */
+    KafkaProducer<byte[], byte[]> transactional(String id) {
+        Map<String, Object> config = address.kafkaConfig();
+        config.put("transactional.id", id);
+        return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     /** {@code describeCluster} names any broker as controller; the quorum knows. */

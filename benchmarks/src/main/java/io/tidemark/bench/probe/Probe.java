@@ -11,28 +11,35 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /**
  * The client process. It lives through all rows, so that its code stays compiled. A request is a line of standard input: a
  * command and its arguments in JSON, separated by tabs. The response is a line of JSON; {@code error} says what failed.
  *
  * <pre>
- *   produce   Address Produce     starts a load, and responds when its first record is through
- *   consume   Address Consume
- *   begin, end                    of the load's window; the load stops after the end
- *   result                        waits until the load has stopped; Window.Result
- *   kill      Address Kill        Kill.Result
+ *   produce     Address Produce         starts a load, and responds when its first record is through
+ *   consume     Address Consume
+ *   end-to-end  Address EndToEnd.Load
+ *   many        Address ManyClients
+ *   begin, end                          of the load's window; the load stops after the end
+ *   pause                               ends the window early; a load at full speed goes on until the end
+ *   result                              waits until the load has stopped; Window.Result
+ *   kill        Address Kill            Kill.Result
  * </pre>
  */
 public final class Probe {
     private static final int LOOK_AGAIN_MS = 10;
-    private static final int START_LIMIT_MS = 60_000;
+    private static final int START_LIMIT_MS = 120_000;
 
     private final Gson gson = new Gson();
     private final Clock clock = new SystemClock();
     private Window window = new Window(clock);
     private Thread load = new Thread("probe-load");
+
+    /** Runs until the window is over. */
+    private interface Load {
+        void run() throws ExecutionException, InterruptedException, TimeoutException;
+    }
 
     private Probe() {}
 
@@ -58,26 +65,20 @@ public final class Probe {
 
     private Object run(String[] request) throws ExecutionException, InterruptedException, TimeoutException {
         switch (request[0]) {
-            case "produce" -> {
-                Produce produce = gson.fromJson(request[2], Produce.class);
-                start(request[1], target -> produce.run(target::open, window, clock, LockSupport::parkNanos));
-            }
-            case "consume" -> {
-                Consume consume = gson.fromJson(request[2], Consume.class);
-                start(request[1], target -> {
-                    try (RecordSource source = target.read(consume.topic(), consume.partitions())) {
-                        consume.run(source, window);
-                    }
-                });
-            }
+            case "produce" -> start(() -> produce(address(request), gson.fromJson(request[2], Produce.class)));
+            case "consume" -> start(() -> consume(address(request), gson.fromJson(request[2], Consume.class)));
+            case "end-to-end" ->
+                start(() -> endToEnd(address(request), gson.fromJson(request[2], EndToEnd.Load.class)));
+            case "many" -> start(() -> many(address(request), gson.fromJson(request[2], ManyClients.class)));
             case "begin" -> window.begin();
+            case "pause" -> window.pause();
             case "end" -> window.end();
             case "result" -> {
                 load.join();
                 return window.result();
             }
             case "kill" -> {
-                try (ProbeTarget target = connect(request[1])) {
+                try (ProbeTarget target = connect(address(request))) {
                     return gson.fromJson(request[2], Kill.class).run(target, clock);
                 }
             }
@@ -86,12 +87,51 @@ public final class Probe {
         return Map.of();
     }
 
-    private void start(String address, Consumer<ProbeTarget> work) throws InterruptedException {
+    private void produce(Address address, Produce produce) {
+        try (ProbeTarget target = connect(address)) {
+            produce.run(target::open, window, clock, LockSupport::parkNanos);
+        }
+    }
+
+    private void consume(Address address, Consume consume) {
+        try (ProbeTarget target = connect(address);
+                RecordSource source = target.read(consume.topic(), consume.partitions())) {
+            consume.run(source, window);
+        }
+    }
+
+    private void endToEnd(Address address, EndToEnd.Load plan) throws InterruptedException {
+        // New groups, which have no committed offsets.
+        String groups = plan.topic() + "-" + clock.wallMs() + "-";
+        Window current = window;
+        try (KafkaTarget target = new KafkaTarget(address)) {
+            new EndToEnd(plan, current, clock, LockSupport::parkNanos)
+                    .run(
+                            target::open,
+                            number -> KafkaSubscriber.open(
+                                    address,
+                                    plan.topic(),
+                                    plan.partitions(),
+                                    plan.groups() == 0 ? null : groups + number,
+                                    current));
+        }
+    }
+
+    private void many(Address address, ManyClients clients)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        try (KafkaTarget target = new KafkaTarget(address)) {
+            clients.run(target, window);
+        }
+    }
+
+    private void start(Load work) throws InterruptedException {
         window = new Window(clock);
         load = new Thread(
                 () -> {
-                    try (ProbeTarget target = connect(address)) {
-                        work.accept(target);
+                    try {
+                        work.run();
+                    } catch (ExecutionException | InterruptedException | TimeoutException e) {
+                        window.fail(e);
                     }
                 },
                 "probe-load");
@@ -105,8 +145,11 @@ public final class Probe {
         }
     }
 
-    private ProbeTarget connect(String json) {
-        Address address = gson.fromJson(json, Address.class);
+    private Address address(String[] request) {
+        return gson.fromJson(request[1], Address.class);
+    }
+
+    private static ProbeTarget connect(Address address) {
         return address.grpc() ? new TidemarkTarget(address.bootstrap()) : new KafkaTarget(address);
     }
 }

@@ -25,7 +25,12 @@ public record Produce(String topic, int partitions, int producers, Shape shape, 
     private static final int RECORD_OVERHEAD_BYTES = 10;
 
     /** The records and batches. */
-    public record Shape(int recordBytes, int batchBytes, boolean zstd) {}
+    public record Shape(int recordBytes, int batchBytes, boolean zstd) {
+        /** How many records fill a batch, uncompressed. */
+        public int recordsPerBatch() {
+            return (batchBytes - BATCH_OVERHEAD_BYTES) / (recordBytes + RECORD_OVERHEAD_BYTES);
+        }
+    }
 
     /**
      * Sends until the window is over, and waits for the responses.
@@ -52,7 +57,7 @@ public record Produce(String topic, int partitions, int producers, Shape shape, 
 
     private long send(List<RecordSink> sinks, Window window, Clock clock, LongConsumer pauseNs) {
         List<byte[]> values = Payloads.of(shape.recordBytes());
-        int perBatch = (shape.batchBytes() - BATCH_OVERHEAD_BYTES) / (shape.recordBytes() + RECORD_OVERHEAD_BYTES);
+        int perBatch = shape.recordsPerBatch();
         RecordSink.Answer answer = window::acknowledged;
         long startNs = clock.monotonicNs();
         long sent = 0;

@@ -15,6 +15,7 @@ public final class Window {
     private final Histogram latencyNs = new SynchronizedHistogram(3);
     private volatile long beginNs = Long.MAX_VALUE;
     private volatile long endNs = Long.MAX_VALUE;
+    private volatile boolean isEnded;
     private long records;
 
     /**
@@ -34,19 +35,31 @@ public final class Window {
         records = -completed.get();
     }
 
+    /** Ends the measurement, but not the load. */
+    void pause() {
+        if (endNs == Long.MAX_VALUE) {
+            endNs = clock.monotonicNs();
+            records += completed.get();
+        }
+    }
+
     void end() {
-        endNs = clock.monotonicNs();
-        records += completed.get();
+        pause();
+        isEnded = true;
     }
 
     /** Whether the load is to stop now. */
     boolean isOver() {
-        return endNs != Long.MAX_VALUE || firstFailure.get() != null;
+        return isEnded || hasFailed();
     }
 
     /** Whether a record that is due then need not be sent. A sender that lags behind still sends what was due earlier. */
     boolean isOverAt(long dueNs) {
-        return dueNs >= endNs || firstFailure.get() != null;
+        return dueNs >= endNs || hasFailed();
+    }
+
+    boolean hasFailed() {
+        return firstFailure.get() != null;
     }
 
     void received(int count) {
@@ -63,6 +76,11 @@ public final class Window {
 
     void acknowledged(long dueNs, @Nullable Exception failure) {
         acknowledged(failure);
+        time(dueNs);
+    }
+
+    /** Notes the latency of a record that has just arrived. */
+    void time(long dueNs) {
         if (dueNs >= beginNs && dueNs < endNs) {
             latencyNs.recordValue(Math.max(0, clock.monotonicNs() - dueNs));
         }
@@ -75,6 +93,12 @@ public final class Window {
 
     void fail(Throwable failure) {
         firstFailure.compareAndSet(null, failure);
+    }
+
+    void failIf(@Nullable Exception failure) {
+        if (failure != null) {
+            fail(failure);
+        }
     }
 
     /** @throws IllegalStateException if anything failed, before and after the window too */

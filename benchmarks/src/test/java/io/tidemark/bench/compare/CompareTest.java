@@ -32,12 +32,27 @@ final class CompareTest {
         "--reps=0, must be at least 1",
         "--quiet-percent=-1, must not be negative",
         "--quiet-wait=-1, must not be negative",
+        "--threads-warm-up=-1, must not be negative",
+        "--kills=0, must be at least 1",
+        "--profile-locks, needs a row of the threads phase",
         "--broker-heap=1GB, take a size",
         "--client-heap=0, take a size"
     })
     void shouldRefuseABadOption(String option, String message) {
         assertThat(check(directory, option)).isEqualTo(2);
         assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(message);
+    }
+
+    @Test
+    void shouldRunTheThreadsPhaseWhenItOrItsRowsAreNamed() {
+        assertThat(check(directory, "--profile-locks", "--phases=THREADS")).isZero();
+        assertThat(check(directory, "--profile-locks", "--rows=threads-tls")).isZero();
+    }
+
+    @Test
+    void shouldRefuseABaselineThatWouldNotRun() {
+        assertThat(check(directory, "--baseline=" + directory, "--phases=COLD")).isEqualTo(2);
+        assertThat(errors.toString()).startsWith("--baseline needs a row of the steady phase");
     }
 
     @Test

@@ -55,6 +55,17 @@ final class ProcFsTest {
     }
 
     @Test
+    void shouldReadTheNanosecondsOfEachThreadThatIsStillThere() throws IOException {
+        // given
+        task("4711/task/1", "kafka-io-3-1", 1, 1);
+        Files.writeString(root.resolve("4711/task/1/schedstat"), "26431089 208835656 4460\n");
+        task("4711/task/2", "exits", 1, 1);
+
+        // then
+        assertThat(proc.runTimes(4711)).isEqualTo(Map.of(1L, new ProcFs.RunTime("kafka-io-3-1", 26_431_089)));
+    }
+
+    @Test
     void shouldReadThePeakOfMemory() throws IOException {
         // given
         Path directory = Files.createDirectories(root.resolve("4711"));

@@ -27,7 +27,19 @@ final class RowTest {
     void shouldAskOfColdBrokersOnlyThatTheyAreNotBehind() {
         assertThat(Row.select(List.of("produce-1k-16k", "cpu-1k-16k"), PHASES))
                 .extracting(row -> row.phase() + " " + row.target().text(row.metric()))
-                .containsExactly("COLD >= 1.0x", "COLD <= 1.0x", "STEADY >= 2.0x", "STEADY <= 0.5x");
+                .containsExactly("COLD >= 1.0x", "COLD <= 1.0x", "STEADY >= baseline", "STEADY <= 0.35x");
+    }
+
+    @Test
+    void shouldRunTheJobsOfManyPartitionsLastAndTheNewerOnesWithoutTheBaseline() {
+        List<Job> jobs = Row.jobs(Row.select(List.of("sparse", "fan-out", "partitions-cpu"), PHASES), Phase.STEADY);
+
+        assertThat(jobs).containsExactly(Job.PRODUCE_1K_16K, Job.FAN_OUT_FULL, Job.FAN_OUT, Job.PARTITIONS, Job.SPARSE);
+        assertThat(jobs).filteredOn(job -> !job.changesCluster()).containsExactly(Job.PRODUCE_1K_16K);
+        assertThat(jobs).filteredOn(job -> job.runsOn("baseline")).containsExactly(Job.PRODUCE_1K_16K, Job.PARTITIONS);
+        assertThat(List.of("kafka", "tidemark", "baseline"))
+                .filteredOn(Job.GRPC_CONSUME::runsOn)
+                .containsExactly("tidemark", "baseline");
     }
 
     @Test

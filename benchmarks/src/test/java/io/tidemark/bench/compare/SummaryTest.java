@@ -67,7 +67,35 @@ final class SummaryTest {
         assertThat(summary.reference()).contains(new Figures(200, 100, 400, 3, 0, 3, 5));
         assertThat(summary.tidemark()).contains(new Figures(30, 10, 40, 3, 0, 25, 5));
         assertThat(summary.ratio()).contains(new Spread(0.15, 0.05, 0.3));
-        assertThat(summary.isMet()).contains(true);
+    }
+
+    @Test
+    void shouldHoldARowWithoutATargetOfItsOwnToTheBaseline() {
+        Sample kafka = latency("kafka", 1, 100, 0);
+        Sample ours = latency("tidemark", 1, 30, 0);
+
+        assertThat(summary("latency-p99", kafka, ours).isMet()).isEmpty();
+        assertThat(summary("latency-p99", kafka, ours, latency("baseline", 1, 30, 0))
+                        .isMet())
+                .contains(true);
+        assertThat(summary("latency-p99", kafka, ours, latency("baseline", 1, 29, 0))
+                        .isMet())
+                .contains(false);
+        assertThat(Target.baseline(Metric.MEBIBYTES_PER_SECOND).isMet(0.99)).isFalse();
+        assertThat(Target.baseline(Metric.MEBIBYTES_PER_SECOND).isMet(1.01)).isTrue();
+    }
+
+    @Test
+    void shouldReportTheBaselineBesideARowWithATargetOfItsOwn() {
+        Job job = Job.PRODUCE_1K_16K;
+        List<Sample> samples = List.of(cpu("kafka", job, 40), cpu("tidemark", job, 12), cpu("baseline", job, 10));
+        List<Row> rows = rows("cpu-1k-16k");
+
+        assertThat(new Table(rows, samples).markdown())
+                .contains("| ratio (min-max) | baseline median (min-max) | ratio to baseline (min-max) | target |")
+                .contains("| 0.30x (0.30-0.30) | 10.00 (10.00-10.00) | 1.20x (1.20-1.20) | <= 0.35x | yes | 0/0/0 |");
+        assertThat(JsonReport.of(new JsonObject(), Summary.of(rows, samples), samples))
+                .containsIgnoringWhitespaces("\"baseline\":{\"median\":10.0", "\"baselineRatio\":{\"median\":1.2");
     }
 
     @Test
@@ -120,6 +148,7 @@ final class SummaryTest {
         assertThat(values.get(Metric.BROKER_CPU_SECONDS_PER_GB)).isCloseTo(10, within(1e-9));
         assertThat(values.get(Metric.CLIENT_CPU_SECONDS_PER_GB)).isCloseTo(1, within(1e-9));
         assertThat(values.get(Metric.MEBIBYTES_PER_SECOND)).isCloseTo(190.7, within(0.1));
+        assertThat(Metric.of(Job.SPARSE, result, usage(0, 0))).containsEntry(Metric.BROKER_CPU_MS_PER_SECOND, 2_000.0);
     }
 
     @Test
@@ -137,7 +166,7 @@ final class SummaryTest {
                         "a caveat",
                         "### Steady",
                         "| p99 at half load | ms | 100.00 (100.00-100.00) | 60.00 (60.00-60.00) | 0.60x (0.60-0.60)"
-                                + " | <= 0.5x | no | 5/5 | 1/26 |",
+                                + " | <= baseline | - | 5/5 | 1/26 |",
                         "- kafka was NOT steady after 600 s of warm-up: compiler threads at 5.0 %.",
                         "- tidemark was steady after 90 s of warm-up: compiler threads at 4.0 %.",
                         "### Failover, on clusters of their own",
@@ -145,10 +174,10 @@ final class SummaryTest {
         JsonObject json = JsonParser.parseString(Files.readString(directory.resolve("run.json")))
                 .getAsJsonObject();
         assertThat(json.getAsJsonArray("rows").get(0).toString())
-                .contains("\"kafka\":{\"median\":100.0", "\"met\":false");
+                .contains("\"kafka\":{\"median\":100.0", "\"met\":null");
         assertThat(json.getAsJsonArray("samples").get(3).toString())
                 .contains("\"threadSeconds\":{\"C2 CompilerThre\":{\"user\":0.5,\"system\":0.0}}");
-        assertThat(results.text()).contains("0.60x (0.60-0.60)  <= 0.5x").doesNotContain("|");
+        assertThat(results.text()).contains("0.60x (0.60-0.60)  <= baseline").doesNotContain("|");
         assertThat(results.hasFailure()).isFalse();
     }
 }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.tidemark.bench.probe.ProbeTarget.PartitionView;
 import io.tidemark.core.testkit.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class LoadsTest {
@@ -133,6 +135,32 @@ final class LoadsTest {
 
         assertThat(rewound).containsExactly(0, 0);
         assertThat(window.result().records()).isEqualTo(5);
+    }
+
+    @Test
+    void shouldCountNothingAfterAPauseAndStopOnlyAtTheEnd() {
+        window.begin();
+        window.received(3);
+        clock.advance(Duration.ofSeconds(1));
+        window.pause();
+        window.received(4);
+        clock.advance(Duration.ofSeconds(1));
+
+        assertThat(window.isOver()).isFalse();
+        window.end();
+        assertThat(window.isOver()).isTrue();
+        assertThat(window.result()).isEqualTo(new Window.Result(3, 1, 0, 0, 0, 0));
+    }
+
+    @Test
+    void shouldGiveEachOfManyClientsOnePartitionOfEveryLeader() {
+        List<PartitionView> views = IntStream.range(0, 6)
+                .mapToObj(partition -> new PartitionView(partition, partition / 2, List.of()))
+                .toList();
+
+        assertThat(ManyClients.partitionsOf(0, views)).containsExactly(0, 2, 4);
+        assertThat(ManyClients.partitionsOf(1, views)).containsExactly(1, 3, 5);
+        assertThat(ManyClients.partitionsOf(2, views)).containsExactly(0, 2, 4);
     }
 
     @Test
