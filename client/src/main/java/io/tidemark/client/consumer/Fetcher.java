@@ -321,8 +321,10 @@ final class Fetcher {
     }
 
     private void takeNextTurn() {
+        // Read before the pump: a backoff that ends while it runs still needs its timer.
+        long nowNs = cluster.clock().monotonicNs();
         pump();
-        armNextTurn(cluster.clock().monotonicNs());
+        armNextTurn(nowNs);
     }
 
     /**
