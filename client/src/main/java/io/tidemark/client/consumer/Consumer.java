@@ -325,7 +325,9 @@ public final class Consumer implements AutoCloseable {
         List<ConsumerRecord> records = reader != null
                 ? reader.poll(timeout, maxRecords)
                 : state.read(() -> state.await(state::isReady, timeout.toNanos()) ? state.take(maxRecords) : List.of());
-        state.fetchSoon();
+        if (records.isEmpty()) {
+            state.fetchSoon();
+        }
         return records;
     }
 

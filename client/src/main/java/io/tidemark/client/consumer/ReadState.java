@@ -88,6 +88,8 @@ final class ReadState implements Fetcher.Sink {
         buffer.retain(kept);
         highWatermarks.keySet().removeIf(kept.negate());
         failure = null;
+        // The dropped records may have been why a leader was skipped.
+        fetchSoon();
     }
 
     void assign(SortedMap<TopicPartition, Long> offsets) {
@@ -161,7 +163,15 @@ final class ReadState implements Fetcher.Sink {
             }
             throw broken;
         }
-        return buffer.poll(maxRecords);
+        long heldBytes = buffer.heldBytes();
+        try {
+            return buffer.poll(maxRecords);
+        } finally {
+            // The fetcher looks at every partition, so wake it only if it may have skipped a leader that now has room.
+            if (heldBytes > config.partitionMaxBytes() && buffer.heldBytes() < heldBytes) {
+                fetchSoon();
+            }
+        }
     }
 
     long lag() {
