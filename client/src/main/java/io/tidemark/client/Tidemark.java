@@ -63,7 +63,7 @@ public final class Tidemark {
     static Consumer consumer(ConsumerConfig config, Optional<TlsFiles> tls, String clientId) {
         ClientThread thread = new ClientThread("tidemark-consumer");
         GrpcTransport transport =
-                new GrpcTransport(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient), clientId);
+                GrpcTransport.forConsumer(GrpcTransport.Settings.DEFAULT, tls.map(TlsContext::ofClient), clientId);
         return new Consumer(config, thread.runtime(), transport, () -> release(thread, transport));
     }
 

@@ -11,14 +11,17 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.grpc.stub.MetadataUtils;
 import io.tidemark.client.tls.TlsContext;
 import io.tidemark.mapping.ClientIdHeader;
 import io.tidemark.mapping.GrpcTarget;
 import io.tidemark.model.Endpoint;
+import io.tidemark.runtime.SystemClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Connections over gRPC: one channel per broker, one event loop for all, callbacks on the transport's thread (a
@@ -28,12 +31,18 @@ public final class GrpcTransport implements ClientTransport {
     private static final int FLOW_CONTROL_WINDOW_BYTES = 8 << 20;
     private static final long CLOSE_QUIET_MS = 0;
     private static final long CLOSE_TIMEOUT_MS = 1_000;
+    private static final Duration READ_BUFFER_IDLE = Duration.ofSeconds(5);
+
+    /** Shared, so that the bound holds for any number of consumers in a process. */
+    private static final ReadBuffers READ_BUFFERS =
+            new ReadBuffers(Math.min(64 << 20, PlatformDependent.maxDirectMemory() / 16), new SystemClock());
 
     private final Settings settings;
     private final Optional<TlsContext> tls;
     private final String clientId;
     private final EventLoopGroup group;
-    private final Class<? extends Channel> channelType;
+    private final Supplier<Channel> sockets;
+    private final boolean largeResponses;
 
     /**
      * @param callTimeout deadline of unary calls, counted from each call
@@ -59,6 +68,11 @@ public final class GrpcTransport implements ClientTransport {
 
     /** @param clientId sent with every call; empty for none */
     public GrpcTransport(Settings settings, Optional<TlsContext> tls, String clientId) {
+        this(settings, tls, clientId, false);
+    }
+
+    private GrpcTransport(Settings settings, Optional<TlsContext> tls, String clientId, boolean largeResponses) {
+        this.largeResponses = largeResponses;
         this.clientId = clientId;
         this.tls = tls;
         this.settings = settings;
@@ -66,7 +80,21 @@ public final class GrpcTransport implements ClientTransport {
         boolean epoll = Epoll.isAvailable();
         this.group = new MultiThreadIoEventLoopGroup(
                 1, threads, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
-        this.channelType = epoll ? EpollSocketChannel.class : NioSocketChannel.class;
+        this.sockets = epoll ? EpollSocketChannel::new : NioSocketChannel::new;
+    }
+
+    /**
+     * Returns a transport that receives responses of megabytes with less processor time. In exchange, the process keeps some direct memory
+     * for a few seconds after its last use (docs/limits.md).
+     */
+    public static GrpcTransport forConsumer(Settings settings, Optional<TlsContext> tls, String clientId) {
+        GrpcTransport transport = new GrpcTransport(settings, tls, clientId, true);
+        long periodMs = READ_BUFFER_IDLE.toMillis();
+        var unusedTimer = transport.group.scheduleWithFixedDelay(
+                () -> READ_BUFFERS.trim(READ_BUFFER_IDLE), periodMs, periodMs, TimeUnit.MILLISECONDS);
+        // This may have been the last transport that trims.
+        var unusedEnd = transport.group.terminationFuture().addListener(ended -> READ_BUFFERS.trim(Duration.ZERO));
+        return transport;
     }
 
     @Override
@@ -85,7 +113,7 @@ public final class GrpcTransport implements ClientTransport {
         }
         ManagedChannel channel = (tls.isPresent() ? builder.sslContext(tls.get()) : builder.usePlaintext())
                 .eventLoopGroup(group)
-                .channelType(channelType)
+                .channelFactory(this::newChannel)
                 .directExecutor()
                 .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .maxInboundMessageSize(settings.maxMessageBytes())
@@ -93,6 +121,15 @@ public final class GrpcTransport implements ClientTransport {
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
                 .build();
         return new GrpcBrokerConnection(channel, broker, settings.callTimeout());
+    }
+
+    private Channel newChannel() {
+        Channel channel = sockets.get();
+        if (largeResponses) {
+            channel.config().setRecvByteBufAllocator(READ_BUFFERS.newAllocator());
+            channel.pipeline().addFirst(new LargeFrames());
+        }
+        return channel;
     }
 
     @Override
