@@ -68,7 +68,7 @@ public final class Consumer implements AutoCloseable {
                 new ClusterClient.Settings(config.bootstrap(), METADATA_MAX_AGE, RetryRules.DEFAULT),
                 runtime,
                 transport);
-        this.state = new ReadState(config, cluster, this::pump);
+        this.state = new ReadState(config, cluster, this::pumpSoon);
         this.fetcher = new Fetcher(
                 new Fetcher.Settings(
                         config.onOutOfRange(),
@@ -83,8 +83,8 @@ public final class Consumer implements AutoCloseable {
         runtime.loop().execute(fetcher::start);
     }
 
-    private void pump() {
-        fetcher.pump();
+    private void pumpSoon() {
+        fetcher.pumpSoon();
     }
 
     /** Replaces the assignment with these partitions, each starting at the given offset. */
@@ -288,7 +288,7 @@ public final class Consumer implements AutoCloseable {
     /** Sets the position of an assigned partition, and clears the failure of the last poll. */
     public void seek(TopicPartition partition, long offset) {
         state.update(() -> {
-            if (group != null && !state.buffer().partitions().contains(partition)) {
+            if (group != null && !state.buffer().isAssigned(partition)) {
                 throw new IllegalStateException("the group has not assigned " + partition + " to this consumer");
             }
             state.seek(partition, offset);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +36,8 @@ final class FetchBuffer {
     private long lastVersion;
     private long turns;
     private long heldBytes;
+    /** Where {@link #isAtEnd} stopped last. */
+    private @Nullable TopicPartition unfinished;
 
     private static final class Assigned {
         private long fetchOffset;
@@ -148,6 +151,10 @@ final class FetchBuffer {
         return new TreeSet<>(assigned.keySet());
     }
 
+    boolean isAssigned(TopicPartition partition) {
+        return assigned.containsKey(partition);
+    }
+
     /** The offsets after the records that were taken, for the partitions that have a position. */
     SortedMap<TopicPartition, CommittedOffset> positions() {
         SortedMap<TopicPartition, CommittedOffset> positions = new TreeMap<>();
@@ -191,9 +198,19 @@ final class FetchBuffer {
         }
     }
 
-    /** Whether all partitions are read to their ends. */
+    /** Whether all partitions are read to their ends. Called after each delivery, so it resumes its last search. */
     boolean isAtEnd() {
-        return assigned.values().stream().allMatch(state -> !state.isBeforeEnd(state.readOffset));
+        return (unfinished == null || areAtEnd(assigned.tailMap(unfinished))) && areAtEnd(assigned);
+    }
+
+    private boolean areAtEnd(SortedMap<TopicPartition, Assigned> partitions) {
+        for (Map.Entry<TopicPartition, Assigned> each : partitions.entrySet()) {
+            if (each.getValue().isBeforeEnd(each.getValue().readOffset)) {
+                unfinished = each.getKey();
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The read position, which also skips offsets without records; -1 if the partition is not assigned. */

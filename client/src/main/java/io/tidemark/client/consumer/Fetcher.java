@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,7 @@ final class Fetcher {
     private final SortedMap<TopicPartition, Trouble> troubles = new TreeMap<>();
     private final SortedMap<TopicPartition, Pause> pauses = new TreeMap<>();
     private final SortedMap<Integer, Deque<TopicPartition>> suspects = new TreeMap<>();
+    private final AtomicBoolean isPumpQueued = new AtomicBoolean();
     private Cancellable refreshes = () -> {};
     private Cancellable nextTurn = () -> {};
     /**
@@ -142,7 +144,17 @@ final class Fetcher {
         all.forEach(lane -> lane.fetches().close());
     }
 
-    /** Starts a fetch to each leader that has partitions to read and no fetch in flight. */
+    /** Queues one {@link #pump} for all calls until it runs. For changes that come partition by partition; on any thread. */
+    void pumpSoon() {
+        if (isPumpQueued.compareAndSet(false, true)) {
+            cluster.loop().execute(() -> {
+                isPumpQueued.set(false);
+                pump();
+            });
+        }
+    }
+
+    /** Starts a fetch to each leader that has partitions to read and no fetch in flight. Looks at every partition. */
     void pump() {
         if (closed || taking) {
             return;

@@ -36,7 +36,7 @@ final class ReadState implements Fetcher.Sink {
     private boolean ignoresDeletions;
     private boolean closed;
 
-    /** @param pump makes the fetcher look at the positions again; run on the loop */
+    /** @param pump makes the fetcher look at the positions again; called on any thread */
     ReadState(ConsumerConfig config, ClusterClient cluster, Runnable pump) {
         this.config = config;
         this.cluster = cluster;
@@ -66,7 +66,7 @@ final class ReadState implements Fetcher.Sink {
 
     /** Makes the fetcher look at the positions again. On any thread. */
     void fetchSoon() {
-        cluster.loop().execute(pump);
+        pump.run();
     }
 
     FetchBuffer buffer() {
@@ -225,7 +225,7 @@ final class ReadState implements Fetcher.Sink {
                 buffer.seek(partition, offset);
             }
         });
-        pump.run();
+        fetchSoon();
     }
 
     @Override

@@ -266,7 +266,7 @@ public final class RecordStream extends DemandStream {
             unanswered--;
             found.accept(offset);
             deliver();
-            fetcher.pump();
+            fetcher.pumpSoon();
         });
     }
 
