@@ -85,10 +85,11 @@ final class PerfConsume implements Callable<Integer> {
 
     private void assign(Consumer consumer, Metadata.Topic found) {
         SortedMap<Integer, Long> offsets = new TreeMap<>();
-        for (int number : found.partitions().keySet()) {
-            TopicPartition partition = new TopicPartition(topic, number);
-            offsets.put(number, consumer.endOf(partition, LogPosition.EARLIEST, cluster.timeout()));
-        }
+        List<TopicPartition> partitions = found.partitions().keySet().stream()
+                .map(number -> new TopicPartition(topic, number))
+                .toList();
+        consumer.offsetsAt(partitions, LogPosition.EARLIEST, cluster.timeout())
+                .forEach((partition, offset) -> offsets.put(partition.partition(), offset));
         consumer.assignAll(topic, found.topicId(), offsets);
     }
 

@@ -29,6 +29,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -249,13 +251,13 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
 
     private GroupRun.Ends ends(Consumer consumer, Metadata.Topic found) {
-        SortedMap<TopicPartition, Long> ends = new TreeMap<>();
-        for (TopicPartition each : partitions(found)) {
-            long end = consumer.endOf(each, LogPosition.LATEST, cluster.timeout());
-            // Other clients may never commit in an empty partition. A start at the end must be committed even there.
-            if (ifNoOffset == Edge.end || consumer.endOf(each, LogPosition.EARLIEST, cluster.timeout()) < end) {
-                ends.put(each, end);
-            }
+        SortedMap<TopicPartition, Long> ends =
+                consumer.offsetsAt(partitions(found), LogPosition.LATEST, cluster.timeout());
+        // Other clients may never commit in an empty partition. A start at the end must be committed even there.
+        if (ifNoOffset != Edge.end) {
+            SortedMap<TopicPartition, Long> starts =
+                    consumer.offsetsAt(ends.keySet(), LogPosition.EARLIEST, cluster.timeout());
+            ends.entrySet().removeIf(end -> Objects.requireNonNull(starts.get(end.getKey())) >= end.getValue());
         }
         return new GroupRun.Ends(ends, found.topicId(), () -> findTopic().topicId());
     }
@@ -294,19 +296,23 @@ public final class ConsumeCommand implements Callable<Integer> {
     private SortedMap<TopicPartition, ConsumeRun.Range> begin(
             Consumer consumer, StartOffset start, @Nullable StartOffset end, Metadata.Topic found) {
         boolean bounded = exitAtEnd || end != null;
+        List<TopicPartition> partitions = partitions(found);
+        SortedMap<TopicPartition, Long> firsts = offsetsOf(consumer, partitions, start);
+        SortedMap<TopicPartition, Long> lasts =
+                bounded ? consumer.offsetsAt(partitions, LogPosition.LATEST, cluster.timeout()) : new TreeMap<>();
         SortedMap<Integer, Long> offsets = new TreeMap<>();
         SortedMap<TopicPartition, ConsumeRun.Range> ranges = new TreeMap<>();
-        for (TopicPartition each : partitions(found)) {
-            long first = offsetOf(consumer, each, start);
-            long last = bounded ? consumer.endOf(each, LogPosition.LATEST, cluster.timeout()) : Long.MAX_VALUE;
-            ConsumeRun.Range range = new ConsumeRun.Range(first, last);
-            if (start.position() == null && range.isBeyondTheEnd()) {
-                requireInLog(consumer, each, first);
-            }
+        firsts.forEach((each, first) -> {
             offsets.put(each.partition(), first);
-            ranges.put(
-                    each,
-                    end == null ? range : new ConsumeRun.Range(first, Math.min(last, offsetOf(consumer, each, end))));
+            ranges.put(each, new ConsumeRun.Range(first, lasts.getOrDefault(each, Long.MAX_VALUE)));
+        });
+        if (start.position() == null) {
+            requireInLog(consumer, ranges, start.offset());
+        }
+        if (end != null) {
+            SortedMap<TopicPartition, Long> limits = offsetsOf(consumer, partitions, end);
+            ranges.replaceAll((each, range) -> new ConsumeRun.Range(
+                    range.first(), Math.min(range.end(), Objects.requireNonNull(limits.get(each)))));
         }
         if (partition == null && !bounded) {
             consumer.assignAll(topic, found.topicId(), offsets);
@@ -317,17 +323,28 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
 
     /** An empty range is never fetched, so no broker would refuse its offset. One beyond the last stable offset can be valid. */
-    private void requireInLog(Consumer consumer, TopicPartition each, long offset) {
-        long highWatermark = consumer.highWatermark(each, cluster.timeout());
-        if (offset > highWatermark) {
-            throw new OffsetOutOfRangeException(
-                    each, offset, consumer.endOf(each, LogPosition.EARLIEST, cluster.timeout()), highWatermark);
-        }
+    private void requireInLog(Consumer consumer, SortedMap<TopicPartition, ConsumeRun.Range> ranges, long offset) {
+        List<TopicPartition> beyond = ranges.entrySet().stream()
+                .filter(each -> each.getValue().isBeyondTheEnd())
+                .map(Map.Entry::getKey)
+                .toList();
+        consumer.highWatermarks(beyond, cluster.timeout()).forEach((each, highWatermark) -> {
+            if (offset > highWatermark) {
+                throw new OffsetOutOfRangeException(
+                        each, offset, consumer.endOf(each, LogPosition.EARLIEST, cluster.timeout()), highWatermark);
+            }
+        });
     }
 
-    private long offsetOf(Consumer consumer, TopicPartition each, StartOffset given) {
+    private SortedMap<TopicPartition, Long> offsetsOf(
+            Consumer consumer, List<TopicPartition> partitions, StartOffset given) {
         LogPosition asked = given.position();
-        return asked == null ? given.offset() : consumer.endOf(each, asked, cluster.timeout());
+        if (asked != null) {
+            return consumer.offsetsAt(partitions, asked, cluster.timeout());
+        }
+        SortedMap<TopicPartition, Long> same = new TreeMap<>();
+        partitions.forEach(each -> same.put(each, given.offset()));
+        return same;
     }
 
     private void consume(Consumer consumer, ConsumeRun run, OutputStream out) throws IOException {

@@ -16,13 +16,16 @@ import io.tidemark.model.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -378,17 +381,56 @@ public final class Consumer implements AutoCloseable {
      * READ_COMMITTED the last stable offset.
      */
     public long endOf(TopicPartition partition, LogPosition position, Duration timeout) {
-        CompletableFuture<Long> future = new CompletableFuture<>();
-        cluster.loop().execute(() -> offsets.find(partition, "", position, timeout, reply -> complete(future, reply)));
-        return await(future, timeout, "looking up the offset of " + partition);
+        return Objects.requireNonNull(
+                offsetsAt(List.of(partition), position, timeout).get(partition));
+    }
+
+    /**
+     * As {@link #endOf}, for many partitions in few requests.
+     *
+     * @throws TidemarkException if the look-up of any partition fails
+     */
+    public SortedMap<TopicPartition, Long> offsetsAt(
+            Collection<TopicPartition> partitions, LogPosition position, Duration timeout) {
+        return lookUp(partitions, timeout, (partition, then) -> offsets.find(partition, "", position, timeout, then));
     }
 
     /** The partition's high watermark, whatever the isolation level: the highest offset that is a valid position. */
     public long highWatermark(TopicPartition partition, Duration timeout) {
-        CompletableFuture<Long> future = new CompletableFuture<>();
+        return Objects.requireNonNull(
+                highWatermarks(List.of(partition), timeout).get(partition));
+    }
+
+    /** As {@link #highWatermark}, for many partitions in few requests. */
+    public SortedMap<TopicPartition, Long> highWatermarks(Collection<TopicPartition> partitions, Duration timeout) {
+        return lookUp(
+                partitions, timeout, (partition, then) -> offsets.findHighWatermark(partition, "", timeout, then));
+    }
+
+    /** Starts all look-ups in one task of the loop, so that they share requests. */
+    private SortedMap<TopicPartition, Long> lookUp(
+            Collection<TopicPartition> partitions,
+            Duration timeout,
+            BiConsumer<TopicPartition, java.util.function.Consumer<Reply<Long>>> find) {
+        SortedSet<TopicPartition> asked = new TreeSet<>(partitions);
+        SortedMap<TopicPartition, Long> found = new TreeMap<>();
+        if (asked.isEmpty()) {
+            return found;
+        }
+        CompletableFuture<SortedMap<TopicPartition, Long>> future = new CompletableFuture<>();
         cluster.loop()
-                .execute(() -> offsets.findHighWatermark(partition, "", timeout, reply -> complete(future, reply)));
-        return await(future, timeout, "looking up the offset of " + partition);
+                .execute(() -> asked.forEach(partition -> find.accept(partition, reply -> {
+                    if (reply instanceof Reply.Failure<Long> failure) {
+                        future.completeExceptionally(failure.exception());
+                    } else if (reply instanceof Reply.Value<Long> offset) {
+                        found.put(partition, offset.value());
+                        if (found.size() == asked.size()) {
+                            future.complete(found);
+                        }
+                    }
+                })));
+        String what = asked.size() == 1 ? "offset of " + asked.first() : "offsets of " + asked.size() + " partitions";
+        return await(future, timeout, "looking up the " + what);
     }
 
     private static <T> void complete(CompletableFuture<T> future, Reply<T> reply) {

@@ -11,7 +11,9 @@ import io.tidemark.model.Isolation;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.runtime.Cancellable;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,20 +27,31 @@ import java.util.function.Consumer;
  * <p>Look-ups made in one iteration of the loop are batched, up to {@link #MAX_SHARED} per request, because brokers
  * limit the number of concurrent requests that search by timestamp. A look-up that timed out is retried alone, so that
  * one slow search cannot block the others indefinitely.
+ *
+ * <p>A leader has at most {@link #MAX_IN_FLIGHT} shared requests at a time. Further look-ups wait here, where no request timeout runs.
  */
 final class OffsetFinder implements AutoCloseable {
     /** The most look-ups in one request, whose timeout does not grow with their number. */
     static final int MAX_SHARED = 32;
 
+    static final int MAX_IN_FLIGHT = 8;
+
     private final ClusterClient cluster;
     private final Isolation isolation;
     private final Set<Question> open = new LinkedHashSet<>();
     private final List<Question> due = new ArrayList<>();
+    private final SortedMap<Integer, Leader> leaders = new TreeMap<>();
     private boolean closed;
 
     OffsetFinder(ClusterClient cluster, Isolation isolation) {
         this.cluster = cluster;
         this.isolation = isolation;
+    }
+
+    /** The shared requests to one broker. */
+    private static final class Leader {
+        private final Deque<Question> waiting = new ArrayDeque<>();
+        private int inFlight;
     }
 
     private static final class Question {
@@ -111,6 +124,7 @@ final class OffsetFinder implements AutoCloseable {
     public void close() {
         closed = true;
         due.clear();
+        leaders.values().forEach(leader -> leader.waiting.clear());
         List<Question> left = List.copyOf(open);
         open.clear();
         left.forEach(question -> question.underWay.cancel());
@@ -126,7 +140,6 @@ final class OffsetFinder implements AutoCloseable {
     private void askDue() {
         List<Question> now = List.copyOf(due);
         due.clear();
-        SortedMap<Integer, List<Question>> byLeader = new TreeMap<>();
         for (Question question : now) {
             if (!open.contains(question)) {
                 continue;
@@ -140,24 +153,46 @@ final class OffsetFinder implements AutoCloseable {
                     && cluster.isDisputed(question.partition.topic(), question.topicId)) {
                 again(question, ErrorCode.INCONSISTENT_TOPIC_ID, "the topic was deleted and created again");
             } else if (question.alone) {
-                call(known.leader(), List.of(question));
+                call(known.leader(), List.of(question), reply -> onReply(List.of(question), reply));
             } else {
-                byLeader.computeIfAbsent(known.leader(), id -> new ArrayList<>())
+                leaders.computeIfAbsent(known.leader(), id -> new Leader())
+                        .waiting
                         .add(question);
             }
         }
-        byLeader.forEach((leader, questions) -> {
-            for (int from = 0; from < questions.size(); from += MAX_SHARED) {
-                call(leader, List.copyOf(questions.subList(from, Math.min(questions.size(), from + MAX_SHARED))));
-            }
-        });
+        leaders.forEach(this::sendWaiting);
     }
 
-    private void call(int leader, List<Question> questions) {
+    private void sendWaiting(int id, Leader leader) {
+        while (leader.inFlight < MAX_IN_FLIGHT && !leader.waiting.isEmpty()) {
+            List<Question> questions = new ArrayList<>();
+            while (questions.size() < MAX_SHARED && !leader.waiting.isEmpty()) {
+                questions.add(leader.waiting.remove());
+            }
+            if (call(id, questions, reply -> onSharedReply(id, leader, questions, reply))) {
+                leader.inFlight++;
+            }
+        }
+    }
+
+    /** Waiting look-ups are routed again after each failure, so that they neither outlast their deadline nor wait for a former leader. */
+    private void onSharedReply(int id, Leader leader, List<Question> questions, Reply<List<Wire.OffsetResult>> reply) {
+        leader.inFlight--;
+        onReply(questions, reply);
+        if (reply instanceof Reply.Failure<List<Wire.OffsetResult>> failure) {
+            while (!leader.waiting.isEmpty()) {
+                again(leader.waiting.remove(), failure.error(), failure.message());
+            }
+        }
+        sendWaiting(id, leader);
+    }
+
+    /** Returns whether a request was sent; {@code then} gets its response, on the loop. */
+    private boolean call(int leader, List<Question> questions, Consumer<Reply<List<Wire.OffsetResult>>> then) {
         BrokerConnection connection = cluster.broker(leader);
         if (closed || connection == null) {
             questions.forEach(this::withoutLeader);
-            return;
+            return false;
         }
         List<Wire.OffsetQuery> queries = questions.stream()
                 .map(question -> new Wire.OffsetQuery(
@@ -168,8 +203,9 @@ final class OffsetFinder implements AutoCloseable {
                         question.isolation))
                 .toList();
         Cancellable underWay =
-                connection.listOffsets(queries, reply -> cluster.loop().execute(() -> onReply(questions, reply)));
+                connection.listOffsets(queries, reply -> cluster.loop().execute(() -> then.accept(reply)));
         questions.forEach(question -> question.underWay = underWay);
+        return true;
     }
 
     private void withoutLeader(Question question) {

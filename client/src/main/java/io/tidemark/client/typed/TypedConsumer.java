@@ -129,13 +129,11 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
      */
     public Stream<TypedRecord<K, V>> readFromStart(String topic) {
         assign(Map.of());
-        SortedMap<TopicPartition, Long> ends = new TreeMap<>();
-        for (TopicPartition partition : consumer.partitionsOf(topic, settings.timeout())) {
-            long end = consumer.endOf(partition, LogPosition.LATEST, settings.timeout());
-            if (end > 0 && consumer.endOf(partition, LogPosition.EARLIEST, settings.timeout()) < end) {
-                ends.put(partition, end);
-            }
-        }
+        SortedMap<TopicPartition, Long> ends =
+                offsetsAt(consumer.partitionsOf(topic, settings.timeout()), LogPosition.LATEST);
+        ends.values().removeIf(end -> end == 0);
+        SortedMap<TopicPartition, Long> starts = offsetsAt(ends.keySet(), LogPosition.EARLIEST);
+        ends.entrySet().removeIf(end -> Objects.requireNonNull(starts.get(end.getKey())) >= end.getValue());
         consumer.assignAll(topic, "", new TreeMap<>());
         return StreamSupport.stream(new UpToEnds(ends), false);
     }
@@ -273,6 +271,11 @@ public final class TypedConsumer<K, V> implements AutoCloseable {
     /** Looks up the start, the end or a time in a partition, for {@link #seek} or {@link #assign}. */
     public long offsetAt(TopicPartition partition, LogPosition position) {
         return consumer.endOf(partition, position, settings.timeout());
+    }
+
+    /** As {@link #offsetAt}, for many partitions in few requests. */
+    public SortedMap<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, LogPosition position) {
+        return consumer.offsetsAt(partitions, position, settings.timeout());
     }
 
     /** See {@link Consumer#close}. */

@@ -56,6 +56,8 @@ final class FakeLeaders implements ClientTransport {
     boolean busyOffsets;
 
     int cancelledOffsets;
+    /** The callbacks of the calls that were not answered. */
+    final List<Consumer<Reply<List<Wire.OffsetResult>>>> silencedOffsets = new ArrayList<>();
 
     /** What the last question for metadata named. */
     List<String> askedTopics = List.of();
@@ -234,6 +236,7 @@ final class FakeLeaders implements ClientTransport {
                 List<Wire.OffsetQuery> queries, Consumer<Reply<List<Wire.OffsetResult>>> answer) {
             offsetCalls.add(queries);
             if (silentOffsets) {
+                silencedOffsets.add(answer);
                 return () -> cancelledOffsets++;
             }
             answer.accept(
