@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 /**
  * Holds delayed operations until their condition is met, such as an offset being reached, or they time out.
  *
- * <p>No wake-up is lost (I19). A waiter tests its condition and joins the watch list in one step, under the list's
- * lock. A signaller first writes the volatile value that the condition reads, and then calls {@link #signal}, which
+ * <p>No wake-up is lost (I19). A waiter tests its condition and joins its last watch list in one step, under that list's
+ * lock, when it is in all the others. A signaller first writes the volatile value that the condition reads, and then calls {@link #signal}, which
  * takes that lock. Whichever comes second sees the other. Each operation completes exactly once, with
  * {@link DelayedOperation#onComplete} called outside all locks, and is removed from every list and the timer at once. A
  * key that nobody watches uses no memory.
@@ -92,10 +92,13 @@ public final class Purgatory<K, O extends DelayedOperation> {
         return operation.isCompleted();
     }
 
-    /** Adds all watches; returns false if the operation is found satisfied meanwhile. */
+    /**
+     * Adds all watches; returns false if the operation is found satisfied meanwhile. Tests only at the last key, because a test may read
+     * the state of every key.
+     */
     private boolean watchAll(List<K> keys, List<WatchList.Watch> watches) {
         for (int i = 0; i < keys.size(); i++) {
-            WatchList.Outcome outcome = watch(keys.get(i), watches.get(i));
+            WatchList.Outcome outcome = watch(keys.get(i), watches.get(i), i == keys.size() - 1);
             if (outcome == WatchList.Outcome.SATISFIED) {
                 return false;
             }
@@ -106,10 +109,10 @@ public final class Purgatory<K, O extends DelayedOperation> {
         return true;
     }
 
-    private WatchList.Outcome watch(K key, WatchList.Watch watch) {
+    private WatchList.Outcome watch(K key, WatchList.Watch watch, boolean tests) {
         while (true) {
             WatchList list = lists.computeIfAbsent(key, missing -> new WatchList());
-            WatchList.Outcome outcome = list.addUnlessSatisfied(watch);
+            WatchList.Outcome outcome = list.add(watch, tests);
             if (outcome == WatchList.Outcome.ADDED) {
                 watched.increment();
                 return outcome;

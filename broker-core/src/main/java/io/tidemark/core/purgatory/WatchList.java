@@ -75,15 +75,15 @@ final class WatchList {
         }
     }
 
-    /** Tests and adds atomically, so that no signal is missed in between. */
-    synchronized Outcome addUnlessSatisfied(Watch watch) {
+    /** @param tests whether to test the operation first; atomically, so that no signal is missed in between */
+    synchronized Outcome add(Watch watch, boolean tests) {
         if (dead) {
             return Outcome.DEAD;
         }
         if (watch.operation.isCompleted()) {
             return dieIfEmpty(Outcome.COMPLETED);
         }
-        if (watch.operation.isSatisfiedOrBroken()) {
+        if (tests && watch.operation.isSatisfiedOrBroken()) {
             return dieIfEmpty(Outcome.SATISFIED);
         }
         watch.previous = last;

@@ -38,7 +38,7 @@ final class PurgatoryStressTest {
     /** S23, I19: one thread registers, one moves the number and signals, 10^5 times; nobody waits for a time-out. */
     @Test
     void shouldNeverLoseAWakeUpBetweenCheckAndWatch() throws InterruptedException {
-        // Fails if: WatchList.addUnlessSatisfied adds without a test under its lock
+        // Fails if: WatchList.add adds without a test under its lock
         // given
         AtomicLongArray number = new AtomicLongArray(1);
         List<Waiter> waiters = new ArrayList<>();

@@ -73,10 +73,10 @@ final class PurgatoryTest {
     /** S24: satisfied midway, between two of its keys: once, and nothing stays behind. */
     @Test
     void shouldCompleteOnceWhenItIsSatisfiedWhileItIsBeingAdded() {
-        // Fails if: watchAll goes on to the next key when one finds the operation satisfied
-        // given: the test turns true at its third evaluation, that is under the second key
+        // Fails if: watchAll does not test the operation after it has joined the earlier keys
+        // given: the test turns true at its second evaluation, when it is in the lists of two keys
         int[] tests = {0};
-        Waiter waiter = new Waiter(() -> ++tests[0] >= 3, Duration.ofSeconds(1));
+        Waiter waiter = new Waiter(() -> ++tests[0] >= 2, Duration.ofSeconds(1));
 
         // when
         boolean completed = purgatory.checkAndMaybeWatch(waiter, List.of("a", "b", "c"));
@@ -85,6 +85,19 @@ final class PurgatoryTest {
         assertThat(completed).isTrue();
         assertThat(waiter.completions).containsExactly(Completion.SATISFIED);
         assertEmpty();
+    }
+
+    /** A fetch's test reads all its partitions, so a test for each of 10,000 keys would stall the thread for seconds. */
+    @Test
+    void shouldNotTestAnOperationForEachOfItsKeys() {
+        // Fails if: watchAll tests the operation at every key
+        int[] tests = {0};
+        Waiter waiter = new Waiter(() -> ++tests[0] < 0, Duration.ofSeconds(1));
+
+        purgatory.checkAndMaybeWatch(waiter, List.of("a", "b", "c", "d", "e"));
+
+        assertThat(purgatory.watched()).isEqualTo(5);
+        assertThat(tests[0]).isEqualTo(2);
     }
 
     @Test
