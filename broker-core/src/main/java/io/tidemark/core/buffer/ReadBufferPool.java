@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Direct memory that fetches read batches into, in blocks that are used again. A block is allocated when it is first needed, and is
- * never freed. There are two sizes, so that a small response does not hold a large block.
+ * never freed. There are three sizes, so that a small response does not hold a large block.
  *
  * <p>Thread-safe. The blocks are divided among stripes, each with its own lock. A thread takes from its own stripe, and from the others
  * if that has none left.
@@ -21,8 +21,12 @@ public final class ReadBufferPool {
     /** The usual limit of a fetch for one partition, and what may lie in front of its first batch. */
     private static final int LARGE_BLOCK_BYTES = (1024 + 16) << 10;
 
+    /** The same for Tidemark's consumer, which asks for 4 MiB. */
+    private static final int HUGE_BLOCK_BYTES = (4096 + 16) << 10;
+
     private static final int SMALL_BLOCKS_PER_LARGE = 16;
     private static final int DIRECT_SHARE = 16;
+    private static final int HUGE_DIRECT_SHARE = 32;
     private static final int SMALL_SHARE = 8;
     private static final byte POISON = (byte) 0xdb;
 
@@ -30,6 +34,7 @@ public final class ReadBufferPool {
     private final boolean poisons;
     private final Stripe[] small;
     private final Stripe[] large;
+    private final Stripe[] huge;
     private final LongAdder misses = new LongAdder();
 
     /** Memory, and the stripe that it returns to. */
@@ -83,7 +88,13 @@ public final class ReadBufferPool {
     }
 
     ReadBufferPool(long maxBytes, int largeBlockBytes, int stripes, boolean poisons) {
-        this.maxBytes = maxBytes;
+        this(maxBytes, largeBlockBytes, 0, stripes, poisons);
+    }
+
+    /** @param hugeBytes for huge blocks, beside {@code maxBytes} for the others */
+    private ReadBufferPool(long maxBytes, int largeBlockBytes, long hugeBytes, int stripes, boolean poisons) {
+        this.maxBytes = maxBytes + hugeBytes;
+        this.huge = divide(hugeBytes, HUGE_BLOCK_BYTES, stripes);
         this.poisons = poisons;
         this.small = divide(maxBytes / SMALL_SHARE, largeBlockBytes / SMALL_BLOCKS_PER_LARGE, stripes);
         this.large = divide(maxBytes - maxBytes / SMALL_SHARE, largeBlockBytes, stripes);
@@ -103,7 +114,8 @@ public final class ReadBufferPool {
 
     /** The same, with so many locks. */
     public static ReadBufferPool forDirectMemory(long directBytes, int stripes) {
-        return new ReadBufferPool(directBytes / DIRECT_SHARE, LARGE_BLOCK_BYTES, stripes, false);
+        return new ReadBufferPool(
+                directBytes / DIRECT_SHARE, LARGE_BLOCK_BYTES, directBytes / HUGE_DIRECT_SHARE, stripes, false);
     }
 
     /** For tests and the simulator: overwrites each block when it is returned, so that a use after the release shows. */
@@ -122,7 +134,8 @@ public final class ReadBufferPool {
 
     /** The size of the blocks that leases hold. */
     public long leasedBytes() {
-        return Stream.concat(Arrays.stream(small), Arrays.stream(large))
+        return Stream.of(small, large, huge)
+                .flatMap(Arrays::stream)
                 .mapToLong(stripe -> stripe.leased.get() * stripe.sizeBytes)
                 .sum();
     }
@@ -136,7 +149,7 @@ public final class ReadBufferPool {
     Block take(int sizeBytes) {
         Block block = take(small, sizeBytes);
         if (block == null) {
-            block = take(large, sizeBytes);
+            block = take(sizeBytes > large[0].sizeBytes ? huge : large, sizeBytes);
         }
         if (block == null) {
             misses.increment();

@@ -37,6 +37,21 @@ final class ReadBufferPoolTest {
     }
 
     @Test
+    void shouldKeepHugeBlocksForReadsThatNeedThem() {
+        // Room for two huge blocks.
+        ReadBufferPool brokers = ReadBufferPool.forDirectMemory(320 << 20);
+        while (brokers.misses() == 0) {
+            var unused = brokers.lease().reserve(1 << 20, 0);
+        }
+
+        assertThat(brokers.lease().reserve(4 << 20, 63)).isNotNull();
+        assertThat(brokers.lease().reserve(5 << 20, 0)).isNull();
+        assertThat(brokers.lease().reserve(2 << 20, 0)).isNotNull();
+        assertThat(brokers.lease().reserve(2 << 20, 0)).isNull();
+        assertThat(brokers.leasedBytes()).isLessThanOrEqualTo(brokers.maxBytes());
+    }
+
+    @Test
     void shouldGiveNothingBeyondItsBoundsAndCountThat() {
         assertThat(lease.reserve(Integer.MAX_VALUE, 1)).isNull();
         assertThat(lease.reserve(LARGE, 0)).isNotNull();
