@@ -15,6 +15,7 @@ import io.tidemark.wire.internal.v1.ReplicaFetchRequest;
 import io.tidemark.wire.internal.v1.ReplicaFetchResponse;
 import io.tidemark.wire.internal.v1.ReplicaFetchServiceGrpc;
 import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -157,19 +158,23 @@ final class GrpcLeaderChannel implements LeaderChannel {
         private final ClientCall<ReplicaFetchRequest, Received<ReplicaFetchResponse>> call =
                 connection.to(leaderId, peer).newCall(METHOD, CallOptions.DEFAULT);
 
+        /** A closed loop drops its tasks, so the message is closed outside of them. */
         @Override
         public void onMessage(Received<ReplicaFetchResponse> wire) {
-            Runnable task = () -> {
-                try (wire) {
+            if (!loop.inLoop()) {
+                try {
+                    loop.netty().execute(() -> onMessage(wire));
+                } catch (RejectedExecutionException e) {
+                    wire.close();
+                }
+                return;
+            }
+            try (wire) {
+                loop.run(() -> {
                     if (stream == this) {
                         onResponse(wire);
                     }
-                }
-            };
-            if (loop.inLoop()) {
-                loop.run(task);
-            } else {
-                loop.execute(task);
+                });
             }
         }
 
