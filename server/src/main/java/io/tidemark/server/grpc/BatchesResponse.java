@@ -6,6 +6,11 @@ import com.google.protobuf.WireFormat;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.CompositeByteBuf;
+import io.grpc.netty.shaded.io.netty.util.AbstractReferenceCounted;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCounted;
+import io.tidemark.core.buffer.ReadLease;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,15 +18,30 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fetch response whose batches stay in their buffers until gRPC copies them into its frames. Its wire format is that
- * of the generated message, which cannot be used here because protobuf would copy a direct buffer to the heap.
+ * A fetch response whose batches stay in their buffers. Its wire format is that of the generated message, which cannot be used here
+ * because protobuf would copy a direct buffer to the heap.
+ *
+ * <p>Large batches in a lease go to the socket from there, by way of {@link FramerAllocator}. All others are copied into gRPC's frames.
  */
 public final class BatchesResponse {
     /** gRPC accepts only arrays. One of this size stays in the processor's L1 cache. */
     private static final int CHUNK_BYTES = 8 << 10;
+
+    /** For a response, a copy of less is cheaper than a composite buffer. */
+    private static final int MIN_BORROWED_BYTES = 32 << 10;
+
+    /** For a partition, a copy of less is cheaper than a buffer of its own. */
+    private static final int MIN_PART_BYTES = 8 << 10;
+
+    /** Netty visits all buffers of a response for each frame, and copies them if there are more than one system call takes. */
+    private static final int MAX_BORROWED_PARTS = 256;
+
+    /** Everything that is not borrowed goes into one buffer, and gRPC's own are no larger than this. */
+    private static final int MAX_REST_BYTES = 1 << 20;
 
     private final MessageLite head;
     private final int partsField;
@@ -31,6 +51,9 @@ public final class BatchesResponse {
 
     /** Used by the thread that sends the response. */
     private boolean chargeTaken;
+
+    /** Null while nothing says how long the batches stay valid. */
+    private @Nullable ReadLease lease;
 
     /** One partition's result without its batches, and those batches. */
     public record Part<M extends MessageLite>(M fields, ByteBuffer batches) {}
@@ -77,6 +100,11 @@ public final class BatchesResponse {
         return serialized instanceof Stream stream ? stream.response().takeCharge() : 0;
     }
 
+    /** Names the lease of the batches. A transport that borrows them takes the memory out of it, and releases that when it is done. */
+    void heldBy(ReadLease lease) {
+        this.lease = lease;
+    }
+
     /** The serialized message; valid as long as the batches are. */
     public InputStream stream() {
         return new Stream();
@@ -95,6 +123,11 @@ public final class BatchesResponse {
 
     private void writeTo(OutputStream target) throws IOException {
         CodedOutputStream out = CodedOutputStream.newInstance(target, Math.min(sizeBytes, CHUNK_BYTES));
+        writeTo(out, batches -> false);
+    }
+
+    /** @param omits is asked about each partition's batches when they are next; true if it has taken care of them */
+    private void writeTo(CodedOutputStream out, Predicate<ByteBuffer> omits) throws IOException {
         head.writeTo(out);
         for (Part<?> part : parts) {
             ByteBuffer batches = part.batches;
@@ -104,6 +137,9 @@ public final class BatchesResponse {
                 continue;
             }
             startField(out, batchesField, batches.remaining());
+            if (omits.test(batches)) {
+                continue;
+            }
             if (batches.hasArray()) {
                 out.writeRawBytes(batches.array(), batches.arrayOffset() + batches.position(), batches.remaining());
             } else {
@@ -111,6 +147,45 @@ public final class BatchesResponse {
             }
         }
         out.flush();
+    }
+
+    private boolean isBorrowed(ByteBuffer batches) {
+        return batches.isDirect()
+                && !batches.isReadOnly()
+                && batches.remaining() >= Math.max(MIN_PART_BYTES, sizeBytes / MAX_BORROWED_PARTS);
+    }
+
+    private int restBytes() {
+        int rest = sizeBytes;
+        for (Part<?> part : parts) {
+            rest -= isBorrowed(part.batches) ? part.batches.remaining() : 0;
+        }
+        return rest;
+    }
+
+    /** The last of the borrowed buffers to be released returns the lease's memory. */
+    private void appendTo(CompositeByteBuf frames, ReadLease memory) throws IOException {
+        int restBytes = restBytes();
+        ByteBuf rest = frames.alloc().directBuffer(restBytes, restBytes).writerIndex(restBytes);
+        ReferenceCounted shared = new SharedLease(memory.transfer());
+        try {
+            CodedOutputStream out = CodedOutputStream.newInstance(rest.nioBuffer());
+            frames.capacity(frames.writerIndex());
+            writeTo(out, batches -> {
+                if (!isBorrowed(batches)) {
+                    return false;
+                }
+                frames.addComponent(true, rest.readRetainedSlice(out.getTotalBytesWritten() - rest.readerIndex()));
+                frames.addComponent(true, new BorrowedBuffer(frames.alloc(), batches, shared.retain()::release));
+                return true;
+            });
+            if (rest.isReadable()) {
+                frames.addComponent(true, rest.readRetainedSlice(rest.readableBytes()));
+            }
+        } finally {
+            rest.release();
+            shared.release();
+        }
     }
 
     private static void startField(CodedOutputStream out, int field, int lengthBytes) throws IOException {
@@ -130,13 +205,44 @@ public final class BatchesResponse {
         }
     }
 
+    private static final class SharedLease extends AbstractReferenceCounted {
+        private final ReadLease lease;
+
+        SharedLease(ReadLease lease) {
+            this.lease = lease;
+        }
+
+        @Override
+        protected void deallocate() {
+            lease.release();
+        }
+
+        @Override
+        public ReferenceCounted touch(Object hint) {
+            return this;
+        }
+    }
+
     /** gRPC drains it; any other reader gets a copy. */
-    private final class Stream extends InputStream implements KnownLength, Drainable {
+    private final class Stream extends InputStream implements KnownLength, Drainable, FramerAllocator.Message {
         /** Null until the first read or drain. */
         private @Nullable InputStream rest;
 
+        private @Nullable CompositeByteBuf frames;
+
         BatchesResponse response() {
             return BatchesResponse.this;
+        }
+
+        @Override
+        public boolean prefersAppending() {
+            int restBytes = restBytes();
+            return lease != null && sizeBytes - restBytes >= MIN_BORROWED_BYTES && restBytes <= MAX_REST_BYTES;
+        }
+
+        @Override
+        public void framedIn(CompositeByteBuf buffer) {
+            frames = buffer;
         }
 
         @Override
@@ -150,7 +256,11 @@ public final class BatchesResponse {
                 return (int) rest.transferTo(target);
             }
             rest = InputStream.nullInputStream();
-            writeTo(target);
+            if (frames != null && lease != null && FramerAllocator.endsAfterPrefix(frames, sizeBytes)) {
+                appendTo(frames, lease);
+            } else {
+                writeTo(target);
+            }
             return sizeBytes;
         }
 

@@ -29,8 +29,12 @@ final class GrpcListener {
     private static final int MAX_STREAMS_PER_CONNECTION = 10_000;
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
-    /** With Netty's default, a response to a follower takes one system call for each 64 KiB. */
-    private static final WriteBufferWaterMark PEER_WRITES = new WriteBufferWaterMark(512 << 10, 1 << 20);
+    /** Netty cuts a response into frames and system calls of at most the high mark, by default 64 KiB. */
+    private static final WriteBufferWaterMark PEER_WRITES =
+            new WriteBufferWaterMark(MessageLimits.PEER_FRAME_BYTES / 2, MessageLimits.PEER_FRAME_BYTES);
+
+    /** Not with TLS, where each connection may hold that much ciphertext beyond what {@link CallLimits} counts. */
+    private static final WriteBufferWaterMark CLIENT_WRITES = new WriteBufferWaterMark(256 << 10, 512 << 10);
 
     private final Spec spec;
     private final NettyLoops boss;
@@ -148,15 +152,13 @@ final class GrpcListener {
                 .keepAliveTime(ListenerSettings.KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(ListenerSettings.KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .addTransportFilter(connections);
-        builder.channelFactory(() -> sockets.track(spec.limits()
+        builder.channelFactory(() -> sockets.track(FramerAllocator.install(spec.limits()
                 .map(ClientLimits::newServerChannel)
-                .orElseGet(new ReflectiveChannelFactory<ServerChannel>(NettyLoops.listening())::newChannel)));
-        spec.limits()
-                .ifPresentOrElse(
-                        limits -> limits.limit(builder),
-                        () -> builder.withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, PEER_WRITES));
+                .orElseGet(new ReflectiveChannelFactory<ServerChannel>(NettyLoops.listening())::newChannel))));
+        spec.limits().ifPresent(limits -> limits.limit(builder));
+        builder.withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark());
         spec.guard().ifPresentOrElse(guard -> guard.secure(builder), () -> builder.intercept(Authentication.NONE));
-        builder.intercept(calls);
+        builder.intercept(calls).intercept(FramerAllocator.INTERCEPTOR);
         for (BindableService service : services) {
             ServerServiceDefinition bound = service.bindService();
             builder.addService(
@@ -165,6 +167,13 @@ final class GrpcListener {
         return builder.addService(limited(ProtoReflectionServiceV1.newInstance().bindService()))
                 .addService(limited(olderReflection().bindService()))
                 .build();
+    }
+
+    private WriteBufferWaterMark waterMark() {
+        if (spec.limits().isEmpty()) {
+            return PEER_WRITES;
+        }
+        return spec.guard().isEmpty() ? CLIENT_WRITES : WriteBufferWaterMark.DEFAULT;
     }
 
     private ServerServiceDefinition limited(ServerServiceDefinition service) {

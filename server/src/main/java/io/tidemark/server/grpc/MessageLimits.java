@@ -9,6 +9,9 @@ package io.tidemark.server.grpc;
  * @param peerMaxBytes of one message between brokers
  */
 public record MessageLimits(int clientMaxBytes, int peerMaxBytes) {
+    /** The largest HTTP/2 frame that a follower accepts. A fetch response that fits one is appended without a copy. */
+    public static final int PEER_FRAME_BYTES = 4 << 20;
+
     /** Field tags, names and numbers around the batches of one message. */
     private static final int HEAD_ROOM_BYTES = 1 << 20;
 

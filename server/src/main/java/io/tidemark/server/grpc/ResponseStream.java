@@ -69,7 +69,7 @@ public final class ResponseStream<T> implements OpenStream {
     private final Runnable roomAgain = this::roomAgain;
     private volatile boolean ended;
 
-    /** @param lease holds the batches of the message until the transport has copied them */
+    /** @param lease holds the batches of the message until the transport has copied or borrowed them */
     private record Queued<T>(T message, ReadLease lease) {}
 
     /** Null for an end without an error. */
@@ -216,6 +216,9 @@ public final class ResponseStream<T> implements OpenStream {
 
     private void writeOne(Queued<T> next) {
         T message = next.message();
+        if (message instanceof BatchesResponse batches) {
+            batches.heldBy(next.lease());
+        }
         try {
             call.onNext(message);
         } catch (RuntimeException e) {

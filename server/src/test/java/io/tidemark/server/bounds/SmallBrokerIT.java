@@ -87,7 +87,8 @@ final class SmallBrokerIT {
     void shouldStillServeAndHoldNothing() throws Exception {
         clients.forEach(ManagedChannel::shutdownNow);
         broker.assertUnharmed();
-        for (String resource : List.of("received_bytes", "response_bytes", "subscriber_bytes", "request_bytes")) {
+        for (String resource :
+                List.of("received_bytes", "response_bytes", "subscriber_bytes", "request_bytes", "read_buffer_bytes")) {
             await(resource).atMost(PATIENCE).until(() -> broker.metric("tidemark_limit_used", resource) == 0);
         }
         // The largest batch takes the other half while a subscriber's broker sends it to itself.

@@ -11,6 +11,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.core.buffer.ReadBufferPool;
 import io.tidemark.core.testkit.ManualClock;
 import io.tidemark.core.testkit.ManualScheduler;
 import io.tidemark.model.Endpoint;
@@ -46,6 +47,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
@@ -65,6 +67,10 @@ final class TinyLimitsIT {
     private final MeterRegistry registry = new SimpleMeterRegistry();
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<Runnable> waiting = new CopyOnWriteArrayList<>();
+
+    /** Has room for one response. */
+    private final ReadBufferPool readBuffers = new ReadBufferPool(2 << 20);
+
     private GrpcListeners listeners;
     private final List<Long> usedAfterHandOver = new CopyOnWriteArrayList<>();
     private ClientBudgets budgets;
@@ -77,8 +83,13 @@ final class TinyLimitsIT {
         ClientLimits limits = new ClientLimits(budgets, registry, clock);
         FetchPort megabytes = (request, answer) -> {
             TopicPartition partition = request.entries().get(0).partition();
-            Runnable respond = () -> answer.accept(List.of(new ConsumerFetch.Result(
-                    partition, ErrorCode.NONE, "", 1, 0, ByteBuffer.allocate(1 << 20), null, -1, -1)));
+            Runnable respond = () -> {
+                ByteBuffer batches = Objects.requireNonNullElseGet(
+                        request.lease().reserve(1 << 20, 0), () -> ByteBuffer.allocate(1 << 20));
+                answer.accept(
+                        List.of(new ConsumerFetch.Result(partition, ErrorCode.NONE, "", 1, 0, batches, null, -1, -1)));
+                request.lease().release();
+            };
             if (request.maxWaitMs() > 0) {
                 waiting.add(respond);
             } else {
@@ -91,7 +102,7 @@ final class TinyLimitsIT {
             usedAfterHandOver.add(budgets.responseBytes().used());
         });
         FetchService fetches = new FetchService(
-                new FetchApi(sampled, 4 << 20),
+                new FetchApi(sampled, 4 << 20, readBuffers),
                 new OffsetsApi(
                         (partition, topicId, which, epoch) -> new OffsetLookup.Found(12, 3),
                         (questions, isWanted, answer) -> {},
@@ -143,6 +154,7 @@ final class TinyLimitsIT {
                     .untilAsserted(
                             () -> assertThat(registry.get("tidemark.limit.used").gauges())
                                     .allMatch(gauge -> gauge.value() == 0));
+            await().atMost(PATIENCE).until(() -> readBuffers.leasedBytes() == 0);
         } finally {
             listeners.stopClients(Duration.ZERO);
             listeners.stopPeers(Duration.ZERO);
@@ -277,6 +289,19 @@ final class TinyLimitsIT {
 
         assertThat(usedAfterHandOver.get(0)).isBetween(1L << 20, (1L << 20) + 100);
         assertThat(budgets.responseBytes().used()).isEqualTo(usedAfterHandOver.get(0));
+    }
+
+    // Fails if: a consumer's batches are copied into gRPC's frames
+    @Test
+    void shouldSendFromTheReadBufferAndReturnItWhenTheClientHasRead() {
+        Call<FetchRequest, FetchResponse> call = new Call<>(connect(), FetchServiceGrpc.getFetchMethod());
+        call.send(Requests.fetch("t", 1, 0));
+        await().atMost(PATIENCE).until(() -> usedAfterHandOver.size() == 1);
+        assertThat(readBuffers.leasedBytes()).isPositive();
+
+        call.read();
+
+        await().atMost(PATIENCE).until(() -> call.responses.size() == 1 && readBuffers.leasedBytes() == 0);
     }
 
     @Test
