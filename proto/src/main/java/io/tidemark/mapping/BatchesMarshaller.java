@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.Detachable;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -18,6 +19,7 @@ import io.tidemark.runtime.internal.ReusedBuffer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 
@@ -35,26 +37,38 @@ public final class BatchesMarshaller<T> implements MethodDescriptor.Marshaller<R
     private final Parser<T> parser;
     private final int partitionsField;
     private final int batchesField;
-    private final boolean reuses;
+    private final Memory target;
+
+    /** Where a message goes, if it can. */
+    private enum Memory {
+        TRANSPORT,
+        REUSED,
+        HEAP
+    }
 
     /**
      * @param partitionsField number of the message's repeated field
      * @param batchesField number of the {@code bytes} field in each of its elements
      */
     public BatchesMarshaller(Parser<T> parser, int partitionsField, int batchesField) {
-        this(parser, partitionsField, batchesField, true);
+        this(parser, partitionsField, batchesField, Memory.REUSED);
     }
 
-    private BatchesMarshaller(Parser<T> parser, int partitionsField, int batchesField, boolean reuses) {
+    private BatchesMarshaller(Parser<T> parser, int partitionsField, int batchesField, Memory target) {
         this.parser = parser;
         this.partitionsField = partitionsField;
         this.batchesField = batchesField;
-        this.reuses = reuses;
+        this.target = target;
     }
 
     /** For receivers that keep the batches: the one copy goes to a new array, and nothing needs to be closed. */
     public BatchesMarshaller<T> withoutReuse() {
-        return new BatchesMarshaller<>(parser, partitionsField, batchesField, false);
+        return new BatchesMarshaller<>(parser, partitionsField, batchesField, Memory.HEAP);
+    }
+
+    /** A message that the transport has in one buffer is not copied at all, and keeps that buffer until it is closed. */
+    public BatchesMarshaller<T> inPlace() {
+        return new BatchesMarshaller<>(parser, partitionsField, batchesField, Memory.TRANSPORT);
     }
 
     /** Closes each request when {@code onNext} returns. No interceptor between the parser and this handler may drop a request. */
@@ -80,7 +94,10 @@ public final class BatchesMarshaller<T> implements MethodDescriptor.Marshaller<R
             boolean frames = stream instanceof KnownLength
                     && stream instanceof HasByteBuffer buffers
                     && buffers.byteBufferSupported();
-            ReusedBuffer memory = reuses && frames ? ReceiveMemory.acquire(stream.available()) : null;
+            if (target == Memory.TRANSPORT && frames && stream instanceof Detachable whole && isOneBuffer(stream)) {
+                return view(whole.detach());
+            }
+            ReusedBuffer memory = target != Memory.HEAP && frames ? ReceiveMemory.acquire(stream.available()) : null;
             if (memory == null) {
                 return split(ByteBuffer.wrap(toArray(stream)), () -> {});
             }
@@ -92,6 +109,31 @@ public final class BatchesMarshaller<T> implements MethodDescriptor.Marshaller<R
             }
         } catch (IOException e) {
             throw malformed(e);
+        }
+    }
+
+    private static boolean isOneBuffer(InputStream stream) throws IOException {
+        ByteBuffer first = ((HasByteBuffer) stream).getByteBuffer();
+        return first != null && !first.isReadOnly() && first.remaining() == stream.available();
+    }
+
+    private Received<T> view(InputStream detached) throws IOException {
+        try {
+            ByteBuffer message = Objects.requireNonNull(((HasByteBuffer) detached).getByteBuffer())
+                    .slice();
+            return split(message, () -> release(message, detached));
+        } catch (IOException | RuntimeException | Error e) {
+            detached.close();
+            throw e;
+        }
+    }
+
+    private static void release(ByteBuffer message, InputStream detached) {
+        ReceiveMemory.poison(message);
+        try {
+            detached.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot release the buffer of a message", e);
         }
     }
 

@@ -32,12 +32,15 @@ final class ReceiveMemory {
     }
 
     static void release(ReusedBuffer memory) {
+        poison(memory.bytes());
+        memory.release();
+    }
+
+    static void poison(ByteBuffer bytes) {
         if (POISON) {
-            ByteBuffer bytes = memory.bytes();
             for (int at = 0; at < bytes.limit(); at++) {
                 bytes.put(at, (byte) 0xdb);
             }
         }
-        memory.release();
     }
 }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.sun.management.ThreadMXBean;
+import io.grpc.Detachable;
 import io.grpc.HasByteBuffer;
 import io.grpc.KnownLength;
 import io.grpc.StatusRuntimeException;
 import io.tidemark.wire.v1.PartitionProduce;
 import io.tidemark.wire.v1.ProduceRequest;
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -99,6 +101,41 @@ final class BatchesMarshallerTest {
         }
     }
 
+    @Test
+    void shouldViewAMessageInOneBufferAndKeepThatUntilItIsClosed() {
+        ProduceRequest request = request(3, 500);
+        Frames frame = new Frames(request.toByteArray(), Integer.MAX_VALUE);
+
+        try (Received<ProduceRequest> received = marshaller.inPlace().parse(frame)) {
+            assertThat(whole(received)).isEqualTo(request);
+            assertThat(received.batches(1).array())
+                    .isSameAs(frame.getByteBuffer().array());
+            assertThat(frame.detached).isOne();
+        }
+
+        assertThat(frame.detached).isZero();
+    }
+
+    @Test
+    void shouldCopyAMessageInSeveralBuffersEvenIfItMayStayInPlace() {
+        ProduceRequest request = request(3, 500);
+        Frames frames = new Frames(request.toByteArray(), request.getSerializedSize() - 1);
+
+        try (Received<ProduceRequest> received = marshaller.inPlace().parse(frames)) {
+            assertThat(whole(received)).isEqualTo(request);
+            assertThat(frames.detached).isZero();
+        }
+    }
+
+    @Test
+    void shouldReleaseTheBufferOfAMalformedMessage() {
+        Frames frame = new Frames(Arrays.copyOf(request(1, 500).toByteArray(), 100), Integer.MAX_VALUE);
+
+        assertThatThrownBy(() -> marshaller.inPlace().parse(frame)).isInstanceOf(StatusRuntimeException.class);
+
+        assertThat(frame.detached).isZero();
+    }
+
     private Received<ProduceRequest> receive(ProduceRequest request) {
         return marshaller.parse(new Frames(request.toByteArray(), 16 << 10));
     }
@@ -125,12 +162,24 @@ final class BatchesMarshallerTest {
     }
 
     /** A message as the transport presents it. */
-    private static final class Frames extends ByteArrayInputStream implements KnownLength, HasByteBuffer {
+    private static final class Frames extends ByteArrayInputStream implements KnownLength, HasByteBuffer, Detachable {
         private final int frameBytes;
+        private int detached;
 
         Frames(byte[] bytes, int frameBytes) {
             super(bytes);
             this.frameBytes = frameBytes;
+        }
+
+        @Override
+        public InputStream detach() {
+            detached++;
+            return this;
+        }
+
+        @Override
+        public void close() {
+            detached--;
         }
 
         @Override

@@ -4,7 +4,12 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.tidemark.model.Endpoint;
+import io.tidemark.runtime.internal.DirectMemory;
+import io.tidemark.runtime.internal.SharedBuffers;
+import io.tidemark.server.grpc.MessageLimits;
+import io.tidemark.server.grpc.NettyLoops;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,10 +19,16 @@ import org.jspecify.annotations.Nullable;
  * <p>It has no keepalive: a fetch times out sooner, and a ping's timeout could expire while the loop waits for a disk.
  */
 final class LeaderConnection {
-    /** Netty copies what it reads after an incomplete frame, so a response should need few reads. Its own limit is 64 KiB. */
+    /** With TLS, a response should need few reads; Netty's own limit is 64 KiB. Without TLS, {@link FrameAssembler} sizes them. */
     private static final int MAX_READ_BYTES = 1 << 20;
 
     private static final int MIN_READ_BYTES = 32 << 10;
+
+    private static final int DIRECT_SHARE = 16;
+
+    /** A fetcher holds one from the first bytes of a large frame until it has appended the response. */
+    static final SharedBuffers FRAMES = new SharedBuffers(
+            DirectMemory.maxBytes() / DIRECT_SHARE, FrameAssembler.FIRST_READ_BYTES, MessageLimits.PEER_FRAME_BYTES);
 
     private final PeerConnections connections;
     private final FetcherLoop loop;
@@ -40,6 +51,8 @@ final class LeaderConnection {
             ManagedChannel channel = connections
                     .builder(leaderId, endpoint)
                     .eventLoopGroup(loop.netty())
+                    .channelFactory(() -> FrameAssembler.install(
+                            new ReflectiveChannelFactory<>(NettyLoops.outgoing()).newChannel(), FRAMES))
                     .withOption(
                             ChannelOption.RECVBUF_ALLOCATOR,
                             new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES))

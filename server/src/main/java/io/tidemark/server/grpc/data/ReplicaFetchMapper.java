@@ -22,9 +22,10 @@ import java.util.List;
 /** A follower's fetch between values and messages. Malformed messages raise {@link IllegalArgumentException}. */
 public final class ReplicaFetchMapper {
     public static final BatchesMarshaller<ReplicaFetchResponse> RESPONSES = new BatchesMarshaller<>(
-            ReplicaFetchResponse.parser(),
-            ReplicaFetchResponse.RESULTS_FIELD_NUMBER,
-            ReplicaFetchResult.BATCHES_FIELD_NUMBER);
+                    ReplicaFetchResponse.parser(),
+                    ReplicaFetchResponse.RESULTS_FIELD_NUMBER,
+                    ReplicaFetchResult.BATCHES_FIELD_NUMBER)
+            .inPlace();
 
     private ReplicaFetchMapper() {}
 
