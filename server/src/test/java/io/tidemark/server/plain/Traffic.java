@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class Traffic {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CALL_LIMIT_S = 40;
-    /** How far the stream may be ahead of the subscriber. */
-    private static final int AHEAD = 300;
+    /** How far the stream may be ahead of the subscriber. Each of a caller's records waits behind about as many. */
+    private static final int AHEAD = 45;
 
     private static final int NEWS_MS = 100;
 
