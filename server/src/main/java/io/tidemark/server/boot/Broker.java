@@ -159,7 +159,7 @@ public final class Broker {
     }
 
     /** As {@link #stop}, but drops all connections first, hands nothing over, and leaves the logs to be recovered. */
-    synchronized void kill() {
+    public synchronized void kill() {
         if (stopped.getCount() > 0) {
             listeners.join().abort();
             lifecycle.abort();

@@ -114,7 +114,8 @@ public final class OneBroker implements AutoCloseable {
     @Override
     public void close() {
         channel.shutdownNow();
-        broker.stop();
+        // A clean stop would wait for gRPC, which keeps idle connections for a second on each listener.
+        broker.kill();
         zooKeeper.close();
         Thread.setDefaultUncaughtExceptionHandler(handlerBefore);
     }

@@ -140,9 +140,9 @@ final class ThreeBrokers implements AutoCloseable {
     @Override
     public void close() {
         channels.values().forEach(ManagedChannel::shutdownNow);
-        // Together, because each waits for seconds until its connections have closed.
+        // A clean stop would wait for gRPC, which keeps idle connections for a second on each listener.
         brokers.values().stream()
-                .map(broker -> CompletableFuture.runAsync(broker::stop, task -> new Thread(task).start()))
+                .map(broker -> CompletableFuture.runAsync(broker::kill, task -> new Thread(task).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
         zooKeeper.close();

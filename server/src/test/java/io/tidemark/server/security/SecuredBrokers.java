@@ -123,7 +123,7 @@ final class SecuredBrokers implements AutoCloseable {
     public void close() {
         admin.close();
         channels.forEach(ManagedChannel::shutdownNow);
-        brokers.forEach(Broker::stop);
+        brokers.forEach(Broker::kill);
         zooKeeper.close();
         Thread.setDefaultUncaughtExceptionHandler(handlerBefore);
     }

@@ -55,6 +55,7 @@ final class ChaosWorkloadIT {
                             seen -> seen.brokers().size() == 3);
             Workload.createTopics(admin, PLAN);
             play(recording, cluster, brokers.bootstrap());
+            brokers.stopAll();
             for (int id = 1; id <= 3; id++) {
                 recording.exited(new ProcessExit(new Host(Host.Role.BROKER, id), recording.nowNanos(), 0, true));
             }

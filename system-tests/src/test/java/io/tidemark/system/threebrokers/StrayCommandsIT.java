@@ -33,7 +33,7 @@ final class StrayCommandsIT extends CommandsIT {
                 read(zooKeeper, root, backup);
             }
             changeTopics();
-            List.of(1, 2, 3).forEach(brokers::stop);
+            brokers.stopAll();
             for (String root : ROOTS) {
                 ZKUtil.deleteRecursive(zooKeeper, root);
             }

@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
@@ -145,6 +146,12 @@ final class ThreeBrokers implements AutoCloseable {
         brokers.remove(id).stop();
     }
 
+    /** Leaves the logs closed cleanly, which {@link #close} does not. */
+    void stopAll() {
+        endTogether(Broker::stop);
+        brokers.clear();
+    }
+
     /** Nobody is heard by that broker any more, nor hears from ZooKeeper of it; its own calls to its peers pass. */
     void stall(int id) {
         sites.get(id).cables().forEach(Cable::stall);
@@ -231,14 +238,18 @@ final class ThreeBrokers implements AutoCloseable {
     public void close() {
         sites.values().forEach(site -> site.disk().goOn());
         admin.close();
-        // Together, because each waits for seconds until its connections have closed.
-        brokers.values().stream()
-                .map(broker -> CompletableFuture.runAsync(broker::stop, task -> new Thread(task).start()))
-                .toList()
-                .forEach(CompletableFuture::join);
+        // A clean stop would wait for gRPC, which keeps idle connections for a second on each listener.
+        endTogether(Broker::kill);
         sites.values().forEach(site -> site.cables().forEach(Cable::close));
         zooKeeper.close();
         Thread.setDefaultUncaughtExceptionHandler(handlerBefore);
+    }
+
+    private void endTogether(Consumer<Broker> end) {
+        brokers.values().stream()
+                .map(broker -> CompletableFuture.runAsync(() -> end.accept(broker), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     Path logDirectory(int id) {
