@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.cli.Tidemark;
+import io.tidemark.cli.dev.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,6 +23,7 @@ final class CommandLine {
 
     private final Path command;
     private final Path scratch;
+    private final boolean inThisJvm;
 
     /** @param scratch an existing directory for what commands print */
     CommandLine(Path scratch) {
@@ -30,8 +32,21 @@ final class CommandLine {
 
     /** The command of another distribution. */
     CommandLine(Path home, Path scratch) {
+        this(home, scratch, false);
+    }
+
+    private CommandLine(Path home, Path scratch, boolean inThisJvm) {
         this.command = home.resolve("bin/tidemark");
         this.scratch = scratch;
+        this.inThisJvm = inThisJvm;
+    }
+
+    /**
+     * Runs commands in this JVM, which saves a second for each. Brokers and ZooKeeper are still processes of the distribution, and so is
+     * {@code consume}, which closes the standard output of its process.
+     */
+    static CommandLine inThisJvm(Path scratch) {
+        return new CommandLine(Path.of(System.getProperty("tidemark.home")), scratch, true);
     }
 
     /** A command for the caller to redirect and start. */
@@ -48,18 +63,6 @@ final class CommandLine {
     /** Runs a command that has to succeed; answers what it printed. */
     String run(String... arguments) {
         return run(List.of(0), arguments);
-    }
-
-    /** As {@link #run}, in this JVM, which saves a second. Only for commands that neither move records nor start processes. */
-    static String runHere(String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int status = Tidemark.commandLine(arguments[0])
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments);
-        assertThat(status).as("%s: %s", List.of(arguments), err).isZero();
-        return out.toString();
     }
 
     /** Runs a command that may answer no; answers what it printed. */
@@ -80,6 +83,20 @@ final class CommandLine {
 
     /** Runs a command, however it ends. */
     Result execute(String... arguments) {
+        return inThisJvm && !arguments[0].equals("consume") ? executeHere(arguments) : executeAsProcess(arguments);
+    }
+
+    private static Result executeHere(String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int status = Tidemark.commandLine(arguments[0])
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(arguments);
+        return new Result(status, out.toString(), err.toString());
+    }
+
+    private Result executeAsProcess(String... arguments) {
         try {
             Path out = Files.createTempFile(scratch, "command", ".out");
             Path err = Files.createTempFile(scratch, "command", ".err");
@@ -120,6 +137,11 @@ final class CommandLine {
             String pid = broker.getAsJsonObject().get("pid").getAsString();
             assertThat(Files.readString(Path.of("/proc", pid, "cmdline"))).contains("-Dtidemark.home=" + home);
         }
+    }
+
+    /** Ends all processes of the cluster in {@code directory}, which takes seconds less than {@code dev stop}. */
+    static void killCluster(Path directory) {
+        LocalCluster.open(directory, line -> {}).killAll();
     }
 
     /** Where the clients of the cluster in {@code directory} begin. */

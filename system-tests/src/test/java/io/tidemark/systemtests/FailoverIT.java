@@ -48,7 +48,7 @@ final class FailoverIT {
 
     @BeforeEach
     void start() throws Exception {
-        tidemark = new CommandLine(directory);
+        tidemark = CommandLine.inThisJvm(directory);
         cluster = directory.resolve("cluster");
         tidemark.run("dev", "start", "--brokers", "3", "--dir", cluster.toString(), "--config", SESSION);
         tidemark.run(
@@ -71,7 +71,7 @@ final class FailoverIT {
     void stop() throws Exception {
         load.close();
         admin.close();
-        tidemark.run("dev", "stop", "--dir", cluster.toString());
+        CommandLine.killCluster(cluster);
     }
 
     private List<Endpoint> bootstrap() {

@@ -29,7 +29,7 @@ final class HealthIT {
 
     @BeforeEach
     void start() {
-        tidemark = new CommandLine(directory);
+        tidemark = CommandLine.inThisJvm(directory);
         cluster = directory.resolve("cluster").toString();
         tidemark.run(
                 "dev",
@@ -46,7 +46,7 @@ final class HealthIT {
 
     @AfterEach
     void stop() {
-        tidemark.run("dev", "stop", "--dir", cluster);
+        CommandLine.killCluster(Path.of(cluster));
     }
 
     private JsonObject health() {
@@ -78,10 +78,13 @@ final class HealthIT {
         // then
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(problems()).containsExactly("broker-missing", "under-replicated"));
-        assertThat(list("--under-replicated")).isEqualTo("orders/0\norders/1\norders/2\n");
-        assertThat(list("--at-min-isr")).isEqualTo("orders/0\norders/1\norders/2\n");
-        assertThat(list("--offline")).isEmpty();
-        assertThat(list("--not-preferred").lines()).hasSize(1);
+        // The broker that is asked may be a moment behind the one that reported the problems.
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            assertThat(list("--under-replicated")).isEqualTo("orders/0\norders/1\norders/2\n");
+            assertThat(list("--at-min-isr")).isEqualTo("orders/0\norders/1\norders/2\n");
+            assertThat(list("--offline")).isEmpty();
+            assertThat(list("--not-preferred").lines()).hasSize(1);
+        });
 
         // when
         tidemark.run("dev", "restart", "2", "--dir", cluster);

@@ -91,7 +91,7 @@ final class JavaGroupIT {
 
     @BeforeAll
     static void start() {
-        tidemark = new CommandLine(directory);
+        tidemark = CommandLine.inThisJvm(directory);
         cluster = directory.resolve("cluster");
         tidemark.run(
                 "dev",
@@ -125,7 +125,7 @@ final class JavaGroupIT {
         try {
             producer.close();
         } finally {
-            tidemark.run("dev", "stop", "--dir=" + cluster);
+            CommandLine.killCluster(cluster);
         }
     }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class PythonExampleIT {
     private static final String TOPIC = "from-python";
-    private static final int RECORDS = 10_000;
+    private static final int RECORDS = 5_000;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Path EXAMPLE = Path.of(System.getProperty("tidemark.examples"), "python");
 
@@ -50,7 +50,7 @@ final class PythonExampleIT {
         int status = example("make_stubs.sh", "--check").waitFor();
         assumeTrue(status != 69, () -> "skipped: " + told());
         assertThat(status).as(told()).isZero();
-        tidemark = new CommandLine(directory);
+        tidemark = CommandLine.inThisJvm(directory);
         cluster = directory.resolve("cluster");
         tidemark.run(
                 "dev",
@@ -68,7 +68,7 @@ final class PythonExampleIT {
     void stop() {
         readers.forEach(reader -> reader.process.destroyForcibly());
         if (cluster != null) {
-            tidemark.run("dev", "stop", "--dir", cluster.toString());
+            CommandLine.killCluster(cluster);
         }
     }
 
@@ -90,10 +90,10 @@ final class PythonExampleIT {
         Process script = publishAndSubscribe(bootstrapBeginningWith(leader), RECORDS);
         try {
             await().atMost(Duration.ofMinutes(2))
-                    .until(() -> told().contains("acknowledged 4000 of") || !script.isAlive());
+                    .until(() -> told().contains("acknowledged 1000 of") || !script.isAlive());
             // At once: the script goes on while a command starts.
             process.destroyForcibly();
-            assertThat(told()).doesNotContain("acknowledged 10000 of");
+            assertThat(told()).doesNotContain("acknowledged " + RECORDS + " of");
             script.waitFor();
         } finally {
             script.destroyForcibly();

@@ -57,7 +57,7 @@ final class ReleasedDataIT {
     @AfterEach
     void stop() {
         if (bootstrap != null) {
-            tidemark.run("dev", "stop", "--dir", cluster.toString());
+            CommandLine.killCluster(cluster);
         }
     }
 
@@ -80,7 +80,7 @@ final class ReleasedDataIT {
             assertSameRecords(topic, RECORDS.get(topic));
         }
 
-        stop();
+        tidemark.run("dev", "stop", "--dir", cluster.toString());
         start(List.of());
         assertThat(upgradeFormat()).isEqualTo("{\"previousStorageFormat\":3,\"storageFormat\":3,\"changed\":false}");
         assertWhole(3);
@@ -129,7 +129,7 @@ final class ReleasedDataIT {
                         "tar", "-xzf", ARCHIVES.resolve(archive).toString(), "-C", cluster.toString())
                 .start();
         assertThat(tar.waitFor()).isZero();
-        tidemark = new CommandLine(cluster);
+        tidemark = CommandLine.inThisJvm(cluster);
         CommandLine.Result verified = tidemark.execute(
                 "log", "verify", cluster.resolve("broker-1/data").toString());
         assertThat(verified.status()).as("%s", verified).isZero();
@@ -202,6 +202,7 @@ final class ReleasedDataIT {
     /** Its producer is gone. The coordinator must still know all its partitions, and the group its offset. */
     private void assertOpenTransactionTimesOut() throws IOException {
         await().atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(run("txn", "describe", "pay-open", "-o", "json"))
                         .contains("complete-abort"));
         assertSame("group-copier.json", "group", "describe", "copier");
@@ -295,9 +296,8 @@ final class ReleasedDataIT {
     }
 
     private String run(String... arguments) {
-        String[] line =
-                Stream.concat(Stream.of(arguments), Stream.of(bootstrap)).toArray(String[]::new);
-        return Set.of("produce", "consume").contains(arguments[0]) ? tidemark.run(line) : CommandLine.runHere(line);
+        return tidemark.run(
+                Stream.concat(Stream.of(arguments), Stream.of(bootstrap)).toArray(String[]::new));
     }
 
     private JsonObject json(String... arguments) {

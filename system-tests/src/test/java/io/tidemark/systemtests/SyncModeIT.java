@@ -37,7 +37,7 @@ final class SyncModeIT {
 
     @AfterEach
     void stop() {
-        tidemark.run("dev", "stop", "--dir", cluster.toString());
+        CommandLine.killCluster(cluster);
     }
 
     // I12: with log.flush.mode=sync whatever acks=all acknowledged survives a power loss of all brokers at once.
@@ -64,7 +64,7 @@ final class SyncModeIT {
     }
 
     private void start(String mode) {
-        tidemark = new CommandLine(directory);
+        tidemark = CommandLine.inThisJvm(directory);
         cluster = directory.resolve("cluster");
         tidemark.run(
                 "dev",
