@@ -49,6 +49,11 @@
     <tidemark.excluded>${tidemark.excluded.slow},${tidemark.excluded.chaos},${tidemark.excluded.netns}</tidemark.excluded>
     <!-- Most tests end before the optimising compiler would pay; those of the profile slow do not. -->
     <tidemark.test.tiers>-XX:TieredStopAtLevel=1</tidemark.test.tiers>
+    <!-- For modules whose unit tests compute for a minute or more. Less inlining makes the optimising compiler cheap enough. -->
+    <tidemark.tiers.optimising>-XX:TieredStopAtLevel=4 -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -XX:InlineSmallCode=600</tidemark.tiers.optimising>
+    <tidemark.unit.tiers/>
+    <!-- ./test asks for huge pages where the kernel offers them. -->
+    <tidemark.test.pages/>
     <!-- A test that hangs, also one that spins and heeds no interrupt, fails with its stack; the others' stacks are in its output. -->
     <tidemark.test.junit>
       junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
@@ -60,7 +65,9 @@
     <!-- Netty tracks every buffer, with few stack traces for each; ./test fails if it reports a leak. -->
     <tidemark.leaks>-Dio.grpc.netty.shaded.io.netty.leakDetection</tidemark.leaks>
     <tidemark.test.leaks>${tidemark.leaks}.level=paranoid ${tidemark.leaks}.targetRecords=1 ${tidemark.leaks}.acquireAndReleaseOnly=true ${tidemark.leaks}.trackClose=false</tidemark.test.leaks>
-    <tidemark.test.jvm>-Xmx768m -XX:+UseSerialGC ${tidemark.test.tiers} ${tidemark.test.leaks} -Dfile.encoding=UTF-8</tidemark.test.jvm>
+    <!-- Bytecode is verified by the servers and commands that tests start, and not again by each test JVM. -->
+    <tidemark.test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tidemark.test.verifier>
+    <tidemark.test.jvm>-Xmx768m -XX:+UseSerialGC ${tidemark.test.tiers} ${tidemark.test.pages} ${tidemark.test.verifier} ${tidemark.test.leaks} -Dfile.encoding=UTF-8</tidemark.test.jvm>
     <tidemark.config>${maven.multiModuleProjectDirectory}/build-tools</tidemark.config>
     <!-- Shared sources that only some modules' tests take; the default adds nothing. -->
     <tidemark.test.sources>src/test/java</tidemark.test.sources>
@@ -390,7 +397,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${tidemark.test.jvm}</argLine>
+            <argLine>${tidemark.test.jvm} ${tidemark.unit.tiers}</argLine>
             <environmentVariables>
               <!-- The developer's current profile must not redirect a test. -->
               <TIDEMARK_PROFILE>none</TIDEMARK_PROFILE>
@@ -419,7 +426,7 @@
               <!-- The developer's current profile must not redirect a test. -->
               <TIDEMARK_PROFILE>none</TIDEMARK_PROFILE>
               <!-- For the brokers and commands that tests start. -->
-              <TIDEMARK_OPTS>${tidemark.test.tiers} ${tidemark.it.ports}</TIDEMARK_OPTS>
+              <TIDEMARK_OPTS>${tidemark.test.tiers} ${tidemark.test.pages} ${tidemark.it.ports}</TIDEMARK_OPTS>
             </environmentVariables>
             <excludedGroups>${tidemark.excluded}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -487,7 +494,9 @@
             <id>default-testCompile</id>
             <configuration>
               <!-- Error Prone and NullAway check main sources only. -->
-              <compilerArgs combine.self="override" />
+              <compilerArgs combine.self="override">
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
             </configuration>
           </execution>
         </executions>

@@ -7,6 +7,12 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>system-tests</artifactId>
+  <properties>
+    <tidemark.unit.tiers>${tidemark.tiers.optimising}</tidemark.unit.tiers>
+    <!-- The longest classes are in the last packages. Started first, they leave no JVM idle at the end. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
+    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.tidemark</groupId>
