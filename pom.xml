@@ -559,24 +559,13 @@
         </configuration>
         <executions>
           <execution>
-            <id>caps</id>
             <phase>verify</phase>
             <goals>
               <goal>check</goal>
             </goals>
             <configuration>
-              <configLocation>${tidemark.config}/checkstyle-caps.xml</configLocation>
+              <configLocation>${tidemark.config}/checkstyle.xml</configLocation>
               <includeTestSourceDirectory>true</includeTestSourceDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>javadoc</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <configLocation>${tidemark.config}/checkstyle-javadoc.xml</configLocation>
             </configuration>
           </execution>
         </executions>

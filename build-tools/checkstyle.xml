@@ -1,12 +1,20 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- How large a thing may grow, main and test alike. There is no suppression list: what is too large is split. -->
+<!-- Size limits hold for main and test sources, without exceptions: what is too large is split. Javadoc is required in main sources only. -->
 <module name="Checker">
+  <module name="SuppressionSingleFilter">
+    <property name="checks" value="Javadoc"/>
+    <property name="files" value="/(src/test/java|build-tools/tests|examples/java/src)/"/>
+  </module>
+  <module name="JavadocPackage"/>
   <module name="FileLength">
     <property name="max" value="800"/>
     <property name="fileExtensions" value="java"/>
   </module>
   <module name="TreeWalker">
+    <module name="MissingJavadocType">
+      <property name="scope" value="public"/>
+    </module>
     <module name="MethodLength">
       <property name="max" value="50"/>
     </module>
