@@ -1,6 +1,8 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicPartition;
+import io.tidemark.model.TxnState;
 import io.tidemark.sim.check.BatchMark;
 import io.tidemark.sim.check.LogContents;
 import io.tidemark.sim.check.RecordMark;
@@ -24,11 +26,21 @@ final class CoordinatorLog {
         partitions.forEach(partition -> batchesRead.put(partition, 0));
     }
 
-    /** Whether the id has a transaction that is not complete, and includes the partition. */
-    boolean hasOpen(String transactionalId, TopicPartition partition) {
+    /** Whether the id has a transaction of this producer and epoch that is not complete, and includes the partition. */
+    boolean hasOpen(String transactionalId, ProducerIdAndEpoch producer, TopicPartition partition) {
         batchesRead.replaceAll(this::readFrom);
         StoredTxn txn = values.get(transactionalId);
-        return txn != null && txn.state().isOpen() && txn.partitions().contains(partition);
+        return txn != null
+                && txn.state().isOpen()
+                && txn.partitions().contains(partition)
+                && writerOf(txn).equals(producer);
+    }
+
+    /** A decision may have raised the epoch. */
+    private static ProducerIdAndEpoch writerOf(StoredTxn txn) {
+        return txn.state() == TxnState.ONGOING
+                ? txn.producer()
+                : txn.history().get(txn.history().size() - 1).producer();
     }
 
     private int readFrom(TopicPartition partition, int first) {

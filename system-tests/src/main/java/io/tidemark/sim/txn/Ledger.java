@@ -1,6 +1,7 @@
 package io.tidemark.sim.txn;
 
 import io.tidemark.groups.GroupRecord;
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.sim.SimCluster;
 import io.tidemark.sim.SimWorld;
@@ -75,8 +76,8 @@ final class Ledger {
     }
 
     /** A record of the transaction is committed in the partition, and no marker follows it yet. One must be due (T6). */
-    void checkOpen(Transaction transaction, TopicPartition partition) {
-        if (isIntact() && !coordinators.hasOpen(transaction.session.id(), partition)) {
+    void checkOpen(Transaction transaction, ProducerIdAndEpoch producer, TopicPartition partition) {
+        if (isIntact() && !coordinators.hasOpen(transaction.session.id(), producer, partition)) {
             throw TxnRule.T6.violation(transaction + " is open in " + partition + ", but not at its coordinator");
         }
     }

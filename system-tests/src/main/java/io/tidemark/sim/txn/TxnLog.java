@@ -1,5 +1,6 @@
 package io.tidemark.sim.txn;
 
+import io.tidemark.model.ProducerIdAndEpoch;
 import io.tidemark.model.TopicPartition;
 import io.tidemark.model.TxnMarker;
 import io.tidemark.replication.partition.Partition;
@@ -46,12 +47,12 @@ final class TxnLog {
 
     private static final class Entry {
         private final RecordMark record;
-        private final long producerId;
+        private final ProducerIdAndEpoch producer;
         private Status status = Status.OPEN;
 
-        Entry(RecordMark record, long producerId) {
+        Entry(RecordMark record, ProducerIdAndEpoch producer) {
             this.record = record;
-            this.producerId = producerId;
+            this.producer = producer;
         }
 
         String key() {
@@ -96,7 +97,7 @@ final class TxnLog {
             apply(batch, Objects.requireNonNull(batch.transaction()));
         }
         if (batches > before) {
-            open.values().forEach(entry -> ledger.checkOpen(transactionOf(entry), partition));
+            open.values().forEach(entry -> ledger.checkOpen(transactionOf(entry), entry.producer, partition));
         }
         if (!open.isEmpty()) {
             cluster.mirrors().of(partition).forEach(this::checkStableOffset);
@@ -114,7 +115,7 @@ final class TxnLog {
             return;
         }
         for (RecordMark record : batch.records()) {
-            Entry entry = new Entry(record, mark.producer().id());
+            Entry entry = new Entry(record, mark.producer());
             records.put(record.offset(), entry);
             open.put(record.offset(), entry);
             Entry twin = byValue.put(entry.value(), entry);
@@ -129,7 +130,7 @@ final class TxnLog {
         Transaction.Evidence evidence =
                 new Transaction.Evidence(marker.commit(), TxnRule.T2, "the marker at " + offset + " of " + partition);
         for (Entry entry : List.copyOf(open.values())) {
-            if (entry.producerId == marker.producer().id()) {
+            if (entry.producer.id() == marker.producer().id()) {
                 open.remove(entry.record.offset());
                 entry.status = marker.commit() ? Status.COMMITTED : Status.ABORTED;
                 if (marker.commit()) {
