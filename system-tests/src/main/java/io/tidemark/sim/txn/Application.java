@@ -6,6 +6,7 @@ import io.tidemark.sim.txn.TxnProducer.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +18,7 @@ final class Application {
     private static final int KEYS = 4;
     private static final int LONGEST_PAUSE_MS = 60;
     private static final int LONGEST_THOUGHT_MS = 20;
+    private static final Duration SLOW_SEND = Duration.ofMillis(50);
 
     private final TxnClient client;
     private final Session session;
@@ -102,10 +104,17 @@ final class Application {
                 + writes.stream()
                         .map(write -> write.value() + " to " + write.topic().text())
                         .toList());
-        producer.send(
-                transaction,
-                writes,
-                orAbort(transaction, () -> client.afterAtMost(LONGEST_THOUGHT_MS, () -> afterWrite(transaction))));
+        AtomicBoolean isSent = new AtomicBoolean();
+        producer.send(transaction, writes, orAbort(transaction, () -> {
+            isSent.set(true);
+            client.afterAtMost(LONGEST_THOUGHT_MS, () -> afterWrite(transaction));
+        }));
+        // Giving up on a slow send lets the abort's marker overtake the batch.
+        client.after(SLOW_SEND, () -> {
+            if (!isSent.get() && random.oneIn(2)) {
+                end(transaction, false);
+            }
+        });
         if (random.oneIn(12)) {
             client.afterAtMost(random.oneIn(2) ? 2 : LONGEST_THOUGHT_MS, () -> end(transaction, false));
         }
