@@ -15,14 +15,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Caller {
     /** The caller on a listener without authentication. */
-    public static final Caller ANONYMOUS = new Caller(new Principal("anonymous"), null, why -> {});
+    public static final Caller ANONYMOUS = of(new Principal("anonymous"), null, why -> {});
 
     private final Principal principal;
+    private final String host;
+    private final String clientId;
     private final @Nullable Supplier<AclPolicy> policy;
     private final Consumer<String> onRefusal;
 
-    private Caller(Principal principal, @Nullable Supplier<AclPolicy> policy, Consumer<String> onRefusal) {
+    private Caller(
+            Principal principal,
+            String host,
+            String clientId,
+            @Nullable Supplier<AclPolicy> policy,
+            Consumer<String> onRefusal) {
         this.principal = principal;
+        this.host = host;
+        this.clientId = clientId;
         this.policy = policy;
         this.onRefusal = onRefusal;
     }
@@ -34,18 +43,31 @@ public final class Caller {
      * @param onRefusal given the reason for each refusal
      */
     public static Caller of(Principal principal, @Nullable Supplier<AclPolicy> policy, Consumer<String> onRefusal) {
-        return new Caller(principal, policy, onRefusal);
+        return new Caller(principal, "", "", policy, onRefusal);
     }
 
     /** The same caller; reported refusals name the client id, unless it is empty. */
     public Caller withClientId(String id) {
-        return id.isEmpty()
-                ? this
-                : new Caller(principal, policy, why -> onRefusal.accept(why + " (client id " + id + ")"));
+        return new Caller(principal, host, id, policy, onRefusal);
+    }
+
+    /** The same caller, at this IP address. */
+    public Caller from(String address) {
+        return new Caller(principal, address, clientId, policy, onRefusal);
     }
 
     public Principal principal() {
         return principal;
+    }
+
+    /** Its IP address, as {@link java.net.InetAddress#getHostAddress} gives it; empty if it has none. */
+    public String host() {
+        return host;
+    }
+
+    /** Any text, which the client chose: escape it before logging. */
+    public String clientId() {
+        return clientId;
     }
 
     /** Whether ACLs apply to it. */
@@ -116,7 +138,7 @@ public final class Caller {
     }
 
     public Optional<String> refuse(String why) {
-        onRefusal.accept(why);
+        onRefusal.accept(clientId.isEmpty() ? why : why + " (client id " + clientId + ")");
         return Optional.of(Responses.brief(why));
     }
 }

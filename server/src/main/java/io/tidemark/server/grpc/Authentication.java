@@ -9,7 +9,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
-import io.tidemark.mapping.ClientIdHeader;
 import io.tidemark.server.api.Caller;
 import io.tidemark.server.security.CertificateJudge;
 import io.tidemark.server.security.Refusals;
@@ -22,7 +21,7 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            return Contexts.interceptCall(CallerContext.with(Caller.ANONYMOUS, call), call, headers, next);
+            return Contexts.interceptCall(CallerContext.with(Caller.ANONYMOUS, call, headers), call, headers, next);
         }
     };
 
@@ -55,8 +54,7 @@ final class Authentication extends ServerTransportFilter implements ServerInterc
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Caller caller = call.getAttributes().get(CALLER);
         if (caller != null) {
-            Caller named = caller.withClientId(ClientIdHeader.read(headers));
-            return Contexts.interceptCall(CallerContext.with(named, call), call, headers, next);
+            return Contexts.interceptCall(CallerContext.with(caller, call, headers), call, headers, next);
         }
         StatusRuntimeException refusal =
                 Errors.unauthenticated(String.valueOf(call.getAttributes().get(REFUSAL)));

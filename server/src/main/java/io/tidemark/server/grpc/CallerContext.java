@@ -2,15 +2,15 @@ package io.tidemark.server.grpc;
 
 import io.grpc.Context;
 import io.grpc.Grpc;
+import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.tidemark.mapping.ClientIdHeader;
 import io.tidemark.server.api.Caller;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 
 /** Carries the {@link Caller} from {@link Authentication} to the services. */
 public final class CallerContext {
     private static final Context.Key<Caller> KEY = Context.key("tidemark-caller");
-    private static final Context.Key<SocketAddress> ADDRESS = Context.key("tidemark-caller-address");
 
     private CallerContext() {}
 
@@ -25,7 +25,7 @@ public final class CallerContext {
 
     /** The IP address that the current call comes from; empty if it has none. */
     public static String host() {
-        return ADDRESS.get() instanceof InetSocketAddress address ? address.getHostString() : "";
+        return current().host();
     }
 
     /** The thread's context with this caller as the {@link #current} one. */
@@ -33,8 +33,11 @@ public final class CallerContext {
         return Context.current().withValue(KEY, caller);
     }
 
-    /** The same, with the call's {@link #host}. */
-    static Context with(Caller caller, ServerCall<?, ?> call) {
-        return with(caller).withValue(ADDRESS, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    /** The same, with the call's address and client id. */
+    static Context with(Caller caller, ServerCall<?, ?> call, Metadata headers) {
+        String host = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+                ? remote.getAddress().getHostAddress()
+                : "";
+        return with(caller.from(host).withClientId(ClientIdHeader.read(headers)));
     }
 }

@@ -69,7 +69,9 @@ final class ChannelTransport implements Transport {
 
     @Override
     public String host() {
-        return channel.remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
+        return channel.remoteAddress() instanceof InetSocketAddress address
+                ? address.getAddress().getHostAddress()
+                : "";
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.tidemark.model.ErrorCode;
 import io.tidemark.replication.internal.QueuedAppends;
 import io.tidemark.runtime.Cancellable;
 import io.tidemark.runtime.EventLoop;
+import io.tidemark.server.api.Caller;
 import io.tidemark.server.api.Limit;
 import io.tidemark.server.api.StreamBounds;
 import io.tidemark.server.kafka.Disconnects.Reason;
@@ -365,8 +366,10 @@ final class KafkaConnection {
     }
 
     private <R> Slot<R> addSlot(Api<?, ?> api, int version, Function<R, List<ByteBuffer>> encoder) {
-        Slot<R> slot = new Slot<>(
-                this, api, version, login.caller(), encoder, context.meters().of("Kafka" + api.name()));
+        Caller known = login.caller();
+        Caller caller = known == null ? null : known.from(transport.host()).withClientId(clientId);
+        Slot<R> slot =
+                new Slot<>(this, api, version, caller, encoder, context.meters().of("Kafka" + api.name()));
         slots.add(slot);
         return slot;
     }
