@@ -2,6 +2,8 @@ package io.tidemark.model;
 
 import io.tidemark.model.Access.Operation;
 import io.tidemark.model.Access.ResourceType;
+import io.tidemark.model.internal.Hosts;
+import io.tidemark.text.internal.Escapes;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -10,21 +12,30 @@ import java.util.regex.Pattern;
  * One entry of the access control list.
  *
  * @param principal a name, or {@link #ANY}
- * @param access a name that ends in {@link #ANY} is a prefix
- * @param strict whether it allows only what Kafka's entry of the same words does. One that is not strict allows more: ALTER includes
- *     ALTER_CONFIGS, every right DESCRIBE and DESCRIBE_CONFIGS, and a right on the cluster those two on all topics
+ * @param access a name that ends in {@link #ANY} is a prefix, unless {@code literal} is set
+ * @param strict whether it means exactly what Kafka's entry of the same words does. One that is not strict covers more: ALTER includes
+ *     ALTER_CONFIGS and DESCRIBE includes DESCRIBE_CONFIGS; every right allows those two ways to describe, and one on the cluster does so
+ *     for all topics. Like Kafka's, a strict entry may be one that never applies. A denial that means the same either way is not strict
+ * @param host {@link #ANY}, an IP address as {@link java.net.InetAddress#getHostAddress} gives it, or a range such as 10.0.0.0/8
+ * @param literal whether the {@code *} that ends the resource's name is a part of that name
+ * @param principalType every caller is a {@link #USER}, so an entry of another type applies to nobody
  */
-public record Acl(Permission permission, String principal, Access access, boolean strict) {
-    /** Stands for every principal, and for the rest of a name. */
+public record Acl(
+        Permission permission,
+        String principal,
+        Access access,
+        boolean strict,
+        String host,
+        boolean literal,
+        String principalType) {
+    /** Stands for every principal, for every host, and for the rest of a name. */
     public static final String ANY = "*";
 
+    /** The type of every principal. */
+    public static final String USER = "User";
+
     private static final Pattern TOPICS = Pattern.compile("\\*|[A-Za-z0-9._-]{1,249}\\*?");
-    private static final List<Operation> ON_CLUSTER = List.of(
-            Operation.DESCRIBE, Operation.ALTER, Operation.ALL, Operation.DESCRIBE_CONFIGS, Operation.ALTER_CONFIGS);
-    private static final List<Operation> ON_GROUP =
-            List.of(Operation.READ, Operation.DESCRIBE, Operation.DELETE, Operation.ALL);
-    private static final List<Operation> ON_TRANSACTIONAL_ID =
-            List.of(Operation.WRITE, Operation.DESCRIBE, Operation.ALL);
+    private static final Pattern TYPE = Pattern.compile("[ -9;-~]{1,64}");
 
     /** A denial prevails. */
     public enum Permission {
@@ -32,55 +43,117 @@ public record Acl(Permission permission, String principal, Access access, boolea
         DENY
     }
 
-    /** Throws {@link IllegalArgumentException} for an entry that could never apply. */
+    /** Throws {@link IllegalArgumentException} for an entry that is malformed, or is not strict and could never apply. */
     public Acl {
-        if (!principal.equals(ANY) && new Principal(principal).isBroker()) {
+        if (!principal.equals(ANY)
+                && new Principal(principal).isBroker()
+                && principalType.equals(USER)
+                && permission == Permission.DENY) {
             throw new IllegalArgumentException("ACLs do not apply to brokers");
         }
-        if (access.type() == ResourceType.TOPIC
-                && !TOPICS.matcher(access.name()).matches()) {
-            throw new IllegalArgumentException("expected a topic's name, a prefix followed by *, or * alone");
+        if (!principalType.equals(USER) && !TYPE.matcher(principalType).matches()) {
+            throw new IllegalArgumentException("a principal's type is 1 to 64 ASCII characters without a colon");
         }
-        if (access.type() == ResourceType.CLUSTER
-                && !(access.name().isEmpty() && ON_CLUSTER.contains(access.operation()))) {
-            throw new IllegalArgumentException("the cluster has no name, and its operations are " + ON_CLUSTER);
+        Hosts.requireStorable(host);
+        checkName(access, literal);
+        Optional<String> oddity = oddity(principal, access, host, literal, principalType);
+        if (!strict && oddity.isPresent()) {
+            throw new IllegalArgumentException(oddity.get());
         }
-        if (access.type() == ResourceType.GROUP) {
-            check(access, "a group", "a group's name", ON_GROUP);
-        }
-        if (access.type() == ResourceType.TRANSACTIONAL_ID) {
-            check(access, "a transactional id", "a transactional id", ON_TRANSACTIONAL_ID);
-        }
-        Operation operation = access.operation();
-        if (operation.isOnSettings() && permission == Permission.DENY) {
-            throw new IllegalArgumentException(
-                    operation + " cannot be denied alone; a denial of " + operation.broader() + " includes it");
-        }
-        if (strict ? permission == Permission.DENY : operation.isOnSettings()) {
-            throw new IllegalArgumentException("a denial is never strict, and an entry on settings always is");
+        if (oddity.isEmpty() && isPlainDenial(permission, access)) {
+            strict = false;
         }
     }
 
-    /** Strict only if it is about settings. */
+    /** An entry of a user. */
+    public Acl(Permission permission, String principal, Access access, boolean strict, String host) {
+        this(permission, principal, access, strict, host, false, USER);
+    }
+
+    /** An entry of a user at any host. */
+    public Acl(Permission permission, String principal, Access access, boolean strict) {
+        this(permission, principal, access, strict, ANY);
+    }
+
+    /** An entry of a user at any host, which is strict only if {@link Access#isStrictOnly}. */
     public Acl(Permission permission, String principal, Access access) {
-        this(permission, principal, access, access.operation().isOnSettings());
+        this(permission, principal, access, access.isStrictOnly());
+    }
+
+    private static void checkName(Access access, boolean literal) {
+        String name = access.name();
+        if (access.type() == ResourceType.CLUSTER) {
+            if (!name.isEmpty()) {
+                throw new IllegalArgumentException("the cluster has no name");
+            }
+        } else if (name.isEmpty() || name.length() > Access.MAX_NAME_LENGTH) {
+            throw new IllegalArgumentException("expected " + access.type().nameInWords()
+                    + ", a prefix followed by *, or * alone, in at most " + Access.MAX_NAME_LENGTH + " characters");
+        }
+        if (literal && (name.length() < 2 || !name.endsWith(ANY))) {
+            throw new IllegalArgumentException("only a name that ends in * after other characters can be literal");
+        }
+    }
+
+    /** Why only a strict entry can have these parts, if that is so. */
+    private static Optional<String> oddity(
+            String principal, Access access, String host, boolean literal, String principalType) {
+        if (literal || !principalType.equals(USER)) {
+            return Optional.of("only a strict ACL can have a literal * or a principal that is not a User");
+        }
+        if (!principal.equals(ANY) && principal.endsWith(ANY)) {
+            return Optional.of("a principal is a whole name or * alone, not a prefix");
+        }
+        if (Principal.isOfBroker(principal)) {
+            return Optional.of("ACLs do not apply to brokers");
+        }
+        if (!Hosts.canMatch(host)) {
+            return Optional.of(
+                    "a host is *, a range such as 10.0.0.0/8, or an IP address in full, such as 0:0:0:0:0:0:0:1");
+        }
+        if (access.type() == ResourceType.TOPIC
+                && !TOPICS.matcher(access.name()).matches()) {
+            return Optional.of("expected a topic's name, a prefix followed by *, or * alone");
+        }
+        if (access.isStrictOnly()) {
+            return Optional.of("an ACL of " + access + " is always strict");
+        }
+        List<Operation> operations = access.type().operations();
+        return operations.contains(access.operation())
+                ? Optional.empty()
+                : Optional.of("the operations of " + access.type().inWords() + " are " + operations);
+    }
+
+    private boolean isOdd(Access as) {
+        return oddity(principal, as, host, literal, principalType).isPresent();
+    }
+
+    /** Whether it is a denial that includes no other operation. */
+    private static boolean isPlainDenial(Permission permission, Access access) {
+        return permission == Permission.DENY
+                && access.operation() != Operation.DESCRIBE
+                && access.operation() != Operation.ALTER;
     }
 
     /** The entry of the same words that is strict if this one is not, and the reverse. A cluster holds at most one of the two. */
     public Optional<Acl> twin() {
-        return permission == Permission.DENY || access.operation().isOnSettings()
+        return isPlainDenial(permission, access) || (strict && isOdd(access))
                 ? Optional.empty()
-                : Optional.of(new Acl(permission, principal, access, !strict));
+                : Optional.of(new Acl(permission, principal, access, !strict, host));
     }
 
-    private static void check(Access access, String resource, String name, List<Operation> operations) {
-        if (access.name().isEmpty() || access.name().length() > Access.MAX_NAME_LENGTH) {
-            throw new IllegalArgumentException("expected " + name + ", a prefix followed by *, or * alone, in at most "
-                    + Access.MAX_NAME_LENGTH + " characters");
+    /**
+     * Whether a cluster may store it only from storage format 3 on, because the second release would fail on it, widen it or pass over a
+     * denial. That release reads each other entry or its {@link #twin}, or passes over it and so allows less.
+     */
+    public boolean needsFormat3() {
+        if (!host.equals(ANY) || !(principal.equals(ANY) || new Principal(principal).isSimple())) {
+            return true;
         }
-        if (!operations.contains(access.operation())) {
-            throw new IllegalArgumentException("the operations of " + resource + " are " + operations);
-        }
+        boolean mayBePassedOver = permission == Permission.ALLOW
+                && (access.type() == ResourceType.TOPIC || access.type() == ResourceType.CLUSTER)
+                && (access.operation().isOnSettings() || access.equals(Access.toCluster(Operation.IDEMPOTENT_WRITE)));
+        return strict && isOdd(mayBePassedOver ? new Access(Operation.ALL, access.type(), access.name()) : access);
     }
 
     /** Whether it is about groups. The first release cannot read such an entry, so it is stored and listed in a field of its own. */
@@ -93,43 +166,43 @@ public record Acl(Permission permission, String principal, Access access, boolea
         return access.type() == ResourceType.TRANSACTIONAL_ID;
     }
 
-    /** Whether it decides about {@code needed} for its principal. */
-    boolean covers(Access needed) {
+    /** Whether it is about all names that begin with what precedes the final {@code *}. */
+    public boolean isPrefix() {
+        return !literal && access.name().endsWith(ANY);
+    }
+
+    /** Whether it decides about that operation on its resources. */
+    boolean covers(Operation needed) {
+        Operation own = access.operation();
+        if (permission == Permission.DENY) {
+            return own == needed
+                    || own == Operation.ALL
+                    || needed == Operation.ALL
+                    || (!strict && own == needed.broader());
+        }
         if (strict) {
-            return implies(access.operation(), needed.operation()) && isAbout(needed);
+            return own.implies(needed);
         }
-        Operation operation = needed.operation().broader();
-        if (permission == Permission.ALLOW && operation == Operation.DESCRIBE) {
-            // Every right implies DESCRIBE. Descriptions of the cluster name all topics, but no groups or transactional
-            // ids.
-            return (access.type() == ResourceType.CLUSTER && needed.type() == ResourceType.TOPIC) || isAbout(needed);
+        if (access.type() == ResourceType.CLUSTER && needed == Operation.CREATE) {
+            // It would allow creating every topic, which such an entry never did.
+            return false;
         }
-        boolean deniesAPart = permission == Permission.DENY && operation == Operation.ALL;
-        return (access.operation() == operation || access.operation() == Operation.ALL || deniesAPart)
-                && isAbout(needed);
+        return own == Operation.ALL || own == needed.broader() || needed.broader() == Operation.DESCRIBE;
     }
 
-    /** Kafka's implications. */
-    private static boolean implies(Operation allowed, Operation needed) {
-        return allowed == needed
-                || switch (allowed) {
-                    case ALL -> true;
-                    case READ, WRITE, DELETE, ALTER -> needed == Operation.DESCRIBE;
-                    case ALTER_CONFIGS -> needed == Operation.DESCRIBE_CONFIGS;
-                    case CREATE, DESCRIBE, DESCRIBE_CONFIGS -> false;
-                };
+    /** The principal, after its type unless that is {@link #USER}. */
+    public String principalInWords() {
+        return principalType.equals(USER) ? principal : principalType + ":" + principal;
     }
 
-    private boolean isAbout(Access needed) {
-        String name = access.name();
-        return access.type() == needed.type()
-                && (name.endsWith(ANY)
-                        ? needed.name().regionMatches(0, name, 0, name.length() - 1)
-                        : needed.name().equals(name));
+    /** As {@link Access#resource}, and says if the name is {@link #literal}. */
+    public String resourceInWords() {
+        return access.resource() + (literal ? " (literal)" : "");
     }
 
     @Override
     public String toString() {
-        return permission + " " + principal + " " + access + (strict ? " (strict)" : "");
+        return permission + " " + principalInWords() + " " + access.operation() + " on " + resourceInWords()
+                + (host.equals(ANY) ? "" : " from " + Escapes.visible(host)) + (strict ? " (strict)" : "");
     }
 }

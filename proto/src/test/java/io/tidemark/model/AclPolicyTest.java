@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.mapping.AclMapper;
+import io.tidemark.wire.v1.AclEntry;
 import io.tidemark.wire.v1.DescribeAclsResponse;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,12 +26,13 @@ final class AclPolicyTest {
         return resource.equals("@") ? Access.toCluster(parsed) : Access.toTopic(parsed, resource);
     }
 
-    /** Permission, principal, operation, and a topic, # and a group, % and a transactional id, or @ for the cluster. KAFKA is a strict ALLOW. */
+    /** Permission, principal, operation, and a topic, # and a group, % and a transactional id, or @ for the cluster. KAFKA is a strict ALLOW, KAFKA-DENY a strict DENY. */
     private static Acl acl(String text) {
         String[] words = text.strip().split(" ", -1);
         Access access = access(words[2], words[3]);
-        return words[0].equals("KAFKA")
-                ? new Acl(Acl.Permission.ALLOW, words[1], access, true)
+        return words[0].startsWith("KAFKA")
+                ? new Acl(
+                        words[0].endsWith("DENY") ? Acl.Permission.DENY : Acl.Permission.ALLOW, words[1], access, true)
                 : new Acl(Acl.Permission.valueOf(words[0]), words[1], access);
     }
 
@@ -51,7 +53,10 @@ final class AclPolicyTest {
         "KAFKA app DESCRIBE_CONFIGS a, DESCRIBE_CONFIGS",
         "KAFKA app ALTER_CONFIGS a,    DESCRIBE_CONFIGS ALTER_CONFIGS",
         "KAFKA app ALL a,              READ WRITE CREATE DELETE ALTER DESCRIBE ALL DESCRIBE_CONFIGS ALTER_CONFIGS",
-        "KAFKA app ALL @,              ''",
+        "KAFKA app ALL @,              CREATE",
+        "ALLOW app ALL @,              DESCRIBE DESCRIBE_CONFIGS",
+        "KAFKA app CREATE @; DENY app ALL a, CREATE",
+        "KAFKA app ALL a; DENY app DESCRIBE_CONFIGS a; KAFKA-DENY * ALTER a, READ WRITE CREATE DELETE DESCRIBE ALTER_CONFIGS",
         "ALLOW app CREATE a,           CREATE DESCRIBE DESCRIBE_CONFIGS",
         "ALLOW app ALTER a,            ALTER DESCRIBE DESCRIBE_CONFIGS ALTER_CONFIGS",
         "ALLOW app DESCRIBE @,         DESCRIBE DESCRIBE_CONFIGS",
@@ -60,7 +65,7 @@ final class AclPolicyTest {
     void shouldImplyWhatKafkaDoesOnlyByAStrictEntry(String acls, String expected) {
         AclPolicy policy = new AclPolicy(true, List.of(), acls(acls));
 
-        assertThat(Stream.of(Access.Operation.values())
+        assertThat(Access.ResourceType.TOPIC.operations().stream()
                         .filter(each -> policy.objection(new Principal("app"), Access.toTopic(each, "a"))
                                 .isEmpty())
                         .map(Enum::name)
@@ -108,6 +113,26 @@ final class AclPolicyTest {
         assertThat(AclMapper.policy(described).acls()).isEqualTo(acls);
         assertThat(AclMapper.toWire(new AclChange(acls, List.of()), false).getCreateList())
                 .isEmpty();
+    }
+
+    @Test
+    void shouldHideAnEntryWithAHostFromOlderClientsAndMakeOlderBrokersRefuseIt() {
+        List<Acl> acls = List.of(
+                new Acl(Acl.Permission.ALLOW, "app", access("READ", "a"), false, "10.0.0.0/8"),
+                new Acl(Acl.Permission.DENY, "temps", access("READ", "a*"), true, "*", true, "Group"));
+        List<Principal> superUsers = List.of(new Principal("admin"), new Principal("CN=a,O=b"));
+        AclChange change = new AclChange(acls, List.of());
+
+        DescribeAclsResponse described = AclMapper.toWire(new AclPolicy(true, superUsers, acls, true));
+
+        assertThat(described.getAclsList()).isEmpty();
+        assertThat(described.getSuperUsersList()).containsExactly("admin");
+        assertThat(AclMapper.policy(described))
+                .returns(acls, AclPolicy::acls)
+                .returns(superUsers, AclPolicy::superUsers)
+                .returns(true, AclPolicy::allowsEveryoneIfNoAclFound);
+        assertThat(AclMapper.toWire(change, false).getDeleteList()).containsExactly(AclEntry.getDefaultInstance());
+        assertThat(AclMapper.change(AclMapper.toWire(change, false))).isEqualTo(change);
     }
 
     @ParameterizedTest
@@ -159,6 +184,45 @@ final class AclPolicyTest {
         assertThat(policy.isExempt(new Principal(name))).isEqualTo(exempt);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ALLOW app READ a, false",
+        "KAFKA app ALTER a, false",
+        "KAFKA app ALTER_CONFIGS a, false",
+        "KAFKA app IDEMPOTENT_WRITE @, false",
+        "KAFKA-DENY app ALTER a, false",
+        "KAFKA-DENY app READ #a, false",
+        "ALLOW auth0|abc READ a, true",
+        "DENY app ALTER_CONFIGS a, true",
+        "DENY app IDEMPOTENT_WRITE @, true",
+        "KAFKA app ALTER_CONFIGS #a, true",
+        "KAFKA app CREATE @, true",
+        "KAFKA app READ a*b, true",
+        "KAFKA broker-1 ALL a, true",
+        "KAFKA-DENY app WRITE #a, true"
+    })
+    void shouldKnowWhatTheSecondReleaseMustNotFind(String text, boolean needed) {
+        Acl acl = acl(text);
+
+        assertThat(acl.needsFormat3()).isEqualTo(needed);
+        assertThat(new Acl(acl.permission(), acl.principal(), acl.access(), acl.strict(), "10.0.0.1").needsFormat3())
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"CN=Ann\\, Jr.,O=Müller & Co,C=DE", "auth0|abc", "spiffe://a.example/ns/b", "a+b@c.example", "支付"
+            })
+    void shouldAcceptTheNamesOfAKafkaCluster(String name) {
+        assertThat(new Principal(name).isSimple()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " ", "*", "a\nb", "a\u0085", "a\u202eb", "a\ud800"})
+    void shouldRefuseANameThatIsUnsafeInALog(String name) {
+        assertThatThrownBy(() -> new Principal(name)).hasMessageContaining("a principal is");
+    }
+
     @Test
     void shouldPrintAGroupsNameOnOneShortLine() {
         assertThat(access("READ", "#ä\n$1").resource()).isEqualTo("group ä\\u000a$1");
@@ -184,8 +248,9 @@ final class AclPolicyTest {
                 "DENY broker-1 ALL *",
                 "DENY a* ALL *",
                 "DENY app READ @",
-                "DENY app ALTER_CONFIGS a",
-                "KAFKA app DESCRIBE_CONFIGS #a",
+                "ALLOW broker-1 ALL *",
+                "KAFKA-DENY broker-1 ALL *",
+                "DENY app ALTER_CONFIGS %a",
                 "DENY app READ a*b",
                 "DENY app WRITE #a",
                 "DENY app READ #",

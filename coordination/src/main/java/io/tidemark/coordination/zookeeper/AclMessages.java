@@ -31,7 +31,7 @@ final class AclMessages {
             if (!acl.strict() || fallback(acl).isPresent()) {
                 fill(
                         switch (acl.access().type()) {
-                            case CLUSTER, TOPIC -> node.addAclsBuilder();
+                            case CLUSTER, TOPIC, DELEGATION_TOKEN, USER -> node.addAclsBuilder();
                             case GROUP -> node.getGroupsBuilder().addAclsBuilder();
                             case TRANSACTIONAL_ID ->
                                 node.getTransactionalIdsBuilder().addAclsBuilder();
@@ -60,9 +60,11 @@ final class AclMessages {
         return List.copyOf(acls);
     }
 
-    /** It lets its principal describe more than the strict entry does, and change nothing more. So ALTER has none. */
+    /** It lets its principal describe more than the strict entry does, and change nothing more. So an allowed ALTER has none. A denial's denies more. */
     private static Optional<Acl> fallback(Acl strict) {
-        return strict.twin().filter(twin -> twin.access().operation() != Operation.ALTER);
+        return strict.twin()
+                .filter(twin -> twin.permission() == Acl.Permission.DENY
+                        || twin.access().operation() != Operation.ALTER);
     }
 
     private static void fill(StoredAcl.Builder entry, Acl acl) {

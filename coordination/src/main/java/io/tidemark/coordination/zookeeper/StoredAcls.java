@@ -155,7 +155,7 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     /** Each part that is not understood is replaced by its wildcard. */
     private static Stream<Acl> widestDenials(JsonElement entry) {
         Operation operation = ifValid(() -> Operation.valueOf(field(entry, "operation")))
-                .filter(known -> !known.isOnSettings())
+                .filter(known -> known.compareTo(Operation.ALL) < 0)
                 .orElse(Operation.ALL);
         Access allTopics = Access.toTopic(operation, Acl.ANY);
         Acl onAllTopics = denial(field(entry, "principal"), allTopics)

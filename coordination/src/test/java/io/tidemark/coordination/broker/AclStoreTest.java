@@ -271,7 +271,7 @@ final class AclStoreTest {
     void shouldDenyEverybodyByADenialWhosePrincipalIsUnreadable() {
         store(
                 entry("ALLOW", "READ", "TOPIC", "*", ""),
-                entry("DENY", "READ", "TOPIC", "secret", "").replace("app", "Group:interns"));
+                entry("DENY", "READ", "TOPIC", "secret", "").replace("app", "interns-*"));
 
         assertThat(List.of("secret", "other")).filteredOn(this::mayRead).containsExactly("other");
     }

@@ -59,20 +59,14 @@ final class AclRequestsTest {
         "2, '',            4, User:ann,      *,   3,  3, prefix without *",
         "2, a,             2, User:ann,      *,   3,  3, LITERAL or PREFIXED",
         "2, a,             3, Group:ann,     *,   3,  3, User:NAME",
-        "2, a,             3, User:CN=ann,   *,   3,  3, a principal is",
-        "2, a,             3, User:broker-1, *,   3,  3, brokers",
         "2, a,             3, User:ann,      ::1, 3,  3, host must be *",
         "2, a,             3, User:ann,      *,   1,  3, ANY is not supported",
         "3, a*,            3, User:ann,      *,   3,  3, does not end in *",
         "3, '',            4, User:ann,      *,   3,  3, a group's name",
-        "3, a,             3, User:ann,      *,   4,  3, operations of a group",
-        "5, a,             3, User:ann,      *,   3,  3, operations of a transactional id",
         "5, a*,            3, User:ann,      *,   4,  3, does not end in *",
         "6, a,             3, User:ann,      *,   8,  3, DELEGATION_TOKEN resources",
         "4, kafka,         4, User:ann,      *,   7,  3, kafka-cluster",
-        "4, kafka-cluster, 3, User:ann,      *,   3,  3, its operations are",
         "4, kafka-cluster, 3, User:ann,      *,   5,  3, use CREATE on the LITERAL topic *",
-        "2, a,             3, User:ann,      *,   12, 3, WRITE on a topic"
     })
     void shouldRefuseABindingWithoutExactCounterpartAndStoreTheOthers(ArgumentsAccessor row) {
         var results = create(binding(row), new Creation(2, "good", 3, "User:bob", "*", 3, 3));
@@ -87,12 +81,8 @@ final class AclRequestsTest {
     @ParameterizedTest
     @CsvSource({
         "2, a,  3, User:bob,    ::1, 3,  2, host must be *",
-        "2, a,  3, User:CN=bob, *,   3,  2, a principal is",
         "2, a,  3, Group:temps, *,   3,  2, User:NAME",
-        "2, a,  3, User:bob,    *,   10, 2, a denial of DESCRIBE includes it",
-        "2, a,  3, User:bob,    *,   11, 2, a denial of ALTER includes it",
         "3, a*, 3, User:bob,    *,   3,  2, does not end in *",
-        "4, kafka-cluster, 3, User:bob, *, 12, 2, WRITE on a topic",
         "2, a,  3, User:bob,    *,   3,  1, ALLOW or DENY",
         "2, a,  3, User:bob,    *,   3,  9, ALLOW or DENY"
     })
