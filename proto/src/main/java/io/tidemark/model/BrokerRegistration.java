@@ -1,7 +1,10 @@
 package io.tidemark.model;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A registered broker: the content of {@code /brokers/ids/<id>} together with what ZooKeeper and the controller add.
@@ -16,8 +19,9 @@ import java.util.Optional;
  * @param directoryIds identities of its log directories, sorted
  * @param continuesEpoch the last broker epoch whose logs this registration can prove to hold, or -1
  * @param capacity what it can take; the only part that changes while the registration lasts
- * @param kafka where Kafka clients connect; empty if the broker has no such listener
+ * @param kafka where Kafka clients connect, at its first such listener; empty if it has none
  * @param maxFormat the highest {@link StorageFormat} that it supports
+ * @param kafkaListeners all its Kafka listeners by name, sorted; empty if it names none, or an older controller passed it on
  */
 public record BrokerRegistration(
         int id,
@@ -31,12 +35,44 @@ public record BrokerRegistration(
         long continuesEpoch,
         BrokerCapacity capacity,
         Optional<Endpoint> kafka,
-        int maxFormat) {
+        int maxFormat,
+        Map<String, Endpoint> kafkaListeners) {
     /** The value of {@link #continuesEpoch} when nothing is proven. */
     public static final long PROVES_NOTHING = -1;
 
     public BrokerRegistration {
         directoryIds = List.copyOf(directoryIds);
+        kafkaListeners = Collections.unmodifiableMap(new TreeMap<>(kafkaListeners));
+    }
+
+    /** One whose Kafka listener has no name. */
+    public BrokerRegistration(
+            int id,
+            long brokerEpoch,
+            long processNonce,
+            Endpoint client,
+            Endpoint peer,
+            Endpoint http,
+            String rack,
+            List<String> directoryIds,
+            long continuesEpoch,
+            BrokerCapacity capacity,
+            Optional<Endpoint> kafka,
+            int maxFormat) {
+        this(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                kafka,
+                maxFormat,
+                Map.of());
     }
 
     /** One that supports only the first storage format. */
@@ -131,7 +167,8 @@ public record BrokerRegistration(
                 continuesEpoch,
                 next,
                 kafka,
-                maxFormat);
+                maxFormat,
+                kafkaListeners);
     }
 
     /** The same registration with other log directories. */
@@ -148,7 +185,8 @@ public record BrokerRegistration(
                 continuesEpoch,
                 capacity,
                 kafka,
-                maxFormat);
+                maxFormat,
+                kafkaListeners);
     }
 
     /** The same registration as created under {@code epoch}. */
@@ -165,7 +203,8 @@ public record BrokerRegistration(
                 continuesEpoch,
                 capacity,
                 kafka,
-                maxFormat);
+                maxFormat,
+                kafkaListeners);
     }
 
     /** The same registration, holding the logs of the broker epoch {@code epoch}. */
@@ -182,7 +221,8 @@ public record BrokerRegistration(
                 epoch,
                 capacity,
                 kafka,
-                maxFormat);
+                maxFormat,
+                kafkaListeners);
     }
 
     /** The same registration, supporting storage formats up to {@code format}. */
@@ -199,7 +239,8 @@ public record BrokerRegistration(
                 continuesEpoch,
                 capacity,
                 kafka,
-                format);
+                format,
+                kafkaListeners);
     }
 
     /** The same registration with a listener for Kafka clients. */
@@ -216,6 +257,25 @@ public record BrokerRegistration(
                 continuesEpoch,
                 capacity,
                 Optional.of(endpoint),
-                maxFormat);
+                maxFormat,
+                kafkaListeners);
+    }
+
+    /** The same registration with these names and addresses of its Kafka listeners. */
+    public BrokerRegistration withKafkaListeners(Map<String, Endpoint> named) {
+        return new BrokerRegistration(
+                id,
+                brokerEpoch,
+                processNonce,
+                client,
+                peer,
+                http,
+                rack,
+                directoryIds,
+                continuesEpoch,
+                capacity,
+                kafka,
+                maxFormat,
+                named);
     }
 }

@@ -20,6 +20,7 @@ public final class Caller {
     private final Principal principal;
     private final String host;
     private final String clientId;
+    private final KafkaListenerId kafkaListener;
     private final @Nullable Supplier<AclPolicy> policy;
     private final Consumer<String> onRefusal;
 
@@ -27,11 +28,13 @@ public final class Caller {
             Principal principal,
             String host,
             String clientId,
+            KafkaListenerId kafkaListener,
             @Nullable Supplier<AclPolicy> policy,
             Consumer<String> onRefusal) {
         this.principal = principal;
         this.host = host;
         this.clientId = clientId;
+        this.kafkaListener = kafkaListener;
         this.policy = policy;
         this.onRefusal = onRefusal;
     }
@@ -43,17 +46,27 @@ public final class Caller {
      * @param onRefusal given the reason for each refusal
      */
     public static Caller of(Principal principal, @Nullable Supplier<AclPolicy> policy, Consumer<String> onRefusal) {
-        return new Caller(principal, "", "", policy, onRefusal);
+        return new Caller(principal, "", "", KafkaListenerId.UNNAMED, policy, onRefusal);
     }
 
     /** The same caller; reported refusals name the client id, unless it is empty. */
     public Caller withClientId(String id) {
-        return new Caller(principal, host, id, policy, onRefusal);
+        return new Caller(principal, host, id, kafkaListener, policy, onRefusal);
     }
 
     /** The same caller, at this IP address. */
     public Caller from(String address) {
-        return new Caller(principal, address, clientId, policy, onRefusal);
+        return new Caller(principal, address, clientId, kafkaListener, policy, onRefusal);
+    }
+
+    /** The same caller, connected to that listener. */
+    public Caller through(KafkaListenerId listener) {
+        return new Caller(principal, host, clientId, listener, policy, onRefusal);
+    }
+
+    /** The listener whose addresses it gets in Kafka's protocol. */
+    public KafkaListenerId kafkaListener() {
+        return kafkaListener;
     }
 
     public Principal principal() {

@@ -1,10 +1,12 @@
 package io.tidemark.server.api;
 
 import io.tidemark.model.BrokerRegistration;
+import io.tidemark.model.Endpoint;
 import io.tidemark.model.ErrorCode;
 import io.tidemark.model.TopicId;
 import io.tidemark.model.TopicState;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param brokers the live ones
  * @param drained the ids of drained brokers
  * @param format the cluster's storage format
+ * @param kafkaListener the caller's
  */
 public record ClusterMetadata(
         String clusterId,
@@ -26,7 +29,19 @@ public record ClusterMetadata(
         SortedMap<Integer, BrokerRegistration> brokers,
         Set<Integer> drained,
         List<Topic> topics,
-        int format) {
+        int format,
+        KafkaListenerId kafkaListener) {
+    /** Where the caller reaches that broker with Kafka's protocol; empty if it is not live, or lacks the caller's listener. */
+    public Optional<Endpoint> kafkaAddress(int id) {
+        return Optional.ofNullable(brokers.get(id)).flatMap(kafkaListener::addressOf);
+    }
+
+    /** Whether that broker is live and serves Kafka's clients, but not at the caller's listener. */
+    public boolean lacksListener(int id) {
+        BrokerRegistration broker = brokers.get(id);
+        return broker != null && broker.kafka().isPresent() && kafkaAddress(id).isEmpty();
+    }
+
     /**
      * One topic's state, or the reason why it is missing.
      *

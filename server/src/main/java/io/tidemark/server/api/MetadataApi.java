@@ -61,7 +61,8 @@ public final class MetadataApi {
                 view.brokers(),
                 view.policy().drained(),
                 topics(caller, view, selection).toList(),
-                view.format());
+                view.format(),
+                caller.kafkaListener());
     }
 
     /** Needs DESCRIBE_CONFIGS on the topic; without a topic, describes this broker and needs that on the cluster. */

@@ -26,13 +26,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Serves Metadata and DescribeCluster. To Kafka's clients, a broker without a Kafka listener is offline. */
+/** Serves Metadata and DescribeCluster. To Kafka's clients, a broker that lacks their listener is offline. */
 final class KafkaMetadata {
     /** Kafka's own topics need special settings, so they are never created automatically. */
     private static final Set<String> INTERNAL_TOPICS =
             Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 
     private static final TopicSelection NO_TOPICS = new TopicSelection.ByName(List.of());
+    private static final int FIRST_VERSION_WITH_LISTENER_ERROR = 6;
     private static final int FIRST_VERSION_WITH_IDS = 12;
     private static final int BROKER_ENDPOINTS = 1;
     private static final int CONTROLLER_ENDPOINTS = 2;
@@ -65,7 +66,8 @@ final class KafkaMetadata {
                     state == null
                             ? List.of()
                             : state.partitions().values().stream()
-                                    .map(partition -> partition(partition, brokers.keySet(), exchange.version()))
+                                    .map(partition ->
+                                            partition(cluster, partition, brokers.keySet(), exchange.version()))
                                     .toList(),
                     request.includeTopicAuthorizedOperations()
                                     && named
@@ -153,9 +155,13 @@ final class KafkaMetadata {
                 : KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
-    private static PartitionResult partition(PartitionState state, Set<Integer> online, int version) {
+    private static PartitionResult partition(
+            ClusterMetadata cluster, PartitionState state, Set<Integer> online, int version) {
         boolean hasLeader = online.contains(state.leader());
         KafkaError error = hasLeader ? KafkaError.NONE : KafkaError.LEADER_NOT_AVAILABLE;
+        if (!hasLeader && version >= FIRST_VERSION_WITH_LISTENER_ERROR && cluster.lacksListener(state.leader())) {
+            error = KafkaError.LISTENER_NOT_FOUND;
+        }
         List<Integer> replicas = state.replicas();
         List<Integer> isr = state.isrIds();
         List<Integer> offline =

@@ -30,12 +30,12 @@ public final class Leaders {
         this.caller = caller;
     }
 
-    /** The broker's address for Kafka clients; empty if it is not live or has no Kafka listener. */
+    /** The broker's address at the listener of the caller that looked up {@code cluster}; empty if it is not live or lacks that. */
     public static Optional<NodeEndpoint> endpoint(ClusterMetadata cluster, int brokerId) {
         BrokerRegistration broker = cluster.brokers().get(brokerId);
         return broker == null
                 ? Optional.empty()
-                : broker.kafka()
+                : cluster.kafkaAddress(brokerId)
                         .map(address -> new NodeEndpoint(
                                 brokerId,
                                 address.host(),
@@ -50,7 +50,7 @@ public final class Leaders {
                 .orElseGet(() -> Coordinator.none(
                         key,
                         KafkaError.COORDINATOR_NOT_AVAILABLE,
-                        "the coordinator, broker " + brokerId + ", is down or has no Kafka listener"));
+                        "the coordinator, broker " + brokerId + ", is down or lacks this Kafka listener"));
     }
 
     /** A partition that exists but has no replica here is not unknown: some clients fail their records if they hear that. */

@@ -173,6 +173,10 @@ final class DataRig {
         for (int id = 1; id <= 3; id++) {
             BrokerRegistration broker =
                     new BrokerRegistration(id, id, id, grpc, grpc, grpc, id == 2 ? "rack2" : "", List.of(), -1);
+            if (id == 1) {
+                broker = broker.withKafkaListeners(
+                        Map.of("INTERNAL", new Endpoint("kafka1", 9092), "EXTERNAL", new Endpoint("outside1", 443)));
+            }
             brokers.put(id, id == 3 ? broker : broker.withKafka(new Endpoint("kafka" + id, 9092)));
         }
         for (int index = 0; index < 4; index++) {
