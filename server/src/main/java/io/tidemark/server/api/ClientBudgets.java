@@ -3,6 +3,7 @@ package io.tidemark.server.api;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.tidemark.runtime.Clock;
 import io.tidemark.runtime.Scheduler;
+import io.tidemark.server.quota.Throttling;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,6 +18,7 @@ public final class ClientBudgets {
     private final Limit responseBytes;
     private final Limit subscriberBytes;
     private final ResponseQueue responseQueue;
+    private final Throttling throttling;
     private final Clock clock;
     private final OpenConnections openConnections;
     private final List<Runnable> reclaimers = new CopyOnWriteArrayList<>();
@@ -76,6 +78,12 @@ public final class ClientBudgets {
         responseQueue = new ResponseQueue(responseBytes, () -> reclaimers.forEach(Runnable::run), scheduler, clock);
         responseBytes.onRelease(responseQueue::admit);
         subscriberBytes = new Limit("subscriber_bytes", sizes.subscriberBytes(), clock);
+        throttling = new Throttling(clock, () -> responseQueue.size() > 0);
+    }
+
+    /** What each client may use: its quotas, and its share of these limits. */
+    public Throttling throttling() {
+        return throttling;
     }
 
     /** Admits connections within {@link #connections}. */

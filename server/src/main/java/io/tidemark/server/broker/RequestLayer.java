@@ -30,6 +30,7 @@ import io.tidemark.server.api.TimeSearches;
 import io.tidemark.server.api.TransactionApi;
 import io.tidemark.server.metadata.InternalTopicSpec;
 import io.tidemark.server.metrics.LimitMeters;
+import io.tidemark.server.quota.Throttling;
 import java.util.List;
 
 /** Builds the {@link BrokerApi} that every listener for clients calls, with the budgets that they share. Accessors are thread-safe. */
@@ -144,6 +145,10 @@ public final class RequestLayer {
 
     public ClientBudgets budgets() {
         return budgets;
+    }
+
+    public Throttling throttling() {
+        return budgets.throttling();
     }
 
     /** For the requests of clients. A THROTTLED response shows in the broker's health. */

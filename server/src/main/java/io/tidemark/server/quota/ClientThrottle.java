@@ -1,0 +1,242 @@
+package io.tidemark.server.quota;
+
+import io.tidemark.model.ClientUsage;
+import io.tidemark.model.QuotaKey;
+import io.tidemark.model.QuotaTable;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Throttle} of a client's connection. */
+@SuppressWarnings("EnumOrdinal") // indexes an array that never leaves this class
+final class ClientThrottle implements Throttle {
+    /** A loop also reads and writes sockets, outside the handlers whose time is measured. These estimate that. */
+    private static final long SOCKET_NS_PER_REQUEST = TimeUnit.MICROSECONDS.toNanos(10);
+
+    private static final int SOCKET_BYTES_PER_NS = 4;
+    private static final long MAX_WAIT_NS = MAX_WAIT.toNanos();
+
+    // In place of a time, which spares most requests a look at the clock.
+    private static final long BEFORE_FIRST = Long.MIN_VALUE;
+    private static final long FREE = Long.MIN_VALUE + 1;
+
+    private final Throttling broker;
+    private final LoopLoad loop;
+    private final BiConsumer<Duration, Runnable> later;
+    private final AtomicLongArray waitsUntilNs = new AtomicLongArray(Kind.values().length);
+    private volatile Quotas quotas;
+    private volatile boolean hasWaitedForMemory;
+
+    /** The quotas of a client in one table. */
+    private record Quotas(ClientName client, QuotaTable table, Map<QuotaKey, Quota> byKey) {
+        static Quotas of(ClientName client, QuotaTable table) {
+            Map<QuotaKey, Quota> byKey = new EnumMap<>(QuotaKey.class);
+            if (!table.isEmpty()) {
+                for (QuotaKey key : QuotaKey.values()) {
+                    table.ofClient(key, client.user(), client.clientId())
+                            .ifPresent(match -> byKey.put(key, Quota.of(key, match, client)));
+                }
+            }
+            return new Quotas(client, table, byKey);
+        }
+    }
+
+    ClientThrottle(Throttling broker, ClientName client, LoopLoad loop, BiConsumer<Duration, Runnable> later) {
+        this.broker = broker;
+        this.loop = loop;
+        this.later = later;
+        this.quotas = Quotas.of(client, broker.table());
+        for (Kind kind : Kind.values()) {
+            waitsUntilNs.set(kind.ordinal(), BEFORE_FIRST);
+        }
+    }
+
+    @Override
+    public void identify(String clientId) {
+        if (!clientId.equals(client().clientId())) {
+            quotas = Quotas.of(client().withClientId(clientId), broker.table());
+        }
+    }
+
+    @Override
+    public long waitNs(Kind kind) {
+        if (waitsUntilNs.compareAndSet(kind.ordinal(), BEFORE_FIRST, FREE)) {
+            long nowNs = broker.nowNs();
+            eachDebt(kind, nowNs, (reason, debtNs) -> hold(kind, reason, debtNs, nowNs));
+        }
+        long untilNs = waitsUntilNs.get(kind.ordinal());
+        if (untilNs == FREE) {
+            return 0;
+        }
+        long leftNs = untilNs - broker.nowNs();
+        if (leftNs <= 0) {
+            waitsUntilNs.compareAndSet(kind.ordinal(), untilNs, FREE);
+        }
+        return Math.max(0, leftNs);
+    }
+
+    @Override
+    public void afterWait(Kind kind, Runnable task) {
+        long waitNs = waitNs(kind);
+        if (waitNs == 0) {
+            task.run();
+            return;
+        }
+        later.accept(Duration.ofNanos(waitNs), () -> {
+            long startNs = broker.nowNs();
+            task.run();
+            spent(kind, broker.nowNs() - startNs);
+        });
+    }
+
+    @Override
+    public long debtNs(Kind kind) {
+        long[] longestNs = new long[1];
+        eachDebt(kind, broker.nowNs(), (reason, debtNs) -> longestNs[0] = Math.max(longestNs[0], debtNs));
+        return longestNs[0];
+    }
+
+    private void eachDebt(Kind kind, long nowNs, BiConsumer<String, Long> action) {
+        for (QuotaKey key : QuotaKey.values()) {
+            Quota quota = limits(key, kind) ? quota(key) : null;
+            if (quota != null) {
+                action.accept(key.key(), broker.buckets().debtNs(quota, nowNs));
+            }
+        }
+        if (kind != Kind.COORDINATION) {
+            action.accept(ClientUsage.FAIR_SHARE, loop.shares().debtNs(client(), nowNs));
+        }
+    }
+
+    private static boolean limits(QuotaKey key, Kind kind) {
+        return switch (key) {
+            case PRODUCER_BYTE_RATE -> kind == Kind.PRODUCE;
+            case CONSUMER_BYTE_RATE -> kind == Kind.FETCH;
+            case CONTROLLER_MUTATION_RATE -> kind == Kind.PARTITION_CHANGE;
+            case REQUEST_PERCENTAGE -> true;
+            case CONNECTION_CREATION_RATE -> false;
+        };
+    }
+
+    @Override
+    public void spent(Kind kind, long timeNs) {
+        chargeTime(kind, 0, timeNs);
+    }
+
+    @Override
+    public void handled(Kind kind, long timeNs) {
+        chargeTime(kind, 1, timeNs);
+    }
+
+    private void chargeTime(Kind kind, int requests, long timeNs) {
+        long nowNs = broker.nowNs();
+        broker.usageOf(client(), nowNs).handled(requests, timeNs, nowNs);
+        charge(kind, QuotaKey.REQUEST_PERCENTAGE, timeNs, nowNs);
+        if (kind != Kind.COORDINATION) {
+            share(kind, loop.shares(), timeNs + requests * SOCKET_NS_PER_REQUEST, false, nowNs);
+        }
+    }
+
+    @Override
+    public void waitedForMemory() {
+        hasWaitedForMemory = true;
+    }
+
+    @Override
+    public void produced(long bytes) {
+        long nowNs = broker.nowNs();
+        broker.usageOf(client(), nowNs).produced(bytes, nowNs);
+        charge(Kind.PRODUCE, QuotaKey.PRODUCER_BYTE_RATE, bytes, nowNs);
+        share(Kind.PRODUCE, loop.shares(), bytes / SOCKET_BYTES_PER_NS, loop.makesWait(), nowNs);
+        boolean waited = hasWaitedForMemory;
+        if (waited) {
+            hasWaitedForMemory = false;
+        }
+        share(Kind.PRODUCE, broker.requestMemory(), bytes, waited, nowNs);
+    }
+
+    /** One burst, and less as the debt nears {@link #MAX_WAIT}: many consumers of one quota would otherwise exceed it together. */
+    @Override
+    public int fetchMaxBytes() {
+        Quota quota = quota(QuotaKey.CONSUMER_BYTE_RATE);
+        if (quota == null) {
+            return Integer.MAX_VALUE;
+        }
+        double part = 1 - (double) broker.buckets().debtNs(quota, broker.nowNs()) / MAX_WAIT_NS;
+        return (int) Math.max(1, part * QuotaBuckets.BURST_NS / quota.costNs(1));
+    }
+
+    @Override
+    public void fetched(long bytes) {
+        if (bytes == 0) {
+            return;
+        }
+        long nowNs = broker.nowNs();
+        broker.usageOf(client(), nowNs).fetched(bytes, nowNs);
+        charge(Kind.FETCH, QuotaKey.CONSUMER_BYTE_RATE, bytes, nowNs);
+        share(Kind.FETCH, loop.shares(), bytes / SOCKET_BYTES_PER_NS, loop.makesWait(), nowNs);
+        share(Kind.FETCH, broker.responseMemory(), bytes, broker.areFetchesQueued(), nowNs);
+        hold(Kind.FETCH, ClientUsage.FAIR_SHARE, DiskReads.chargeCurrent(client()), nowNs);
+    }
+
+    @Override
+    public boolean mayChangePartitions() {
+        return charge(Kind.PARTITION_CHANGE, QuotaKey.CONTROLLER_MUTATION_RATE, 0, broker.nowNs()) == 0;
+    }
+
+    @Override
+    public void changedPartitions(int count) {
+        if (count < 0) {
+            waitsUntilNs.set(Kind.PARTITION_CHANGE.ordinal(), FREE);
+        }
+        charge(Kind.PARTITION_CHANGE, QuotaKey.CONTROLLER_MUTATION_RATE, count, broker.nowNs());
+    }
+
+    /** Returns the debt. */
+    private long charge(Kind kind, QuotaKey key, long amount, long nowNs) {
+        Quota quota = quota(key);
+        if (quota == null) {
+            return 0;
+        }
+        long debtNs = broker.buckets().take(quota, amount, nowNs);
+        hold(kind, key.key(), debtNs, nowNs);
+        return debtNs;
+    }
+
+    private void share(Kind kind, FairShares resource, long amount, boolean waited, long nowNs) {
+        hold(kind, ClientUsage.FAIR_SHARE, resource.use(client(), amount, waited, nowNs), nowNs);
+    }
+
+    private void hold(Kind kind, String reason, long debtNs, long nowNs) {
+        if (debtNs == 0) {
+            return;
+        }
+        long waitNs = Math.min(debtNs, MAX_WAIT_NS);
+        long beforeNs = waitsUntilNs.getAndUpdate(
+                kind.ordinal(), untilNs -> leftNs(untilNs, nowNs) < waitNs ? nowNs + waitNs : untilNs);
+        broker.usageOf(client(), nowNs).throttled(reason, waitNs, nowNs);
+        broker.countWait(reason, Math.max(0, waitNs - leftNs(beforeNs, nowNs)));
+    }
+
+    private static long leftNs(long untilNs, long nowNs) {
+        return untilNs == FREE || untilNs == BEFORE_FIRST ? 0 : Math.max(0, untilNs - nowNs);
+    }
+
+    private ClientName client() {
+        return quotas.client();
+    }
+
+    private @Nullable Quota quota(QuotaKey key) {
+        Quotas known = quotas;
+        QuotaTable table = broker.table();
+        if (!known.table().equals(table)) {
+            known = Quotas.of(known.client(), table);
+            quotas = known;
+        }
+        return known.byKey().get(key);
+    }
+}
