@@ -10,8 +10,10 @@ import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.Acl;
 import io.tidemark.model.AclChange;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.runtime.EventLoop;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class AclStore {
     private static final Logger LOG = LoggerFactory.getLogger(AclStore.class);
 
+    private final ZkSession session;
     private final WatchedNode node;
     private final EventLoop loop;
     private final Consumer<List<Acl>> listener;
@@ -45,6 +48,7 @@ public final class AclStore {
 
     /** @param listener is told all ACLs after each change, and maybe in between */
     public AclStore(ZkSession session, EventLoop loop, Consumer<List<Acl>> listener) {
+        this.session = session;
         this.node = new WatchedNode(session, loop, ZkPaths.ACLS);
         this.loop = loop;
         this.listener = listener;
@@ -80,10 +84,22 @@ public final class AclStore {
                 return;
             }
             altering = true;
-            node.read(found -> replace(found, change, validateOnly, outcome -> {
+            Consumer<Outcome> finish = outcome -> {
                 altering = false;
                 answer.accept(outcome);
-            }));
+            };
+            ClusterFormat.read(session, format -> {
+                Optional<Acl> tooNew =
+                        change.create().stream().filter(Acl::needsFormat3).findFirst();
+                if (format.isEmpty()) {
+                    finish.accept(new Outcome.Refused(ErrorCode.BROKER_NOT_AVAILABLE, "ZooKeeper does not respond"));
+                } else if (tooNew.isPresent() && format.get() < StorageFormat.LARGE_TOPICS) {
+                    finish.accept(new Outcome.Refused(
+                            ErrorCode.FORMAT_TOO_OLD, ClusterFormat.tooOld("the ACL " + tooNew.get(), format.get())));
+                } else {
+                    node.read(found -> replace(found, change, validateOnly, finish));
+                }
+            });
         });
     }
 

@@ -8,12 +8,14 @@ import io.tidemark.coordination.zookeeper.ZkPaths;
 import io.tidemark.coordination.zookeeper.ZkResult;
 import io.tidemark.coordination.zookeeper.ZkSession;
 import io.tidemark.model.ErrorCode;
+import io.tidemark.model.StorageFormat;
 import io.tidemark.model.User;
 import io.tidemark.model.UserChange;
 import io.tidemark.runtime.EventLoop;
 import io.tidemark.runtime.Randomness;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ public final class UserStore {
     private static final Logger LOG = LoggerFactory.getLogger(UserStore.class);
     private static final int MAX_ATTEMPTS = 10;
 
+    private final ZkSession session;
     private final WatchedNode node;
     private final EventLoop loop;
     private final Randomness randomness;
@@ -53,6 +56,7 @@ public final class UserStore {
 
     /** @param listener gets all users after each change, and maybe in between */
     public UserStore(ZkSession session, EventLoop loop, Randomness randomness, Consumer<StoredUsers> listener) {
+        this.session = session;
         this.node = new WatchedNode(session, loop, ZkPaths.USERS);
         this.loop = loop;
         this.randomness = randomness;
@@ -104,6 +108,23 @@ public final class UserStore {
     }
 
     private void attempt(int number) {
+        ClusterFormat.read(session, format -> {
+            Optional<UserChange> tooNew = waiting.element().changes().stream()
+                    .filter(change -> !change.set().isEmpty() && !change.user().isSimple())
+                    .findFirst();
+            if (format.isEmpty()) {
+                refuse(ErrorCode.BROKER_NOT_AVAILABLE, "ZooKeeper does not respond");
+            } else if (tooNew.isPresent() && format.get() < StorageFormat.LARGE_TOPICS) {
+                refuse(
+                        ErrorCode.FORMAT_TOO_OLD,
+                        ClusterFormat.tooOld("the user " + tooNew.get().user(), format.get()));
+            } else {
+                readAndReplace(number);
+            }
+        });
+    }
+
+    private void readAndReplace(int number) {
         node.read(found -> {
             Decoded<StoredUsers> before = decode(found.value());
             if (!WatchedNode.isConclusive(found)) {

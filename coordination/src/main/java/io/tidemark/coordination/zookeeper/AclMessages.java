@@ -25,11 +25,12 @@ final class AclMessages {
     static AclsNode node(List<Acl> acls) {
         AclsNode.Builder node = AclsNode.newBuilder().setVersion(ZkMessages.VERSION);
         for (Acl acl : acls) {
-            if (acl.strict()) {
+            boolean inSection = acl.strict() && !acl.needsFormat3();
+            if (inSection) {
                 fill(node.getStrictBuilder().addAclsBuilder(), acl);
             }
-            if (!acl.strict() || fallback(acl).isPresent()) {
-                fill(
+            if (!inSection || fallback(acl).isPresent()) {
+                StoredAcl.Builder entry = fill(
                         switch (acl.access().type()) {
                             case CLUSTER, TOPIC, DELEGATION_TOKEN, USER -> node.addAclsBuilder();
                             case GROUP -> node.getGroupsBuilder().addAclsBuilder();
@@ -37,6 +38,9 @@ final class AclMessages {
                                 node.getTransactionalIdsBuilder().addAclsBuilder();
                         },
                         acl);
+                if (acl.strict() && !inSection) {
+                    entry.setStrict(true);
+                }
             }
         }
         return node.build();
@@ -67,15 +71,25 @@ final class AclMessages {
                         || twin.access().operation() != Operation.ALTER);
     }
 
-    private static void fill(StoredAcl.Builder entry, Acl acl) {
-        entry.setPermission(acl.permission().name())
+    private static StoredAcl.Builder fill(StoredAcl.Builder entry, Acl acl) {
+        if (!acl.host().equals(Acl.ANY)) {
+            entry.setHost(acl.host());
+        }
+        if (acl.literal()) {
+            entry.setLiteral(true);
+        }
+        if (!acl.principalType().equals(Acl.USER)) {
+            entry.setPrincipalType(acl.principalType());
+        }
+        return entry.setPermission(acl.permission().name())
                 .setPrincipal(acl.principal())
                 .setOperation(acl.access().operation().name())
                 .setResource(acl.access().type().name())
                 .setName(acl.access().name());
     }
 
-    private static Acl acl(StoredAcl stored, boolean strict) {
+    /** Throws {@link IllegalArgumentException} for an entry that this version does not understand. */
+    static Acl acl(StoredAcl stored, boolean inStrictSection) {
         return new Acl(
                 Acl.Permission.valueOf(stored.getPermission()),
                 stored.getPrincipal(),
@@ -83,6 +97,9 @@ final class AclMessages {
                         Operation.valueOf(stored.getOperation()),
                         Access.ResourceType.valueOf(stored.getResource()),
                         stored.getName()),
-                strict);
+                inStrictSection || stored.getStrict(),
+                stored.getHost().isEmpty() ? Acl.ANY : stored.getHost(),
+                stored.getLiteral(),
+                stored.getPrincipalType().isEmpty() ? Acl.USER : stored.getPrincipalType());
     }
 }

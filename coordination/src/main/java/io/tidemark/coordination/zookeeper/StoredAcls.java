@@ -8,9 +8,9 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.tidemark.model.Access;
 import io.tidemark.model.Access.Operation;
-import io.tidemark.model.Access.ResourceType;
 import io.tidemark.model.Acl;
 import io.tidemark.model.Acl.Permission;
+import io.tidemark.wire.store.v1.StoredAcl;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +38,10 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
     /** Added to an unreadable entry of that section while it is in memory, so that a rewrite puts it back there. */
     private static final String FROM_STRICT = "inStrictSection";
 
-    private static final List<String> FIELDS = List.of("permission", "principal", "operation", "resource", "name");
+    private static final List<String> TEXTS =
+            List.of("permission", "principal", "operation", "resource", "name", "host", "principalType");
+
+    private static final List<String> FLAGS = List.of("literal", "strict");
     /** Nodes print fields that are not set. */
     private static final List<String> UNSET = List.of("\"\"", "0", "\"0\"", "false", "null", "[]", "{}");
 
@@ -135,21 +138,30 @@ public record StoredAcls(List<Acl> readable, List<String> unreadable) {
         }
     }
 
-    private static boolean isReadable(JsonElement entry, boolean strict) {
-        return entry instanceof JsonObject fields
-                && fields.entrySet().stream()
-                        .allMatch(each -> FIELDS.contains(each.getKey())
-                                ? each.getValue().isJsonPrimitive()
-                                : UNSET.contains(each.getValue().toString()))
-                && ifValid(() -> new Acl(
-                                Permission.valueOf(field(entry, "permission")),
-                                field(entry, "principal"),
-                                new Access(
-                                        Operation.valueOf(field(entry, "operation")),
-                                        ResourceType.valueOf(field(entry, "resource")),
-                                        field(entry, "name")),
-                                strict))
-                        .isPresent();
+    private static boolean isReadable(JsonElement entry, boolean inStrictSection) {
+        if (!(entry instanceof JsonObject fields)
+                || !fields.entrySet().stream().allMatch(each -> isUnderstood(each.getKey(), each.getValue()))) {
+            return false;
+        }
+        StoredAcl stored = StoredAcl.newBuilder()
+                .setPermission(field(entry, "permission"))
+                .setPrincipal(field(entry, "principal"))
+                .setOperation(field(entry, "operation"))
+                .setResource(field(entry, "resource"))
+                .setName(field(entry, "name"))
+                .setHost(field(entry, "host"))
+                .setPrincipalType(field(entry, "principalType"))
+                .setLiteral(Boolean.parseBoolean(field(entry, "literal")))
+                .setStrict(Boolean.parseBoolean(field(entry, "strict")))
+                .build();
+        return ifValid(() -> AclMessages.acl(stored, inStrictSection)).isPresent();
+    }
+
+    private static boolean isUnderstood(String field, JsonElement value) {
+        if (FLAGS.contains(field)) {
+            return value instanceof JsonPrimitive flag && flag.isBoolean();
+        }
+        return TEXTS.contains(field) ? value.isJsonPrimitive() : UNSET.contains(value.toString());
     }
 
     /** Each part that is not understood is replaced by its wildcard. */

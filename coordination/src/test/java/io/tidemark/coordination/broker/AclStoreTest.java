@@ -141,7 +141,7 @@ final class AclStoreTest {
 
     @Test
     void shouldKeepAnUnreadableEntryOnAGroupInThatFieldAndDenyNoTopic() {
-        String groups = groups(entry("DENY", "READ", "GROUP", "g", ",\"host\":\"h\""));
+        String groups = groups(entry("DENY", "READ", "GROUP", "g", ",\"until\":\"noon\""));
         one.alter(List.of(), List.of());
         ensemble.tree()
                 .set(
@@ -160,7 +160,7 @@ final class AclStoreTest {
     void shouldStoreEntriesOnTransactionalIdsInAThirdFieldAlsoIfUnreadable() {
         Acl id = new Acl(Acl.Permission.ALLOW, "app", Access.toTransactionalId(Access.Operation.WRITE, "pay*"));
         Acl group = onGroup(Acl.Permission.ALLOW, "g");
-        String unreadable = entry("DENY", "WRITE", "TRANSACTIONAL_ID", "pay-1", ",\"host\":\"h\"");
+        String unreadable = entry("DENY", "WRITE", "TRANSACTIONAL_ID", "pay-1", ",\"until\":\"noon\"");
         store(unreadable);
 
         one.alter(List.of(id, group), List.of());
@@ -198,13 +198,44 @@ final class AclStoreTest {
 
     @Test
     void shouldKeepAnUnreadableStrictEntryInItsFieldAndGrantNothingByIt() {
-        String strict = ",\"strict\":{\"acls\":[" + entry("ALLOW", "ALTER", "TOPIC", "b", ",\"host\":\"h\"") + "]}}";
+        String strict =
+                ",\"strict\":{\"acls\":[" + entry("ALLOW", "ALTER", "TOPIC", "b", ",\"until\":\"noon\"") + "]}}";
         storeNode("{\"version\":1,\"acls\":[]" + strict);
 
         one.alter(List.of(A), List.of());
 
         assertThat(two.known).containsExactly(A);
         assertThat(ensemble.tree().contents().get(ZkPaths.ACLS)).endsWith(strict);
+    }
+
+    @Test
+    void shouldStoreWhatTheSecondReleaseCannotReadOnlyFromFormat3On() {
+        Access read = Access.toTopic(Access.Operation.READ, "a");
+        List<Acl> acls = List.of(
+                new Acl(Acl.Permission.DENY, "app", read, false, "10.0.0.1"),
+                new Acl(Acl.Permission.ALLOW, "app", read, true, "10.0.0.0/8"),
+                new Acl(Acl.Permission.ALLOW, "CN=app,O=\"Ä & B\"", read, true),
+                new Acl(Acl.Permission.ALLOW, "interns", read, true, Acl.ANY, false, "Group"),
+                new Acl(Acl.Permission.DENY, "app", Access.toTopic(Access.Operation.ALTER_CONFIGS, "a")),
+                new Acl(Acl.Permission.ALLOW, "app", Access.toCluster(Access.Operation.CREATE)),
+                new Acl(
+                        Acl.Permission.ALLOW,
+                        "app",
+                        Access.toGroup(Access.Operation.READ, "g*"),
+                        true,
+                        Acl.ANY,
+                        true,
+                        Acl.USER));
+        Formats.set(ensemble, 2);
+
+        for (Acl acl : acls) {
+            assertThat(one.alter(List.of(A, acl), List.of())).as("%s", acl).isEqualTo(ErrorCode.FORMAT_TOO_OLD);
+        }
+        assertThat(ensemble.tree().contents()).doesNotContainKey(ZkPaths.ACLS);
+
+        Formats.set(ensemble, 3);
+        assertThat(one.alter(acls, List.of())).isEqualTo(ErrorCode.NONE);
+        assertThat(two.known).isEqualTo(acls);
     }
 
     private static Acl onGroup(Acl.Permission permission, String group) {
@@ -241,8 +272,8 @@ final class AclStoreTest {
     void shouldGrantNothingByAnUnreadableAllowAndHonourTheOthers() {
         store(
                 entry("ALLOW", "READ", "TOPIC", "plain", ""),
-                entry("ALLOW", "READ", "TOPIC", "unset", ",\"host\":\"\""),
-                entry("ALLOW", "READ", "TOPIC", "conditional", ",\"host\":\"10.0.0.1\""),
+                entry("ALLOW", "READ", "TOPIC", "unset", ",\"host\":\"\",\"until\":\"\""),
+                entry("ALLOW", "READ", "TOPIC", "conditional", ",\"until\":\"noon\""),
                 entry("ALLOW", "READ", "NAMESPACE", "space", ""),
                 entry("ALLOW", "PEEK", "TOPIC", "peek", ""));
 
@@ -278,7 +309,7 @@ final class AclStoreTest {
 
     @Test
     void shouldKeepUnreadableEntriesAsTheyAreWhenOthersChange() {
-        String allow = entry("ALLOW", "DESCRIBE", "TOPIC", "b", ",\"host\":\"h\"");
+        String allow = entry("ALLOW", "DESCRIBE", "TOPIC", "b", ",\"until\":\"noon\"");
         String deny = entry("DENY", "PEEK", "TOPIC", "secret", "");
         store(allow, entry("ALLOW", "DESCRIBE", "TOPIC", "a", ""), deny);
 

@@ -181,6 +181,20 @@ final class UserStoreTest {
                 .doesNotContainPattern("[A-Za-z0-9+/]{20}");
     }
 
+    @Test
+    void shouldStoreANameThatTheSecondReleaseCannotReadOnlyFromFormat3On() {
+        UserChange change = change(Kind.CREATE, "team/ä=1", SHORT);
+        Formats.set(ensemble, 2);
+
+        UserStore.Outcome refused = one.alter(change);
+        assertThat(refused.error()).isEqualTo(ErrorCode.FORMAT_TOO_OLD);
+        assertThat(refused.message()).contains("team/ä=1", "upgrade-format");
+
+        Formats.set(ensemble, 3);
+        one.alter(change);
+        assertThat(two.names()).containsExactly("team/ä=1");
+    }
+
     private String node() {
         return ensemble.tree().contents().get(ZkPaths.USERS);
     }
